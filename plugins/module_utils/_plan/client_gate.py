@@ -2,11 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The last check before clients get a recovery: is newer data known, and is its data too old? Pure.
+"""The last check before clients are admitted to a restored cluster. No side effects.
 
-The first question relies on records. The second one needs only the clock, so it holds when records are missing.
-What an earlier command has given only makes the gate stricter. What makes it more lenient has to be repeated.
-The gate checks the choice of the backup, so it imports nothing that takes part in that choice.
+The gate asks two questions: is newer data known to exist, and is the restored data too old? The first relies on
+records. The second needs only the clock, so it still works when records are missing.
+
+An option from an earlier command can only make the gate stricter. An option that relaxes the gate must be repeated.
+
+The gate double-checks backup selection, so it must not import any code that takes part in that selection.
 """
 
 from __future__ import annotations
@@ -18,34 +21,34 @@ from .._cluster.parsers import versions
 from .site import Backup, Cluster, LimitName, Node, Site
 
 DAY = 86400
-#: Seconds that people are assumed to take from a disaster to the failover, unless they say when it happened
+#: The assumed delay between a disaster and the failover, in seconds, if no disaster time is specified
 TIME_TO_DECIDE = DAY
-#: Seconds by which a backup may be later than the disaster, because people round times, and clocks differ
+#: How many seconds after the disaster a backup may be dated, because operators round times and clocks differ
 TIME_TOLERANCE = 3600
-#: Stands for the choice of a backup by its ID, which gives up all others
+#: Represents a backup chosen by its ID. Such a choice discards the data in all other backups.
 ALL_TIME = -math.inf
-#: If one of these cannot be read, every age is a question.
+#: If one of these settings is unreadable, a backup of any age needs confirmation.
 SETTINGS = ("dsm_target_data_loss", "dsm_disaster_at")
 
 
 class NewerData(t.NamedTuple):
-    """Backups whose data clients would lack, and that no choice of a person covers."""
+    """Newer backups whose data clients would lose, although the operator has not chosen to discard it."""
 
-    seconds: float  # infinite if the times do not tell
+    seconds: float  # infinite if it cannot be determined
     newest: Backup
     lost: tuple[Backup, ...]
     left_to_try: tuple[Backup, ...]
 
 
 class DataAge(t.NamedTuple):
-    """How old data is."""
+    """The age of a backup's data."""
 
-    seconds: float  # infinite if the times do not tell
-    until: float | None = None  # the time that a person has named, None if it counts up to now
+    seconds: float  # infinite if it cannot be determined
+    until: float | None = None  # the operator's reference time, or None if the age is measured now
 
 
 class UnapprovedLoss(t.NamedTuple):
-    """The questions of the gate. It has at least one of the two."""
+    """A data loss that needs confirmation. At least one of ``newer`` and ``age`` is set."""
 
     restored: Backup
     newer: NewerData | None
@@ -87,7 +90,7 @@ def recall_limits(names: t.Container[LimitName], restored: Backup, site: Site) -
 
 
 def list_named_times(given_up_since: float | None, site: Site) -> list[float]:
-    """Return the times after which this command wants no data: that of ``before:``, and that of the disaster."""
+    """Return the reference times that this command specifies: the ``before:`` time and the disaster time."""
     return [time for time in (given_up_since, site.disaster_at) if time is not None and time != ALL_TIME]
 
 

@@ -35,11 +35,11 @@ class RestoreChoices(t.TypedDict):
 @reads_undefined
 @jinja2.pass_context
 def read_restore_choices(context: t.Any, host: str) -> RestoreChoices:
-    """Return the choices that a task sees, and the cluster on its host."""
+    """Return the choices that are visible to a task, and the fingerprint of the cluster on its host."""
     found = RestoreChoices(fingerprint=read_reported_fingerprint(host), options={}, variables={})
     for variable in (BACKUP, DISASTER_TIME):
         option = RESTORE_OPTIONS[variable]
-        # The code that uses a setting reports it if it cannot be read.
+        # An unreadable setting is reported by the code that uses it.
         with contextlib.suppress(*FAILURES):
             found["variables"][variable] = str(look_up_setting(context, variable) or "")
             if is_from_inventory(context, option):

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses backups: which is the newest, which ones a node can decrypt, and which ones must be kept. Pure.
+"""Backup selection: which backup is the newest, which a node can decrypt, and which must be kept. No side effects.
 
-A node opens the master key only with its own sealed copy, which is in the backup. Records say where such copies should
-be. They order the attempts, and in a disaster they forbid none.
+A node can decrypt a backup only if the backup contains a copy of the master key that is sealed for that node. Records
+show where such copies should exist. They determine the order of attempts, but never forbid an attempt in a disaster.
 """
 
 from __future__ import annotations
@@ -27,31 +27,31 @@ from ..site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
 from .backup_requests import NEWEST, BackupChoice
 from .unknown_releases import NOT_SEEN, SeenReleases, select_backups_around_upgrade
 
-#: What only records say. They can be wrong, so that a person may try such a backup.
+#: Obstacles that rest on records alone. Records can be wrong, so an operator may still try such a backup.
 _BY_RECORDS_ONLY = frozenset({DecryptionObstacle.NO_COPY, DecryptionObstacle.SEALED_FOR_OTHER_RELEASE})
 
 
 class RestoreObstacle(t.NamedTuple):
-    """Why a backup is not restored on a node."""
+    """The reason why a backup is not expected to restore on a node."""
 
     code: str
     why: str
 
 
 class SkippedBackup(t.NamedTuple):
-    """A newer backup that is not restored, and why."""
+    """A newer backup that was passed over, and the reason."""
 
     backup: Backup
     code: str
     why: str
-    is_untried: bool = False  # nothing but the failure of another backup speaks against it
+    is_untried: bool = False  # it was skipped only because another backup failed
 
 
-# -- does this node open this backup? ----------------------------------------------------------------------------------
+# -- can this node decrypt this backup? --------------------------------------------------------------------------------
 
 
 def _judge_decryption(backup: Backup, node: Node) -> DecryptionVerdict:
-    """Return whether a node opens a backup, by all that the store knows."""
+    """Return whether a node can decrypt a backup, according to the store's records."""
     targets = backup.sealed_for, backup.may_open_on, backup.opened_on, backup.failed_on
     return _judge_records(node.machine, node.release, backup.release, backup.is_damaged, targets)
 
@@ -60,7 +60,10 @@ def _judge_decryption(backup: Backup, node: Node) -> DecryptionVerdict:
 def _judge_records(
     machine: str, node_runs: str, made_by: str, is_damaged: bool, targets: tuple[frozenset[SealTarget], ...]
 ) -> DecryptionVerdict:
-    """Thousands of backups have the same records, and a plan asks about each of them many times."""
+    """Return the verdict for one set of records.
+
+    The result is cached because thousands of backups share the same records, and a plan checks each backup many times.
+    """
     sealed_for, may_open_on, opened_on, failed_on = targets
     target = SealTarget(machine, node_runs)
     evidence = DecryptionEvidence(
@@ -76,17 +79,17 @@ def _judge_records(
 
 
 def _list_sealed_releases(may_open_on: frozenset[SealTarget], machine: str) -> list[str]:
-    """Return the releases of the copies of the master key that a backup may have for a machine."""
+    """Return the DSM versions for which a backup may contain a master key copy for a machine."""
     return [target.release for target in may_open_on if target.machine == machine]
 
 
 def should_decrypt(backup: Backup, node: Node) -> bool:
-    """Return whether nothing rules out that a backup opens on a node."""
+    """Return whether a backup is expected to decrypt on a node, because no record rules it out."""
     return not _judge_decryption(backup, node).against
 
 
 def find_restore_obstacle(backup: Backup, node: Node) -> RestoreObstacle | None:
-    """Return why a backup should not open on a node, or None if it should."""
+    """Return why a backup is not expected to decrypt on a node, or None if it is."""
     against = _judge_decryption(backup, node).against
     if not against:
         return None
@@ -113,22 +116,25 @@ def _build_decryption_obstacle(node: Node) -> RestoreObstacle:
 
 
 def rate_decryption_certainty(backup: Backup, node: Node) -> Certainty:
-    """Return how sure it is that a backup opens on a node."""
+    """Return how certain it is that a backup decrypts on a node."""
     return _judge_decryption(backup, node).certainty
 
 
 def is_worth_a_try(backup: Backup, node: Node) -> bool:
-    """Return whether a backup is undamaged, has the release of a node, and has not failed to open there."""
+    """Return whether a backup is undamaged, matches a node's DSM version, and has not failed to decrypt there."""
     return _BY_RECORDS_ONLY.issuperset(_judge_decryption(backup, node).against)
 
 
 def surely_decrypts(backup: Backup, node: Node) -> bool:
-    """Return whether a backup was taken while the node was a member, or has opened there before."""
+    """Return whether a backup was taken while the node was a member, or has been decrypted there before."""
     return node.seal_target.is_in(backup.sealed_for) or node.seal_target.is_in(backup.opened_on)
 
 
 def find_golden_backup(backups: t.Iterable[Backup], node: Node, cluster: str) -> Backup | None:
-    """Return the newest backup of a cluster from when a node was a member, unless one failed to open there since."""
+    """Return the newest backup that a cluster took while a node was a member.
+
+    Return None if that backup or a later one has failed to decrypt on the node.
+    """
     target = node.seal_target
     trusted = [backup for backup in backups if not backup.suspect]
     for backup in reversed(trusted):
@@ -160,7 +166,10 @@ def find_golden_only_evidence(site: Site, node: Node) -> Backup | None:
 
 
 def list_backups_newest_first(site: Site) -> list[Backup]:
-    """Return the backups of all clusters that were production. Those of a later one count as newer."""
+    """Return the backups of all current and former production clusters, newest first.
+
+    Every backup of a later production cluster counts as newer than every backup of an earlier one.
+    """
     generation = {accepted.cluster: accepted.generation for accepted in site.accepted()}
     known = [backup for backup in site.backups if backup.cluster in generation]
     if len(generation) > 1:
@@ -215,7 +224,7 @@ def _choose_after_failure(candidates: t.Sequence[Backup], second_tries: t.Contai
 
 
 def _has_any_copy(site: Site, node: Node) -> bool:
-    """Return whether any backup may have a copy of the master key for a node. None has one for a spare node."""
+    """Return whether any backup may contain a master key copy for a node. This is false for a spare node."""
     distinct = {backup.may_open_on for backup in site.backups}
     return any(_list_sealed_releases(targets, node.machine) for targets in distinct)
 
@@ -254,10 +263,10 @@ def _is_failure_unexplained(backup: Backup, node: Node) -> bool:
 
 
 def choose_doubtful_backup(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None:
-    """Return the newest backup that could open against all records. They can be wrong, so a person may try.
+    """Return the newest backup that might decrypt if the records are wrong, for an operator who wants to try.
 
-    Those that did not open in an earlier run come later: the cause may have been an HSM that was not reachable.
-    Suspect ones come last.
+    Backups that failed in an earlier run come next, because the cause may have been an unreachable HSM. Suspect backups
+    come last.
     """
     untried = [backup for backup in _list_allowed_backups(site, choice) if backup.number not in choice.tried]
     target = node.seal_target
@@ -285,7 +294,10 @@ def may_try_backup(backup: Backup, node: Node, tried: int, limit: int) -> bool:
 def list_skipped_backups(
     site: Site, node: Node, chosen: int | None, choice: BackupChoice = NEWEST
 ) -> t.Iterator[SkippedBackup]:
-    """Yield the backups that are newer than the chosen one, newest first: another release or host may open them."""
+    """Yield the backups that are newer than the chosen one, newest first.
+
+    Another DSM version or another host may be able to decrypt them.
+    """
     for backup in list_backups_newest_first(site):
         if backup.number == chosen:
             return
@@ -303,7 +315,7 @@ def list_skipped_backups(
             yield SkippedBackup(backup, "KEY_DID_NOT_OPEN", why, is_untried=True)
 
 
-# -- does a recovery have the right one? -------------------------------------------------------------------------------
+# -- does a restored cluster have the right backup? --------------------------------------------------------------------
 
 
 def is_newer_backup(content: str, than: str, site: Site) -> bool:
@@ -323,17 +335,17 @@ def is_newer_backup(content: str, than: str, site: Site) -> bool:
 
 
 def has_another_backup(cluster: Cluster, choice: BackupChoice, site: Site) -> bool:
-    """Return whether a cluster is known to have other data than people ask for."""
+    """Return whether a cluster is known to hold data other than the backup that the operator requested."""
     if backup := site.find_backup_with(cluster.content):
         return not choice.allows(backup)
     if choice.content:
         return cluster.content != choice.content
-    # If the store no longer has the cluster's backup, a requested time cannot be checked against it.
+    # A cluster without a known backup cannot satisfy a requested time.
     return choice.is_given and not cluster.content
 
 
 def find_newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup | None:
-    """Return the newest delivery that the store lacks, if it is newer than a backup and people would want it."""
+    """Return the newest unshipped delivery that is newer than a backup and allowed by the operator's choice."""
     if choice.content:
         return None
     last_good = parse_utc_time(choice.before_time) if choice.before_time else math.inf
@@ -349,12 +361,15 @@ def find_newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Bac
 
 
 def decrypts_no_backup(node: Node, site: Site) -> bool:
-    """Return whether the store has backups, and none should open on a node. That is usual for a spare node."""
+    """Return whether the store has backups, but none is expected to decrypt on a node, as is usual for a spare node."""
     return bool(site.backups) and not any(should_decrypt(backup, node) for backup in site.backups)
 
 
 def can_be_restored_again(recovery: Cluster, node: Node, site: Site) -> bool:
-    """Return whether the store has a verified backup that is as new as a recovery, and surely opens on its node."""
+    """Return whether a restored cluster could be rebuilt on a node.
+
+    This requires a verified backup that is at least as new as the restored one, and is certain to decrypt there.
+    """
     for backup in list_backups_newest_first(site):
         is_good = bool(backup.verified) and not backup.suspect
         decrypts = surely_decrypts(backup, node) and is_worth_a_try(backup, node)
@@ -366,11 +381,11 @@ def can_be_restored_again(recovery: Cluster, node: Node, site: Site) -> bool:
     return False
 
 
-# -- which backups must stay? ------------------------------------------------------------------------------------------
+# -- which backups must be kept? ---------------------------------------------------------------------------------------
 
 
 def list_backups_to_keep(site: Site) -> list[Backup]:
-    """Return the backups that stay although they have expired."""
+    """Return the backups that must be kept even if they have expired."""
     return [backup for backup, _target in list_needed_backups(site)]
 
 
@@ -419,7 +434,7 @@ def _select_for_known_release(known: list[Backup], may_open: list[Backup], seen:
 
 
 def _select_per_master_key(newest: t.Sequence[Backup]) -> list[Backup]:
-    """Return the newest dependable backup, and the last one from before each rotation of the master key."""
+    """Return the newest dependable backup, and the last one before each master key rotation."""
     found = []
     for rotations in dict.fromkeys(backup.key_rotations for backup in newest):
         found += _select_dependable(backup for backup in newest if backup.key_rotations == rotations)
@@ -427,9 +442,10 @@ def _select_per_master_key(newest: t.Sequence[Backup]) -> list[Backup]:
 
 
 def _select_dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
-    """Return the first verified backup, and the first unread one if it comes before that: it may turn out damaged.
+    """Return the first verified backup, and the first unverified backup that precedes it.
 
-    If all are damaged, return the first, because it may be repaired.
+    Both are needed because the unverified backup may turn out to be damaged. If all candidates are damaged, return the
+    first, because it may be repairable.
     """
     first_by_verdict: dict[bool | None, Backup] = {}
     for backup in candidates:
@@ -444,13 +460,13 @@ def _select_dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
 def predict_stored_backups(
     stored: t.Sequence[Backup], new: t.Iterable[Backup], pruned: t.Container[str] = ()
 ) -> list[Backup]:
-    """Return new backups as the store will note them. Those that it has, or had, are not new."""
+    """Return new backups as the store will record them, omitting any that it already holds or has pruned."""
     known = list(stored)
     for backup in new:
         is_known = bool(backup.content) and any(backup.content == other.content for other in known)
         if is_known or backup.content in pruned:
             continue
-        # A sealed copy stays in the database until the key is rotated, so later backups have it, too.
+        # A sealed copy stays in the database until the master key is rotated, so later backups also contain it.
         earlier = [other.may_open_on for other in known if other.key_rotations == backup.key_rotations]
         number = max((other.number for other in known), default=0) + 1
         known.append(backup._replace(number=number, may_open_on=backup.sealed_for.union(*earlier)))

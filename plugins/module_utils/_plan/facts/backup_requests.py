@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parses and checks what people enter: the backup that they request, their own names, and times. Pure."""
+"""Parses and validates operator input: the requested backup, and times. No side effects."""
 
 from __future__ import annotations
 
@@ -18,27 +18,27 @@ from ..site import Backup, Site
 
 _BEFORE = re.compile(r"^before\s*:\s*(.*)$", re.IGNORECASE | re.DOTALL)
 _TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
-#: How to write a time. An example would be valid, and select the wrong backups if somebody pasted it.
+#: The time format shown in messages. A real example, if pasted, would be valid and select the wrong backups.
 TIME_FORM = "YYYY-MM-DDTHH:MM:SSZ"
 
 
 class BackupChoice(t.NamedTuple):
-    """Which backups may be restored. By default, any."""
+    """The backups that a run may restore. By default, all backups are allowed."""
 
-    too_late: frozenset[int] = frozenset()  # backups that may have corrupted data
-    before_time: str = ""  # the last good time in UTC, as people gave it
-    content: str = ""  # of the backup that people named, or its ID if the store lacks it
-    tried: frozenset[int] = frozenset()  # backups that this run has begun to restore
+    too_late: frozenset[int] = frozenset()  # backups that may contain corrupt data
+    before_time: str = ""  # the last good time that the operator specified, in UTC
+    content: str = ""  # the checksum of the backup chosen by ID, or that ID if it is not in the store
+    tried: frozenset[int] = frozenset()  # backups that this run has tried, or knows to have failed
     #: False for a role option in the inventory, which later runs must not present as the decision of an operator
     is_recorded: bool = True
 
     @property
     def is_given(self) -> bool:
-        """Whether people asked for anything but the newest backup."""
+        """Whether the operator requested anything other than the newest backup."""
         return bool(self.too_late or self.before_time or self.content)
 
     def allows(self, backup: Backup) -> bool:
-        """Return whether a backup is what people asked for."""
+        """Return whether a backup matches the operator's request."""
         if self.content:
             return backup.content == self.content
         # A last backup that the plan has yet to take has no ID, and will be later than the requested time.
@@ -52,11 +52,11 @@ NEWEST = BackupChoice()
 
 
 def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupChoice:
-    """Return which backups people want.
+    """Return the backup choice that a request describes.
 
-    :param wanted: ``latest``, the ID of a backup, or ``before:`` and a time
-    :param catalogue: ``backups`` as ``backup_info`` returns them
-    :raises Refused: the request is not understood, or neither the store nor a recovery has such a backup
+    :param wanted: ``latest``, a backup ID, or ``before:`` followed by a time
+    :param catalogue: the ``backups`` result of ``backup_info``
+    :raises Refused: the request is invalid, or the backup is neither in the store nor in a restored cluster
     """
     refuse_unless_accepted(check_backup_request(wanted), (), "Nothing was planned.")
     name = wanted.strip()
@@ -95,23 +95,23 @@ def _select_backups_since(moment: float, oldest_first: t.Sequence[Backup]) -> fr
 
 
 def index_backup_digests(catalogue: t.Iterable[Result]) -> dict[str, str]:
-    """Return the content of each published backup by its ID. One that was fetched again has two IDs."""
+    """Return the checksum of each published backup, keyed by ID. A backup that was fetched twice has two IDs."""
     return {str(entry["id"]): str(entry["digest"]) for entry in catalogue if entry["published"]}
 
 
 def describe_requested_time(wanted: str) -> list[str]:
-    """Return a sentence that says which time was understood, because people write it in many ways."""
+    """Return a note that repeats the requested time in UTC, so that the operator can check how it was read."""
     moment = _parse_before_time(wanted)
     return [f"Backups from before {moment:%Y-%m-%dT%H:%M:%SZ} were requested."] if moment else []
 
 
 def asks_for_older_backup(wanted: str) -> bool:
-    """Return whether a text has the form of a request for anything but the newest backup."""
+    """Return whether a request has the form of a backup ID or a ``before:`` time."""
     return bool(_BEFORE.match(wanted.strip()) or BACKUP_ID.match(wanted.strip()))
 
 
 def check_backup_request(wanted: str) -> list[Reason]:
-    """Return why a request is neither ``latest``, nor the ID of a backup, nor ``before:`` and a time."""
+    """Return the reasons to refuse a request that is not ``latest``, a backup ID or a valid ``before:`` time."""
     before = _BEFORE.match(wanted.strip())
     if before and not parse_zoned_time(before.group(1)):
         return Reasons.of(
@@ -130,7 +130,7 @@ def check_backup_request(wanted: str) -> list[Reason]:
 
 
 def check_rotation_time(rotated_at: str) -> list[Reason]:
-    """Return why the time of the last rotation of the master key cannot be used."""
+    """Return the reasons to refuse an invalid ``dsm_master_key_rotated_at``."""
     if not rotated_at or parse_zoned_time(rotated_at) is not None:
         return []
     return Reasons.of(
@@ -141,7 +141,7 @@ def check_rotation_time(rotated_at: str) -> list[Reason]:
 
 
 def parse_zoned_time(text: str) -> datetime.datetime | None:
-    """Convert a time with ``Z`` or an offset to UTC; None for anything else, because the time zone would be a guess."""
+    """Convert a time with ``Z`` or an offset to UTC. Return None for anything else, rather than assume a time zone."""
     match = _TIME.match(text.strip())
     if match is None:
         return None

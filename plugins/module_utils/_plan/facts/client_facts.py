@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells whether clients use a cluster now, and whether they can have reached it earlier. Pure.
+"""Determines whether clients are using a cluster, and whether they may have reached it earlier. No side effects.
 
-People lift isolations and change DNS by hand, so a note on a node is a hint. A time-out and a failed read tell nothing.
+Operators can remove isolation and change DNS manually, so a note on a node is only a hint. A timeout or a failed read
+proves nothing.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from .site_facts import serves_clients
 
 
 class ClientUse(enum.Enum):
-    """The answer to "Do clients use it now?"."""
+    """Whether clients are currently using a cluster."""
 
     YES = enum.auto()
     NO = enum.auto()
@@ -24,26 +25,26 @@ class ClientUse(enum.Enum):
 
 
 def judge_client_use(cluster: Cluster, site: Site) -> ClientUse:
-    """Return whether the service name leads to a cluster. Only what this run has seen gives yes or no."""
+    """Return whether the service name points to a cluster. Only this run's observations can give YES or NO."""
     seen = frozenset() if site.service_is_assumed else site.service
     if seen & cluster.members:
         return ClientUse.YES
-    # Beside the addresses of nodes, the name may have one that serves, and that is of no known node.
+    # The service name may also resolve to a responding address that belongs to no known node.
     has_another_address = not site.is_balanced and site.service_answers
     leads_elsewhere = site.served_elsewhere or (bool(seen) and not has_another_address)
-    # A load balancer would have found a cluster that works.
+    # If this operational cluster were behind the load balancer, the balancer would not report that it is down.
     is_not_behind_the_balancer = site.balancer_has_no_node and cluster.has_quorum
     return ClientUse.NO if leads_elsewhere or is_not_behind_the_balancer else ClientUse.UNKNOWN
 
 
 def is_seen_to_serve(host: str, site: Site) -> bool:
-    """Return whether this run has seen that clients use the cluster on a host, and no other."""
+    """Return whether this run has observed that clients are using only the cluster on a host."""
     cluster = site.cluster_on(host)
     return cluster is not None and serves_clients(cluster, site) and not site.service_is_assumed
 
 
 def explain_client_reach(cluster: Cluster, site: Site) -> str:
-    """Return why clients can have reached a cluster at some time. It is empty if it is seen to be still isolated."""
+    """Return why clients may have reached a cluster at any time, or "" if it is observed to be still isolated."""
     use = judge_client_use(cluster, site)
     if use is ClientUse.YES:
         return "the service name points to it"
@@ -58,9 +59,9 @@ def explain_client_reach(cluster: Cluster, site: Site) -> str:
 
 
 def never_had_clients(recovery: Cluster, site: Site) -> bool:
-    """Return whether no run has opened a recovery, and the isolation of each of its nodes is seen to hold.
+    """Return whether no run has redirected clients to a restored cluster, and all its nodes are verifiably isolated.
 
-    That isolation may let the store through, so this is not enough to wipe it without a last backup.
+    The isolation may let the store through, so this is not sufficient to wipe the cluster without a final backup.
     """
     if _find_sign_of_lifted_isolation(recovery, site) or judge_client_use(recovery, site) is not ClientUse.NO:
         return False
@@ -68,9 +69,10 @@ def never_had_clients(recovery: Cluster, site: Site) -> bool:
 
 
 def find_sign_of_use(cluster: Cluster, site: Site) -> str:
-    """Return a sign that clients use a cluster now, or "". This asks for more than :func:`explain_client_reach`.
+    """Return evidence that clients are using a cluster now, or "".
 
-    It is for what runs do by themselves, also at a site whose isolation lets the store through.
+    This requires stronger evidence than :func:`explain_client_reach`. It guards unattended actions, which must also
+    work at a site whose isolation lets the store through.
     """
     use = judge_client_use(cluster, site)
     if use is ClientUse.NO or not cluster.has_quorum:

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Facts that goals and rules derive from a request: what is given up or saved, and who leaves in a move. Pure."""
+"""Facts that depend on the goal: which clusters may be wiped, what is saved, and which nodes leave in a move.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -17,12 +20,15 @@ from .site_facts import can_serve_again, has_last_backup, is_former_production, 
 
 
 def is_given_up(goal: Goal, cluster: Cluster, site: Site) -> bool:
-    """Return whether the command says to wipe a cluster that this collection created: it cancels or starts over."""
+    """Return whether the command explicitly discards a cluster that this collection created.
+
+    The operator does this by aborting a recovery or by starting over.
+    """
     is_on_host = goal.host in site.nodes and site.nodes[goal.host].cluster == cluster.name
     if goal.kind == "abort":
         if cluster.stage in RECOVERING:
             return is_on_host or not goal.host
-        # A cancellation that was interrupted has made the replaced cluster production again.
+        # An interrupted abort may already have made the replaced cluster production again.
         is_named_production = is_on_host and (site.is_production(cluster) or was_taken_back(cluster, site))
         return cluster.stage is Stage.REHEARSAL or (bool(cluster.purpose) and is_named_production)
     if goal.traits.is_failover and goal.start_over and is_on_host:
@@ -31,19 +37,22 @@ def is_given_up(goal: Goal, cluster: Cluster, site: Site) -> bool:
 
 
 def is_said_not_to_decrypt(goal: Goal, cluster: Cluster) -> bool:
-    """Return whether a person says that the master key is why DSM does not start after a restore. No run can tell."""
+    """Return whether the operator confirms that DSM is failing to start because the master key did not decrypt.
+
+    A run cannot detect this cause itself.
+    """
     return cluster.stage is Stage.RESTORING and goal.accepts_for("KEY_DID_NOT_OPEN", cluster.name)
 
 
 def is_said_to_be_restored(goal: Goal, cluster: Cluster) -> bool:
-    """Return whether the operator confirms that a recovery was restored by hand."""
+    """Return whether the operator confirms that a cluster was restored manually."""
     return cluster.stage in NOT_RESTORED and goal.accepts_for("HALF_DONE", cluster.name)
 
 
 def explain_wipe_token(goal: Goal, host: str, site: Site) -> str:
-    """Return why clients can have written to the recovery that the wipe of a host would end, or "".
+    """Return why clients may have written to the cluster on a host, so that wiping it requires a token.
 
-    It is also empty if no word of a person can allow that wipe, or if this run has begun it.
+    Return "" if there is no such reason, if no override could allow the wipe, or if this run has already started it.
     """
     cluster = site.cluster_on(host)
     if not cluster or not cluster.purpose or cluster.name in goal.wiped:
@@ -52,16 +61,16 @@ def explain_wipe_token(goal: Goal, host: str, site: Site) -> str:
     if cluster.is_own and not has_met_clients:
         return ""
     if cluster.stage is Stage.REHEARSAL:
-        # Scheduled jobs clean up rehearsals, and cannot ask for a token without a reason.
+        # Scheduled jobs clean up rehearsals unattended, so a token is required only if there is a sign of use.
         may_have_data = bool(cluster.content) or cluster.has_failed
         return find_sign_of_use(cluster, site) if may_have_data else ""
     if cluster.has_failed and not cluster.restored_on and cluster.stage in RECOVERING:
-        return ""  # Its creation has failed, and DSM does not work there.
+        return ""  # Cluster creation failed, so DSM never ran there.
     return explain_client_reach(cluster, site) if _can_be_allowed(goal, host, cluster, site) else ""
 
 
 def _can_be_allowed(goal: Goal, host: str, recovery: Cluster, site: Site) -> bool:
-    """Return whether a person can allow this goal to wipe a host of a recovery."""
+    """Return whether an operator can authorise this goal to wipe a host of a restored cluster."""
     is_replaced = goal.traits.is_failover and recovery.stage in RECOVERING
     is_member = site.nodes[host].name in recovery.members
     is_stranded = is_member and site.is_production(recovery) and not recovery.has_quorum
@@ -69,12 +78,12 @@ def _can_be_allowed(goal: Goal, host: str, recovery: Cluster, site: Site) -> boo
 
 
 def choose_host_to_name(goal: Goal, host: str, site: Site) -> str:
-    """Return the host by which people know the cluster on a host: the one that they have confirmed, if it has it."""
+    """Return the host that identifies a cluster in messages: the confirmed host if it is in that cluster."""
     return goal.host if site.cluster_on(goal.host) == site.cluster_on(host) else host
 
 
 def can_take_last_backup(cluster: Cluster, site: Site) -> bool:
-    """Return whether a cluster can make a backup, and the store can keep it. It takes none of other clusters."""
+    """Return whether a restored or production cluster can take a final backup, and the store can record it."""
     descends_from_production = cluster.stage in (Stage.RESTORED, Stage.ACCEPTED)
     return (
         descends_from_production and cluster.has_quorum and site.can_record and "dsm_backup_now_argv" not in site.unset
@@ -86,9 +95,9 @@ def has_tried_last_backup(goal: Goal, cluster: Cluster) -> bool:
 
 
 def has_saved_all_writes(goal: Goal, cluster: Cluster, site: Site) -> bool:
-    """Return whether the store has all that clients wrote to a cluster.
+    """Return whether the store holds everything that clients wrote to a cluster.
 
-    The last backup of an earlier run only counts if the cluster cannot have served since.
+    A final backup from an earlier run counts only if the cluster cannot have served clients since then.
     """
     if not can_serve_again(cluster, site, goal.dead_nodes):
         return has_last_backup(cluster, site)
@@ -97,7 +106,7 @@ def has_saved_all_writes(goal: Goal, cluster: Cluster, site: Site) -> bool:
 
 
 def is_former_member(host: str, goal: Goal, site: Site) -> bool:
-    """Return whether a host is a member of a former production, unless this run gives that up."""
+    """Return whether a host is a member of a former production cluster that this command does not discard."""
     cluster = site.cluster_on(host)
     if not cluster or site.nodes[host].name not in cluster.members:
         return False
@@ -105,26 +114,26 @@ def is_former_member(host: str, goal: Goal, site: Site) -> bool:
 
 
 def holds_last_writes(host: str, goal: Goal, site: Site) -> bool:
-    """Return whether a host is such a member, and the store may lack what clients wrote there last."""
+    """Return whether a host is a member of a former production cluster whose latest writes may not be in the store."""
     cluster = site.cluster_on(host)
     return cluster is not None and is_former_member(host, goal, site) and not has_saved_all_writes(goal, cluster, site)
 
 
 def find_broken_member(goal: Goal, production: Cluster, site: Site) -> str:
-    """Return the member that people have named as broken, or "" if it has left."""
+    """Return the member that the operator specified as broken, or "" if it has already left the cluster."""
     others = production.members - goal.dead_nodes - {site.nodes[goal.host].name}
     return next((member for member in sorted(others) if may_be_same_node(member, goal.broken_node)), "")
 
 
 class MoveSides(t.NamedTuple):
-    """The present members of a production that moves."""
+    """The current members of production during a move, split into those that stay and those that leave."""
 
     staying: frozenset[str] = NONE
     leaving: frozenset[str] = NONE
 
     @property
     def are_equal(self) -> bool:
-        """Whether both sites have as many members, so that losing either one stops writes."""
+        """Whether both sites have the same number of members, so that losing either site would stop writes."""
         return 0 < len(self.staying) == len(self.leaving)
 
     @property
@@ -133,7 +142,10 @@ class MoveSides(t.NamedTuple):
 
 
 def find_move_sides(goal: Goal, site: Site) -> MoveSides:
-    """Return which members stay and which leave. Both are empty unless a production with a quorum moves."""
+    """Return which members stay and which leave.
+
+    Both sets are empty unless this is a move and production has a quorum.
+    """
     production = site.production_with_quorum() if goal.kind == "move" else None
     if not production:
         return MoveSides()
@@ -141,13 +153,13 @@ def find_move_sides(goal: Goal, site: Site) -> MoveSides:
 
 
 def split_members_for_move(hosts: t.Iterable[str], members: frozenset[str], site: Site) -> MoveSides:
-    """Return which of these members stay and which leave in a move to these hosts."""
+    """Split ``members`` into those that stay and those that leave when production moves to ``hosts``."""
     wanted = {site.nodes[host].name if host in site.nodes else host for host in hosts}
     return MoveSides(staying=members & wanted, leaving=members - wanted)
 
 
 def may_leave(goal: Goal, node: str, site: Site) -> bool:
-    """Return whether a person has named a node as one that leaves, by any of its names."""
+    """Return whether the operator has allowed a node to leave, under its node name or any inventory name."""
     if goal.may_leave is None:
         return True
     hosts = [host for host, other in site.nodes.items() if other.name == node]

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells whether the keys on a node exist elsewhere, too. What is in doubt counts as the last copy. Pure."""
+"""Determines whether the keys on a node also exist elsewhere. No side effects.
+
+If there is any doubt, the node's data is treated as the last copy.
+"""
 
 from __future__ import annotations
 
@@ -14,13 +17,16 @@ from ..site import UNACCEPTED, Backup, Cluster, Site, Stage
 from ..steps.host_steps import RESET
 from .client_facts import explain_client_reach
 
-#: Names in the staging directory of a node
+#: Patterns for the names in a node's staging directory
 _ANY_BACKUP = r"\d{8}-\d{8}T\d{6}Z"
 _UNFINISHED = rf"\.{_ANY_BACKUP}"
 
 
 def find_last_backup(goal: Goal, cluster: Cluster, site: Site) -> str:
-    """Return the ID of the last backup that this run has taken of a cluster, or "". An earlier one may lack keys."""
+    """Return the ID of the final backup that this run took of a cluster, or "".
+
+    A final backup from an earlier run does not count, because keys may have been created since.
+    """
     tries = [step for step in goal.last_backups if step.cluster == cluster.name]
     for backup in reversed(_list_good_backups(site)):
         is_of_this_run = any(backup.number > step.after_backup for step in tries)
@@ -30,7 +36,7 @@ def find_last_backup(goal: Goal, cluster: Cluster, site: Site) -> str:
 
 
 def has_nothing_new(cluster: Cluster, site: Site) -> bool:
-    """Return whether no client can have reached a cluster, and the store still has the backup of a recovery."""
+    """Return whether a cluster has no unique data: no client can have reached it, and its source still exists."""
     if cluster.stage not in UNACCEPTED or explain_client_reach(cluster, site):
         return False
     if cluster.stage is Stage.REHEARSAL or not cluster.content:
@@ -39,14 +45,17 @@ def has_nothing_new(cluster: Cluster, site: Site) -> bool:
 
 
 def is_copy_spare(last_backup: str, site: Site) -> bool:
-    """Return whether an expired copy of a database may go: production works, and its last backup is still there."""
+    """Return whether an expired database copy may be deleted.
+
+    Production must be operational. If the wiped cluster had a final backup, that backup must still be in the store.
+    """
     return site.production_with_quorum() is not None and (not last_backup or _is_stored(last_backup, site))
 
 
 def match_spare_backups(staged: t.Mapping[str, t.Any], wiped: Cluster | None, site: Site) -> list[str]:
     """Return regular expressions for the names of the staged backups that a wipe may delete.
 
-    :param staged: the note of the backup that was copied to the host last; empty if there is none
+    :param staged: the note about the backup most recently copied to the host, or an empty mapping
     """
     production = site.production_with_quorum()
     survivor = production.name if production and production != wiped else None
@@ -58,7 +67,7 @@ def match_spare_backups(staged: t.Mapping[str, t.Any], wiped: Cluster | None, si
 
 
 def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
-    """Return the warning for a site without SGX that is about to wipe members of a cluster with keys of its own."""
+    """Return the warning for a site without SGX that is about to wipe nodes whose cluster may hold unique keys."""
     wiped = {step.host for step in planned.steps if step.kind is RESET}
     hosts: set[str] = set()
     for cluster in site.clusters.values():

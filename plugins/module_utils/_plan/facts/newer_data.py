@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns the questions of the gate into a refusal, and says how to lose less. Pure.
+"""Turns the gate's verdict into a refusal or a warning, with advice on how to lose less data. No side effects.
 
-Whether clients may come is decided in :mod:`client_gate`. Only the advice here knows how backups are chosen.
+:mod:`client_gate` decides whether clients may be admitted. Only the advice in this file depends on backup selection.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ from .site_facts import serves_clients
 
 
 def find_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> UnapprovedLoss | None:
-    """Return the answer of the gate."""
+    """Return the data loss that needs confirmation under this command's backup choice, or None."""
     return find_unapproved_loss(recovery, site.nodes[host], read_given_up_time(goal, recovery, site), site)
 
 
@@ -52,7 +52,7 @@ def read_given_up_time(goal: Goal, recovery: Cluster, site: Site) -> float | Non
 
 
 def check_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal | None:
-    """Return the question that the gate has, if any."""
+    """Return the gate's refusal, or None if the gate is open."""
     loss = find_data_loss(goal, host, recovery, site)
     return build_loss_refusal(goal, host, recovery, loss, site) if loss else None
 
@@ -88,7 +88,7 @@ def _name_times_in_token(times: list[float]) -> list[str]:
 
 
 def check_restart_from_own_backup(goal: Goal, recovery: Cluster, site: Site) -> Refusal | None:
-    """Return the question whether a recovery gets its own data again, or the newer data that it has never had."""
+    """Return a refusal if newer data is available to a cluster that is about to be rebuilt from its own backup."""
     newer = [backup for backup in list_newer_backups(recovery, site) if _can_replace(backup, goal, recovery)]
     if not newer:
         return None
@@ -167,12 +167,12 @@ def _choose_headline(loss: UnapprovedLoss, site: Site) -> str:
 
 
 def omits_noted_choice(goal: Goal, recovery: Cluster) -> bool:
-    """Return whether a person has chosen the backup of a recovery, and this command chooses none."""
+    """Return whether an operator chose the restored backup earlier, but this command specifies no choice."""
     return recovery.backup_was_chosen and not goal.choice.is_given
 
 
 def check_rehearsal_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> str:
-    """Return why a rehearsal fails that had to take an older backup, or "" if that loses no more than the target."""
+    """Return the failure message for a rehearsal that fell back to an older backup and missed the RPO target, or ""."""
     site = _restrict_to_rehearsal_candidates(rehearsal, site)
     loss = find_data_loss(goal, goal.host, rehearsal._replace(passed_over=()), site)
     if not loss or not loss.newer:
@@ -203,7 +203,7 @@ def _restrict_to_rehearsal_candidates(rehearsal: Cluster, site: Site) -> Site:
     return site._replace(store=site.store._replace(backups=backups))
 
 
-# -- how to lose less --------------------------------------------------------------------------------------------------
+# -- advice on losing less data ----------------------------------------------------------------------------------------
 
 
 def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> Remedy:
@@ -221,12 +221,15 @@ def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: Unapprov
 
 
 def _list_unreadable_limits(site: Site) -> list[str]:
-    """Return the form of an option for each setting of the gate that cannot be read."""
+    """Return a command-line option template for each gate setting that is unreadable."""
     return [f"-e {name}=VALUE" for name, _reason in site.unreadable if name in SETTINGS]
 
 
 def offer_both_ways(chosen: str, to_newer_data: Remedy) -> Remedy:
-    """Return how to keep a choice, and how to drop it. Only people know whether later data is damaged."""
+    """Return a fix that explains both how to keep an earlier backup choice and how to drop it.
+
+    Only the operator knows whether the later data is corrupt.
+    """
     keep = build_offer("To keep that choice and lose all keys created since then, add", dsm_backup_id=chosen)
     first = (
         f"find out why that backup was chosen before you decide. {keep.text}. Alternatively, use newer data, which "
@@ -249,7 +252,7 @@ def _advise_looking_elsewhere(loss: UnapprovedLoss, site: Site) -> Remedy:
 
 
 def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: NewerData, site: Site) -> Remedy:
-    """Return how the best of the backups that are left is tried."""
+    """Return the fix that restores the best of the newer backups that are left to try."""
     production = site.production().cluster
     better = max(reversed(newer.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
     if better in site.in_other_store:
@@ -267,7 +270,10 @@ def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: New
 
 
 def _advise_on_other_cluster(backup: Backup, site: Site) -> Remedy:
-    """Return words without a command, which would lose all that clients have written to production."""
+    """Return advice about a backup from a cluster other than production.
+
+    There is deliberately no command to paste: it would lose everything that clients have written to production.
+    """
     how = f"start over with dsm_backup_id={backup.name}" if backup.name else "ship the backup and rerun"
     if is_of_unapproved_recovery(backup, site):
         condition = "only if clients were last using that restored cluster"
@@ -311,12 +317,12 @@ def _find_empty_host_for(backup: Backup, site: Site) -> str:
 
 
 def _is_simple_to_start_over(recovery: Cluster) -> bool:
-    """Return whether starting over meets neither the choice of a person nor a last backup of this recovery."""
+    """Return whether starting over involves neither an operator's backup choice nor possible client writes."""
     return recovery.stage is Stage.RESTORED and not recovery.backup_was_chosen and not recovery.was_opened
 
 
 def _describe_conditions(better: Backup, host: str, recovery: Cluster, newer: NewerData, site: Site) -> str:
-    """Return what people have to know before they name a backup. The gate has no question about a named one."""
+    """Return the caveats that an operator must read before choosing a backup by its ID, which bypasses the gate."""
     sentences = []
     if better != newer.newest:
         gap = format_gap(measure_backup_gap(better, newer.newest))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be true before a goal has any step: its hosts respond, and the request makes sense. Pure."""
+"""Rules that must hold before any step is planned: the hosts respond, and the request makes sense. No side effects."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from ..steps.recovery_steps import RESTORE
 
 
 def check_goal(goal: Goal, site: Site) -> list[Refusal]:
-    """Return the reasons of the first rule that has any. Each rule relies on those before it."""
+    """Return the refusals of the first rule that fails. Each rule assumes that the earlier rules hold."""
     rules = (
         hosts_respond,
         clients_have_come,
@@ -51,7 +51,7 @@ def check_goal(goal: Goal, site: Site) -> list[Refusal]:
 
 
 def hosts_respond(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """Each host that the goal names responds. Only a move goes on without those that people have given up."""
+    """Every host in the goal must be reachable. Only a move can continue without hosts that are declared dead."""
     named = {goal.host, goal.peer, *(set(goal.hosts) - goal.dead_nodes)} - {""}
     silent = named - site.nodes.keys()
     for host in sorted(silent):
@@ -64,7 +64,7 @@ def hosts_respond(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def _advise_on_silent_host(host: str, goal: Goal, site: Site) -> Remedy:
-    """Return how to go on while a host of the goal is silent. A recovery may have a quorum on other hosts."""
+    """Return the fix for an unreachable host. A restored cluster may still have a quorum on its other hosts."""
     recovery = find_current_recovery(site) if goal.kind == "open" else None
     if recovery and recovery.has_quorum and host in recovery.members:
         return Remedy(RemedyAction.START_OR_OPEN, host, site.hosts_with(recovery.name)[0])
@@ -76,7 +76,7 @@ def _advise_on_silent_host(host: str, goal: Goal, site: Site) -> Remedy:
 
 
 def _advise_on_silent_dr_node(host: str, goal: Goal, site: Site) -> Remedy:
-    """Return how a failover goes on whose host is silent. That may have been all there was of production."""
+    """Return the fix for a failover whose DR node is unreachable. That node may have been production's only member."""
     prepared = [
         name for name, node in site.nodes.items() if not node.cluster and choose_best_backup(site, node, goal.choice)
     ]
@@ -90,7 +90,10 @@ def _advise_on_silent_dr_node(host: str, goal: Goal, site: Site) -> Remedy:
 
 
 def clients_have_come(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """A run that nobody has approved only finishes a failover that serves clients. It may have been called off."""
+    """Without approval, a run may only finish a failover that is already serving clients.
+
+    Any other failover may have been cancelled.
+    """
     if goal.kind == "open" and goal.only_if_served and not goal.done and not is_seen_to_serve(goal.host, site):
         why = (
             f"cannot confirm that clients are using a cluster on {goal.host}, and client redirection has not been "
@@ -100,7 +103,10 @@ def clients_have_come(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def restore_is_still_there(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """Nobody else has wiped what this run has restored. That was a decision, and says nothing about the backup."""
+    """The cluster that this run restored must not have been wiped by someone else.
+
+    Such a wipe was a deliberate decision, not a sign of a bad backup, so the run must not try the next backup.
+    """
     if not goal.did(RESTORE, since=(RESET,)) or (goal.kind == "rehearse" and goal.rehearsal_ended):
         return
     cluster = site.cluster_on(goal.host)
@@ -113,10 +119,13 @@ def restore_is_still_there(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """A cancellation names a host of the recovery. One that was accepted can only give way to what it replaced."""
+    """An abort must specify a host of the recovery.
+
+    A recovery that has become production can be aborted only in favour of the cluster that it replaced.
+    """
     if goal.kind != "abort" or not goal.host:
         return
-    # The recovery that it named is gone by now, and another one stays.
+    # This run has already wiped the specified recovery, and must leave any other recovery alone.
     if goal.wiped and not site.nodes[goal.host].cluster:
         return
     cluster = site.cluster_on(goal.host)
@@ -132,19 +141,19 @@ def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def list_recovery_hosts(site: Site, stages: t.Container[Stage] = (Stage.RESTORED,)) -> list[str]:
-    """Return the hosts that have a recovery that nobody has accepted, by default a restored one."""
+    """Return the hosts whose cluster is in one of ``stages``: by default, restored but not yet production."""
     recoveries = {cluster.name for cluster in site.clusters.values() if cluster.stage in stages}
     return [host for host, node in site.nodes.items() if node.cluster in recoveries]
 
 
 def _list_taken_back_hosts(site: Site) -> list[str]:
-    """Return the hosts that still have an accepted recovery whose predecessor is production again."""
+    """Return the hosts that still hold an approved recovery, although its predecessor is production again."""
     taken_back = {cluster.name for cluster in site.clusters.values() if was_taken_back(cluster, site)}
     return [host for host, node in site.nodes.items() if node.cluster in taken_back]
 
 
 def _can_give_way(goal: Goal, accepted: Cluster, site: Site) -> bool:
-    """Return whether clients are not known to use an accepted recovery, and the cluster that it replaced runs."""
+    """Return whether an approved recovery can be undone: it is not seen in use, and its predecessor has a quorum."""
     is_used = bool(site.service & accepted.members) and not site.service_is_assumed
     return not is_used and is_given_up(goal, accepted, site) and find_replaced_production(accepted, site) is not None
 
@@ -166,9 +175,9 @@ def _refuse_cancelling_approved(host: str, accepted: Cluster, site: Site) -> Ref
 
 
 def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """No other recovery has become production since that on the host was restored, and works.
+    """No other recovery may have become an operational production cluster since this host was restored.
 
-    Two people may have begun at once. Nothing else that speaks against the later one matters then.
+    Two operators may have started failovers at the same time. Any other refusal of the later one is then irrelevant.
     """
     recovery = site.cluster_on(goal.host)
     production = site.production_with_quorum()
@@ -182,11 +191,11 @@ def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """A recovery that a repeated failover finds has the newest backup, or a chosen one. If not, people are told."""
+    """If a rerun finds a restored cluster, that cluster must have the newest backup or an explicitly chosen one."""
     recovery = site.cluster_on(goal.host)
     if goal.kind != "fail_over" or not recovery or recovery.stage is not Stage.RESTORED or goal.done:
         return
-    # People who ask for another backup are told what it takes to wipe the recovery.
+    # If the operator requests another backup, the wipe rules explain what is required.
     if goal.start_over or has_another_backup(recovery, goal.choice, site) or serves_clients(recovery, site):
         return
     loss = find_data_loss(goal, goal.host, recovery, site)
@@ -195,7 +204,7 @@ def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """Clients use the cluster that became production last, if the goal relies on that."""
+    """Clients must be using the most recent production cluster, if the goal relies on production."""
     if not goal.traits.relies_on_production and not goal.peer:
         return
     remedy = _advise_on_clients_elsewhere(site)
@@ -211,28 +220,31 @@ def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def _may_be_any_cluster(goal: Goal, production: Cluster) -> bool:
-    """Return whether a cluster only counts as production because it responds: it has no record, and no broken node."""
+    """Return whether a cluster counts as production only because it responds.
+
+    It is not recorded as production, and the broken node is not among its members.
+    """
     has_the_broken_node = any(may_be_same_node(member, goal.broken_node) for member in production.members)
     return not production.generation and not has_the_broken_node and not goal.done
 
 
 def _advise_on_clients_elsewhere(site: Site) -> Remedy | None:
-    """Return how to go on if clients use another cluster than production, or may do so."""
+    """Return the fix if clients are, or may be, using a cluster other than production. Otherwise, return None."""
     production = site.production()
     if used := _find_serving_host(site):
         return None if site.nodes[used].cluster == production.cluster else Remedy(RemedyAction.DECLARE, used)
 
-    # A failover can be interrupted after the new production was accepted, and before clients are led there.
+    # A failover may have been interrupted between approving the new production cluster and redirecting clients.
     hosts = site.hosts_with(production.cluster)
     if any(site.nodes[host].isolated for host in hosts):
         return Remedy(RemedyAction.OPEN, hosts[0])
 
-    # Behind a load balancer, people may have led clients to a recovery by hand.
+    # An operator may have manually pointed a load balancer to a restored cluster.
     a_recovery_runs = any(cluster.has_quorum and cluster.stage is Stage.RESTORED for cluster in site.clusters.values())
     if site.service_answers and a_recovery_runs and not site.production_with_quorum():
         return Remedy(RemedyAction.FIND_CLIENTS)
 
-    # Guests belong to production, but only a cluster with a quorum lists them.
+    # DR nodes that are being prepared belong to production, but only a cluster with a quorum can list them.
     unlisted = set() if site.production_with_quorum() else {site.nodes[host].name for host in hosts}
     if site.service <= production.members | unlisted or not production.members:
         return None
@@ -240,14 +252,14 @@ def _advise_on_clients_elsewhere(site: Site) -> Remedy | None:
     empty = {node.name for node in site.nodes.values() if not node.cluster}
     if working and site.service <= empty:
         return Remedy(RemedyAction.LEAD_TO_MEMBERS, join_names(working.up), join_names(site.service))
-    # A recovery that clients found and that does not work is no reason to leave them there.
+    # If the service name points to a known cluster that is not operational, clients should return to production.
     if hosts and site.service <= _list_known_nodes(site):
         return Remedy(RemedyAction.OPEN, hosts[0])
     return Remedy(RemedyAction.FIND_CLIENTS, join_names(site.service))
 
 
 def _find_serving_host(site: Site) -> str:
-    """Return a host of the cluster that clients use, if possible one that they reach. It is empty if there is none."""
+    """Return a host of the cluster that clients use, preferably one that the service name points to, or ""."""
     for host in sorted(site.nodes, key=lambda name: site.nodes[name].name not in site.service):
         cluster = site.cluster_on(host)
         if cluster and serves_clients(cluster, site):
@@ -256,13 +268,13 @@ def _find_serving_host(site: Site) -> str:
 
 
 def _list_known_nodes(site: Site) -> set[str]:
-    """Return the nodes that respond, and those that were members of any production."""
+    """Return the nodes that are responding, and the members of all current and former production clusters."""
     responding = {node.name for node in site.nodes.values()}
     return responding.union(*(accepted.members for accepted in site.accepted()))
 
 
 def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """No host of the goal has the name of another living member. It would be taken for that member."""
+    """No host in the goal may have the name of another running member, because it would be mistaken for that member."""
     production = site.production_with_quorum()
     for host in (goal.host, *goal.hosts):
         node = site.nodes.get(host)
@@ -280,7 +292,7 @@ def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """A person has named each node that a move wipes, and three machines stay."""
+    """The operator must confirm every node that a move wipes, and at least three nodes must remain."""
     leaving = find_move_sides(goal, site).leaving
     if not leaving:
         return
@@ -310,7 +322,7 @@ def _check_move_confirmation(goal: Goal, staying: set[str], leaving: frozenset[s
 
 
 def replacement_keeps_the_size(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """Three members remain if the new node of a replacement is a member already, and so adds none."""
+    """At least three members must remain if the replacement node is already a member, and therefore adds no node."""
     production = site.production_with_quorum()
     if goal.kind != "replace" or not production or goal.done:
         return

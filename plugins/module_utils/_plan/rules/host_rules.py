@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be true before a run changes a host: it is the right one, and production can do without it. Pure."""
+"""Rules that must hold before a host is changed: it is the right host, and it can be spared. No side effects."""
 
 from __future__ import annotations
 
@@ -21,32 +21,38 @@ _FIND_OUT_WHY = build_remedy(f"find out why: {format_command('cluster_status')}"
 
 
 def is_the_right_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host has the serial number and the address that the inventory says."""
+    """The host's serial number and address must match the inventory."""
     yield from build_module_refusals(step.host, site.nodes[step.host].inventory.identity_problems)
 
 
 def has_the_expected_hostname(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host calls itself as the inventory or its cluster does. No module creates or wipes a cluster otherwise."""
+    """The host name must match the inventory or the cluster.
+
+    Otherwise, the modules refuse to create or wipe a cluster.
+    """
     node = site.nodes[step.host]
     if normalise_name(node.hostname) != node.name:
         yield from build_module_refusals(step.host, check_hostname(step.host, node.inventory.node, node.hostname))
 
 
 def would_be_found_as_member(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The run knows under which name the host appears in the cluster. A join needs no more, and overlooks a domain."""
+    """The run must know the name under which the host will appear in the cluster. The domain is ignored for a join."""
     node = site.nodes[step.host]
     if not node.inventory.node and not may_be_same_node(node.name, node.hostname):
         yield from has_the_expected_hostname(goal, step, site)
 
 
 def commands_are_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The commands of the step name no other host, and its task files can run. A command acts on the host it names."""
+    """The step's commands must not refer to another host, and its task files must be usable.
+
+    A command that refers to another host would act on that host instead.
+    """
     problems = site.nodes[step.host].inventory.command_problems
     yield from build_module_refusals(step.host, [reason for name, reason in problems if name in step.kind.needs])
 
 
 def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The config.yaml comes from a member of production. Any other host may have any file, so a person decides."""
+    """The config.yaml must come from a production member. A file from any other host needs the operator's approval."""
     if site.nodes[step.source].cluster == site.production().cluster:
         return
     path = site.nodes[step.host].inventory.config_path
@@ -56,7 +62,7 @@ def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
 
 
 def can_be_spared_for_a_rehearsal(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Production has a quorum while a rehearsal occupies the DR node. Cleaning up is always allowed."""
+    """Production must have a quorum while a rehearsal occupies the DR node. Cleaning up is always allowed."""
     if goal.kind != "rehearse" or goal.rehearsal_ended or site.production_with_quorum():
         return
     production = site.production_cluster()
@@ -73,11 +79,11 @@ def can_be_spared_for_a_rehearsal(goal: Goal, step: Step, site: Site) -> t.Itera
 
 
 def can_be_spared_for_a_test(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Production seems to run while ``test_dr_node`` occupies the DR node."""
+    """Production must appear to be running while ``test_dr_node`` occupies the DR node."""
     if goal.kind != "test_node":
         return
     production = site.production_cluster()
-    # On the first day, people may not have set yet what it takes to ask its API.
+    # During initial setup, the settings needed to query production's API may still be missing.
     if production and (production.has_quorum or production.certificate_problem or production.misfits):
         return
     why = f"cannot confirm that production is operational, so {step.host} may be needed for a failover"

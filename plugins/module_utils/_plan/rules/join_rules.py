@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be true before a node joins a cluster. Pure."""
+"""Rules that must hold before a node joins a cluster. No side effects."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ from .shared_refusals import (
     refuse_untrusted_certificate,
 )
 
-#: What module ``cluster_join`` says about a host that has a cluster. A plan wipes such a host first.
+#: The codes that ``cluster_join`` reports for a host that already has a cluster. A plan wipes such a host first.
 _HAS_A_CLUSTER = ("LEFTOVER", "FOREIGN_MEMBER", "MEMBERSHIP_UNKNOWN")
 
 
 def cluster_has_quorum(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The cluster of the step is known, and has a quorum. Without one, nothing can be changed there."""
+    """The step's cluster must be known and have a quorum. Without a quorum, it cannot be changed."""
     cluster = site.clusters.get(step.cluster)
     if cluster and cluster.has_quorum and not cluster.certificate_problem:
         return
@@ -52,7 +52,10 @@ def cluster_has_quorum(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 
 
 def _refuse_other_without_quorum(name: str, cluster: Cluster | None) -> Refusal:
-    """Return the refusal for a cluster that is not production. Once it has started, it may serve beside production."""
+    """Return the refusal for a non-production cluster without a quorum.
+
+    Once started, that cluster could serve clients alongside production.
+    """
     if not cluster:
         remedy = Remedy(RemedyAction.ABORT)
     elif cluster.missing:
@@ -64,7 +67,7 @@ def _refuse_other_without_quorum(name: str, cluster: Cluster | None) -> Refusal:
 
 
 def _refuse_production_without_quorum(cluster: Cluster | None, site: Site) -> Refusal:
-    """Return what is known about a production without a quorum. ``cluster`` is None if none of its nodes responds."""
+    """Return the refusal for a production cluster without a quorum. ``cluster`` is None if no node is responding."""
     production = site.production()
     members = join_names(production.members)
     responding = join_names(site.api_responds & production.members)
@@ -91,14 +94,14 @@ def _describe_lost_majority(name: str, members: str, cluster: Cluster | None) ->
 
 
 def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """No member of the cluster is down, unless people have given it up. DSM lets nobody join meanwhile."""
+    """Every member must be up or declared dead. DSM does not allow a join while a member is down."""
     if down := _list_awaited_members(goal, step, site):
         why = f"the cluster reports {join_names(down)} as down"
         yield Refusal("OTHER_NODE_DOWN", step.cluster, why, _advise_on_down_members(down, goal, site))
 
 
 def _advise_on_down_members(down: frozenset[str], goal: Goal, site: Site) -> Remedy:
-    """Return what helps members that are down. Only those that do not respond need to be started."""
+    """Return the fix for members that are down. Only unreachable members need to be started."""
     responding = {host: node for host, node in site.nodes.items() if node.name in down}
     empty = [host for host, node in responding.items() if not node.cluster and not node.is_joining]
     if empty and goal.kind != "replace":
@@ -109,24 +112,27 @@ def _advise_on_down_members(down: frozenset[str], goal: Goal, site: Site) -> Rem
 
 
 def _list_awaited_members(goal: Goal, step: Step, site: Site) -> frozenset[str]:
-    """Return the members that are down in a cluster with a quorum, and that a run waits for."""
+    """Return the down members that must come back before a cluster with a quorum can accept a join."""
     cluster = site.clusters.get(step.cluster)
     if not cluster or not cluster.has_quorum or cluster.certificate_problem:
         return NONE
     if goal.kind == "expand" and not goal.peer:
-        return NONE  # A recovery that has lost a node needs another one all the more.
+        return NONE  # A restored cluster that has lost a node urgently needs another one.
     return _list_down_members(cluster, step, site) - goal.dead_nodes
 
 
 def _list_down_members(cluster: Cluster, step: Step, site: Site) -> frozenset[str]:
-    """Return the members that are down. The host of a step that finishes its join is not up yet."""
+    """Return the members that are down, excluding the host whose unfinished join this step completes."""
     node = site.nodes.get(step.host)
     arriving = {node.name} if node and node.is_joining else NONE
     return cluster.members - cluster.up - arriving
 
 
 def majority_needs_no_guest(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """While members are dead, the others are a majority even with a guest in the count. Else it could never leave."""
+    """If members are dead, the others must still form a majority once the joining DR node is counted.
+
+    Otherwise, the DR node could never be removed again.
+    """
     cluster = site.clusters.get(step.cluster)
     if not cluster or not cluster.has_quorum or cluster.certificate_problem or _list_awaited_members(goal, step, site):
         return
@@ -138,7 +144,7 @@ def majority_needs_no_guest(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
 
 
 def one_change_at_a_time(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """No other node is joining or leaving. Two changes at once can lose data."""
+    """No other node may be joining or leaving. Two simultaneous membership changes can lose data."""
     cluster = site.clusters.get(step.cluster)
     changing = join_names(cluster.changing - {site.nodes[step.host].name}) if cluster else ""
     if changing:
@@ -149,7 +155,7 @@ def one_change_at_a_time(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
 
 
 def can_leave_again(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Production has the number of members that people require it to keep when a guest leaves."""
+    """Production must still have its required minimum number of members when the DR node leaves again."""
     cluster = site.clusters.get(step.cluster)
     if not cluster or not cluster.has_quorum:
         return
@@ -163,13 +169,13 @@ def can_leave_again(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def host_can_join(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host has found nothing against a join. One that fails may leave it half-way."""
+    """The host's own checks must have found no obstacle. A failed join can leave it partly joined."""
     problems = site.nodes[step.host].join_problems
     yield from build_module_refusals(step.host, [reason for reason in problems if reason.code not in _HAS_A_CLUSTER])
 
 
 def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host has the DSM release of the cluster. A copy of the master key is sealed for one release."""
+    """The host must run the same DSM version as the cluster, because a master key copy is sealed for one version."""
     cluster = site.clusters.get(step.cluster)
     node = site.nodes[step.host]
     release = node.release
@@ -184,19 +190,22 @@ def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def guest_has_same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host that is being prepared has the DSM release of production. It may only tell that once it has joined."""
+    """The DR node being prepared must run production's DSM version. It may report its version only after joining."""
     if goal.kind == "prepare":
         yield from same_release(goal, step._replace(host=goal.host), site)
 
 
 def _stays_in_production(goal: Goal, step: Step, cluster: Cluster, site: Site) -> bool:
-    """Return whether a node joins production for good. After a failover, that needs more nodes too urgently to ask."""
+    """Return whether a node is joining production permanently.
+
+    Expansion after a failover is excluded, because it is too urgent to wait for confirmation.
+    """
     grows_after_a_failover = goal.kind == "expand" and bool(cluster.purpose)
     return step.kind.name == "join" and site.is_production(cluster) and not grows_after_a_failover
 
 
 def _was_seen_before_its_wipe(node: Node, cluster: Cluster, site: Site) -> bool:
-    """Return whether a machine had the release of the cluster when the move began. An empty one does not tell."""
+    """Return whether a machine ran the cluster's DSM version when the move began. A wiped host reports no version."""
     seen = site.move.machines if site.move else ()
     return any(
         machine == node.machine and versions.is_same_release(cluster.release, release) for machine, release in seen
@@ -204,7 +213,10 @@ def _was_seen_before_its_wipe(node: Node, cluster: Cluster, site: Site) -> bool:
 
 
 def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host has a usable data centre label if the members have labels. Otherwise no data centre can go on alone."""
+    """If the members have data centre labels, the host must have a valid label too.
+
+    Otherwise, no data centre could continue to operate on its own.
+    """
     cluster = site.clusters.get(step.cluster)
     labels = cluster.datacenters - {""} if cluster else NONE
     if not labels:
@@ -220,7 +232,7 @@ def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def peer_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host that people name as the peer is neither in a rehearsal nor a guest. Both end soon."""
+    """The specified peer must not be in a rehearsal or be a temporary member, because both states end soon."""
     cluster = site.clusters.get(step.cluster)
     if not cluster or not goal.peer:
         return
@@ -233,7 +245,10 @@ def peer_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def move_has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The store has a recent backup before the first join of a move. If that goes wrong, nothing else is left."""
+    """The store must hold a recent backup before a move's first join.
+
+    It is the only fallback if the move goes wrong.
+    """
     members = find_move_sides(goal, site)
     has_begun = goal.did(step.kind) or members.are_equal
     if not members.leaving or has_begun or not site.store:

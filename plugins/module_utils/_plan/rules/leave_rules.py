@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be true before a member is removed from its cluster. Pure."""
+"""Rules that must hold before a member is removed from its cluster. No side effects."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ from ..site import Site
 
 
 def clients_keep_a_node(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The service name leads to another node, too."""
+    """The departing node must not be the only node that the service name points to."""
     if site.service == {step.node}:
         why = f"the service name points only to {step.node}"
         yield Refusal("SERVICE_LEADS_HERE", step.node, why, Remedy(RemedyAction.LEAD_TO_ANOTHER, step.node))
 
 
 def majority_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The cluster has a quorum, and a majority of its members is up before and after the removal."""
+    """The cluster must have a quorum, and a majority of its members must be up both before and after the removal."""
     cluster = site.clusters[step.cluster]
     remaining = cluster.members - {step.node}
     up = remaining & cluster.up
@@ -38,7 +38,10 @@ def majority_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Three members remain when a running one leaves. Fewer do not survive the loss of one."""
+    """At least three members must remain when a running member leaves.
+
+    A smaller cluster cannot survive a node failure.
+    """
     cluster = site.clusters[step.cluster]
     remaining = cluster.permanent_members - {step.node}
     if step.node in cluster.up - cluster.guests and len(remaining) < ENOUGH:
@@ -47,12 +50,12 @@ def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def replacement_is_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A member is not replaced by another member that is down."""
+    """A member must not be replaced by another member that is down."""
     replacement = site.nodes.get(goal.host)
     if goal.kind != "replace" or not replacement:
         return
     cluster = site.clusters[step.cluster]
-    # A node that was wiped, or whose join is unfinished, is listed as down until a later step has joined it.
+    # A wiped or partly joined node is listed as down until a later step completes its join.
     has_joined = replacement.cluster == cluster.name and not cluster.is_joined_by(replacement)
     if has_joined and replacement.name in cluster.members - cluster.up:
         why = f"{goal.host} cannot replace {step.node}, because DSM is down on {goal.host}"
@@ -60,7 +63,7 @@ def replacement_is_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 
 
 def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """More than half of the copies that each keyspace names live afterwards, even if nothing adapts that number."""
+    """A majority of each keyspace's configured replicas must remain, even if the replica count is not adjusted."""
     cluster = site.clusters[step.cluster]
     copies = cluster.copies
     if not copies:
@@ -69,7 +72,8 @@ def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             yield Refusal("COPIES_UNKNOWN", cluster.name, why, Remedy(RemedyAction.ASK_DATABASE_AGAIN), DATA_LOSS)
         return
     remaining = cluster.up - {step.node}
-    # A single node only depends on its guest if DSM adapts the number, which it then does again.
+    # A single node depends on the temporary DR node only if DSM adjusts the replica count automatically. DSM will then
+    # also adjust it after the removal.
     if len(remaining) == 1 and step.node in cluster.guests:
         return
     for keyspace in copies.keyspaces:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be true before a cluster is created on a DR node, and before a backup is restored into it. Pure."""
+"""Rules that must hold before a cluster is created on a DR node, or a backup is restored into it. No side effects."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .store_rules import store_responds
 
 
 def no_cluster_lists_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """No cluster that runs lists the host as its member. Its nodes would talk to the cluster that is created there."""
+    """No running cluster may list the host as a member, because its nodes would connect to the new cluster."""
     node = site.nodes[step.host]
     for cluster in site.clusters.values():
         others = {site.nodes[host].name for host in site.hosts_with(cluster.name)} - {node.name}
@@ -38,7 +38,7 @@ def no_cluster_lists_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusa
 
 
 def can_start(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The run could see the cluster start, and enough of its hosts are up for that."""
+    """The cluster's API certificate must be trusted, and enough of its hosts must be up for it to start."""
     cluster = site.clusters[step.cluster]
     if cluster.certificate_problem:
         yield refuse_untrusted_certificate(cluster)
@@ -50,14 +50,14 @@ def can_start(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def restore_is_meant(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """People have asked for a restore, and not only for opening a recovery that is there."""
+    """The operator must have requested a restore, not just client redirection to an existing restored cluster."""
     if not goal.may_restore:
         why = f"{step.host} has no restored cluster to redirect clients to"
         yield Refusal("NOT_RESTORED", step.host, why, Remedy(RemedyAction.FAIL_OVER, step.host))
 
 
 def nobody_uses_the_cluster(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Nothing shows that clients use the cluster that an earlier run has left. People may have restored it by hand."""
+    """A cluster left by an earlier run must show no sign of client use. It may have been restored manually."""
     cluster = site.cluster_on(step.host)
     if not cluster or cluster.is_own:
         return
@@ -75,7 +75,7 @@ def nobody_uses_the_cluster(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
 
 
 def firewall_holds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The rules that isolate the host are in its firewall. Without them, production's keys would be served."""
+    """The host's isolation rules must be loaded in its firewall, or it would expose production's keys to clients."""
     if site.nodes[step.host].firewall == "broken":
         why = f"the isolation rules are missing from the firewall on {step.host}"
         remedy = build_remedy(f"reload the rules on {step.host}: sudo systemctl restart kmsops-isolation")
@@ -84,7 +84,7 @@ def firewall_holds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """No cluster responds that has replaced production already. A backup lacks what clients wrote to it."""
+    """No cluster that has already replaced production may be responding. A backup would lack its latest writes."""
     if goal.kind != "fail_over" or not goal.inventory_is_outdated:
         return
     responding = join_names(site.api_responds & site.production().members)
@@ -95,7 +95,7 @@ def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
 
 def backup_is_at_hand(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The store responds, or has copied the backup of a failover to the host before it was lost."""
+    """The store must be reachable, unless this is a failover and the backup has already been copied to the host."""
     backup = site.find_numbered_backup(step.backup)
     is_on_the_host = goal.traits.is_failover and backup is not None and backup.staged_on == step.host
     if not is_on_the_host:
@@ -103,7 +103,10 @@ def backup_is_at_hand(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 
 
 def backup_should_decrypt(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """By the records, the master key of the backup opens on the host. They can be wrong, so people may try anyway."""
+    """The records must show that the backup can be decrypted on the host.
+
+    Records can be wrong, so the operator may override this rule and try anyway.
+    """
     node = site.nodes[step.host]
     cluster = site.cluster_on(step.host)
     interrupted = cluster.restoring if cluster else ""
@@ -121,7 +124,7 @@ def backup_should_decrypt(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     if not backup:
         yield Refusal("NO_BACKUP", step.host, why, remedy)
     elif backup.suspect:
-        # Whoever doubts the records risks only time. This backup may be somebody else's.
+        # Overriding the records risks only time, but a suspect backup may be foreign, so the token names it.
         why += f". The run can try {backup.name}, which is suspect: {backup.suspect}"
         yield Refusal("NO_BACKUP", step.host, why, remedy, DELAY, seen=(backup.name,))
     else:
@@ -129,7 +132,7 @@ def backup_should_decrypt(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
 
 def _explain_no_usable_backup(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]:
-    """Return why none of the backups that people allow should open on a host, and what helps."""
+    """Return why none of the allowed backups is expected to decrypt on the host, and the fix."""
     host = step.host
     node = site.nodes[host]
     named = site.find_backup_with(goal.choice.content)
@@ -169,7 +172,7 @@ def _explain_no_usable_backup(goal: Goal, step: Step, site: Site) -> tuple[str, 
 
 
 def _find_other_host(host: str, site: Site) -> str:
-    """Return another empty host on which a backup should decrypt, or ""."""
+    """Return another empty host on which a backup is expected to decrypt, or ""."""
     empty = (
         name
         for name, node in site.nodes.items()
@@ -179,7 +182,7 @@ def _find_other_host(host: str, site: Site) -> str:
 
 
 def _find_last_sealed_release(node: Node, site: Site) -> str | None:
-    """Return the release for which the master key was last sealed on the machine of a node, or None if it never was."""
+    """Return the DSM version for which the master key was last sealed on a node's machine, or None if it never was."""
     for backup in reversed(site.backups):
         releases = [target.release for target in backup.sealed_for if target.machine == node.machine]
         if releases:
@@ -188,11 +191,14 @@ def _find_last_sealed_release(node: Node, site: Site) -> str | None:
 
 
 def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The run is asked for a backup if an unfinished failover was. The newest one may have the corrupted data."""
+    """If an unfinished failover specified a backup, this run must also specify one.
+
+    The newest backup may contain the corrupt data that the earlier choice was meant to avoid.
+    """
     node = site.nodes[step.host]
     requested, person, time = node.requested_backup, node.requested_by, node.requested_at
     if not requested and site.store and site.store.last_good_time:
-        # The DR node that was asked for that time may be lost.
+        # The DR node that recorded the choice may have been lost.
         requested = f"before:{site.store.last_good_time}"
         person, time = site.store.recovery_begun_by, site.store.recovery_begun_at
     cluster = site.cluster_on(step.host)
@@ -208,7 +214,10 @@ def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def old_data_gets_no_new_date(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A recovery that lacks newer data is not wiped for its own backup. The gate would take that data for new."""
+    """A cluster that is missing newer data must not be rebuilt from its own backup without confirmation.
+
+    That backup has a recent date, so the gate would mistake its old data for new data.
+    """
     recovery = site.cluster_on(step.host)
     if not recovery or not goal.traits.is_failover:
         return
@@ -220,7 +229,7 @@ def old_data_gets_no_new_date(goal: Goal, step: Step, site: Site) -> t.Iterator[
 
 
 def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The run has tried fewer backups than people allow. Each one takes a whole restore."""
+    """The run must not exceed the allowed number of attempts. Each attempt takes a full restore."""
     backup = site.find_numbered_backup(step.backup)
     others_tried = len(goal.choice.tried - {step.backup})
     if backup and not may_try_backup(backup, site.nodes[step.host], others_tried, goal.max_tries):
@@ -232,7 +241,7 @@ def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def host_can_restore(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host has the secrets that the restore needs, and room for the backup. Otherwise it would stop half-way."""
+    """The host must have the required secrets and enough space for the backup, or the restore would fail part-way."""
     node = site.nodes[step.host]
     yield from build_module_refusals(step.host, node.restore_problems)
     backup = site.find_numbered_backup(step.backup)
@@ -246,7 +255,10 @@ def host_can_restore(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def host_has_restored(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Keys are checked on the host that restored them, if that is up. Only there do they prove that a backup opens."""
+    """Keys must be checked on the host that restored them, if it is up.
+
+    Only a check on that host proves that it can decrypt the backup.
+    """
     cluster = site.cluster_on(step.host)
     if not cluster or cluster.restored_on not in site.nodes:
         return

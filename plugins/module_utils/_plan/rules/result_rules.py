@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What a run must have observed before it ends well, although its goal has no step that could bring that about. Pure.
+"""Rules that must hold before a run reports success, although no step can bring them about. No side effects.
 
-All else that a goal claims is read back by the goal itself: it names a step until the site shows the effect.
+Each goal verifies all its other results itself: it keeps planning a step until the site shows that step's effect.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ from .setup_rules import goes_without_backups
 
 
 def check_result(goal: Goal, site: Site) -> list[Refusal]:
-    """Return why a goal is not reached on a site for which it has no step."""
+    """Return the reasons why a goal has not been reached, although it has no steps left."""
     rules = (first_backup_is_stored, declaration_is_recorded, new_members_are_up)
     return [refusal for rule in rules for refusal in rule(goal, site)]
 
 
 def first_backup_is_stored(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """The store has a backup of the cluster that has got the clients, unless a person goes without backups."""
+    """The store must hold a backup of the new production cluster, unless the operator has waived backups."""
     cluster = site.cluster_on(goal.host)
     if goal.kind != "open" or not cluster or not goal.accepted_by_person:
         return
@@ -36,14 +36,14 @@ def first_backup_is_stored(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def declaration_is_recorded(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """The event log has the production that a person declares. Otherwise a failover would restore another one."""
+    """The event log must list the declared production cluster, or a failover would restore another cluster's backup."""
     is_recorded = site.store is not None and not site.store.has_missed(site.production().cluster)
     if goal.kind == "declare" and not is_recorded:
         yield _refuse_for_the_store("cannot confirm that the event log lists this cluster as production", site)
 
 
 def new_members_are_up(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """DSM runs on each host that a replacement or a move wants as a member, once it has joined."""
+    """DSM must be running on every host that has joined during a replacement or a move."""
     production = site.production_with_quorum()
     if not goal.traits.exchanges_members or not production:
         return
@@ -54,9 +54,9 @@ def new_members_are_up(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def check_expanded_size(goal: Goal, site: Site) -> list[Refusal]:
-    """Return why an expansion may not end here, unless that is accepted.
+    """Return a refusal if an expansion has left the cluster too small, unless the operator has overridden it.
 
-    No plan has this refusal: each is about one host, and the next host may still join.
+    This check is not part of any plan, because each plan covers one host and another host may still join.
     """
     cluster = find_current_recovery(site) if goal.kind == "expand" and not goal.peer else None
     if not cluster or goal.only_checks or len(cluster.up) >= goal.wanted_size:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be true before a cluster becomes production, and before clients are let in. Pure."""
+"""Rules that must hold before a cluster becomes production, or clients are admitted to it. No side effects."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ from .shared_refusals import advise_on_unusable_store
 
 
 def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """No other production responds, and a person says that it is off. The data of two clusters can never be merged."""
+    """No other production cluster may be responding, and an operator must confirm that it is powered off.
+
+    The data of two clusters can never be merged.
+    """
     cluster = site.cluster_on(step.host)
     if not cluster or serves_clients(cluster, site) or goal.kind == "abort":
         return
@@ -45,19 +48,19 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         why = "another cluster with production's keys is serving clients through the service name"
         first = _advise_before_switching_off(goal, step.host, site)
         yield Refusal("NOT_FENCED", "service", why, Remedy(RemedyAction.SWITCH_OFF_BEHIND, first=first))
-    # The person who declares production says which cluster clients use.
+    # An operator who declares production has already stated which cluster clients use.
     if goal.kind != "declare":
         yield _ask_if_production_is_off(cluster, rivals, site)
 
 
 def _may_work(nodes: frozenset[str], site: Site) -> bool:
-    """Return whether nodes may belong to a cluster that works. Only one without a majority is known not to."""
+    """Return whether the nodes may belong to an operational cluster. Only a lost majority rules this out."""
     without_majority = [cluster.members for cluster in site.clusters.values() if cluster.state == NO_MAJORITY]
     return bool(nodes & site.api_writes) or bool(nodes.difference(*without_majority))
 
 
 def _advise_before_switching_off(goal: Goal, host: str, site: Site) -> str:
-    """Return what people consider before they switch off a cluster that works. Their own run may be the mistake."""
+    """Return what to check before powering off an operational cluster, because this run may itself be the mistake."""
     if not goal.traits.is_failover:
         return (
             f"check which cluster clients are using: {format_command('cluster_status')}. Only if they are not "
@@ -67,7 +70,7 @@ def _advise_before_switching_off(goal: Goal, host: str, site: Site) -> str:
     cluster = site.cluster_on(host)
     is_only_planned = cluster is not None and cluster.name == PLANNED_CLUSTER
     if cluster and cluster.backup_was_chosen and not cluster.is_old and not is_only_planned:
-        # People go back in time on purpose, and know that production works.
+        # The operator is deliberately restoring older data, and knows that production is running.
         return "to go back to the chosen backup, power off the old production cluster: "
     if is_only_planned and not goal.start_over:
         return f"if that cluster is serving clients, stop here: no failover is needed. {only_if}"
@@ -77,7 +80,7 @@ def _advise_before_switching_off(goal: Goal, host: str, site: Site) -> str:
 
 
 def _list_rival_nodes(cluster: Cluster, site: Site) -> frozenset[str]:
-    """Return the nodes outside of a cluster that the records or people list as production, or that clients use."""
+    """Return the nodes outside a cluster that serve clients, or that records or the inventory list as production."""
     nodes = set(site.listed_as_production)
     for accepted in site.accepted():
         if accepted.cluster != cluster.name:
@@ -89,7 +92,10 @@ def _list_rival_nodes(cluster: Cluster, site: Site) -> frozenset[str]:
 
 
 def _choose_rival_code(cluster: Cluster, site: Site) -> str:
-    """Return whether the production that responds is unknown to the store, an earlier recovery, or the first one."""
+    """Return the error code for a responding production cluster.
+
+    The code shows whether it is unknown to the store, is the result of an earlier failover, or is the original cluster.
+    """
     recorded = site.store.accepted if site.store else ()
     is_recorded = any(site.api_responds & accepted.members for accepted in recorded)
     is_listed = bool(site.api_responds & site.listed_as_production)
@@ -102,14 +108,14 @@ def _choose_rival_code(cluster: Cluster, site: Site) -> str:
 
 
 def _ask_if_production_is_off(cluster: Cluster, rivals: frozenset[str], site: Site) -> Refusal:
-    """Return the question that only a person can answer, because silence proves nothing."""
+    """Return the refusal that asks an operator to confirm that production is off. A lack of response is no proof."""
     strangers = join_names(site.service - rivals - cluster.members)
     if strangers:
         about = "unknown"
         why = f"the service name points to an unidentified cluster on {strangers}"
     else:
         others = [other for other in site.accepted() if other.cluster != cluster.name]
-        # People may have led clients back to an earlier production than the last one.
+        # Operators may have redirected clients back to an earlier production cluster.
         led_to = [other for other in others if site.service & (other.members - cluster.members)]
         about = next((other.cluster for other in (*led_to, *others)), "unknown")
         why = "production cannot be reached from here, but it may still be serving clients elsewhere"
@@ -117,7 +123,7 @@ def _ask_if_production_is_off(cluster: Cluster, rivals: frozenset[str], site: Si
 
 
 def service_name_is_free(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Nothing unknown serves under the service name before a recovery is opened. It may be the old production."""
+    """No unidentified cluster may be answering at the service name. It could be the old production cluster."""
     cluster = site.cluster_on(step.host)
     if goal.kind != "open" or not cluster or not site.service_answers:
         return
@@ -128,14 +134,17 @@ def service_name_is_free(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
 
 
 def service_name_is_free_while_isolated(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Nothing unknown serves there while all nodes of the recovery are isolated. Later, the recovery itself may."""
+    """While all restored nodes are isolated, no unidentified cluster may be answering at the service name.
+
+    Once isolation has been removed, the answer could come from the restored cluster itself.
+    """
     hosts = site.hosts_with(site.nodes[step.host].cluster)
     if all(site.nodes[host].isolated for host in hosts):
         yield from service_name_is_free(goal, step, site)
 
 
 def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Clients already use the cluster that a person declares production. Everything else is a failover."""
+    """Clients must already be using the cluster that is declared production. Any other case requires a failover."""
     cluster = site.cluster_on(step.host)
     if goal.kind != "declare" or (cluster and serves_clients(cluster, site)):
         return
@@ -146,7 +155,7 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def _may_be_used(cluster: Cluster, site: Site) -> bool:
-    """Return whether clients use a cluster with data if its notes are outdated, or if a load balancer leads there."""
+    """Return whether clients may be using a cluster despite an outdated isolation note, or through a load balancer."""
     if cluster.purpose and not cluster.restored:
         return False
     if judge_client_use(cluster, site) is ClientUse.YES:
@@ -158,7 +167,9 @@ def _may_be_used(cluster: Cluster, site: Site) -> bool:
 
 
 def has_any_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Production's app can write to a recovery that people have restored by hand. No run has checked its keys."""
+    """A manually restored cluster must accept a canary write from production's app, because no run has checked its
+    keys.
+    """
     cluster = site.cluster_on(step.host)
     if goal.kind != "open" or not cluster or cluster.stage not in NOT_RESTORED or site.took_canary & cluster.members:
         return
@@ -170,7 +181,7 @@ def has_any_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The backup is of the present production. One of a former production lacks everything since."""
+    """The restored backup must come from the current production cluster, or all later writes would be missing."""
     cluster = site.cluster_on(step.host)
     if not cluster or site.is_production(cluster) or serves_clients(cluster, site) or goal.kind == "abort":
         return
@@ -178,7 +189,7 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     backup = site.find_backup_with(cluster.restored)
     if not backup or backup.cluster == production:
         return
-    # A person who asks for an earlier backup knows that.
+    # An operator who requests an earlier backup expects to lose later data.
     if goal.choice.is_given:
         return
     why = (
@@ -190,7 +201,7 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The gate is open. What only a newer backup has is lost once clients write."""
+    """The gate must be open. Once clients write, any data that exists only in a newer backup is lost."""
     recovery = site.cluster_on(step.host)
     if not recovery or not _gets_clients(goal, recovery, site):
         return
@@ -204,7 +215,7 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 
 
 def _gets_clients(goal: Goal, cluster: Cluster, site: Site) -> bool:
-    """Return whether a run brings clients to a cluster that this collection has created, or ends its isolation."""
+    """Return whether this run redirects clients to a cluster that this collection created, or removes its isolation."""
     if not cluster.purpose or serves_clients(cluster, site):
         return False
     nodes = [site.nodes[host] for host in site.hosts_with(cluster.name)]
@@ -256,7 +267,7 @@ def _may_have_diverged(recovery: Cluster, other: Cluster, site: Site) -> bool:
 
 
 def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Every other recovery is seen to be isolated. Otherwise it may hold client writes that are in no backup."""
+    """Every other recovery must be verifiably isolated, because it could hold client writes that are in no backup."""
     cluster = site.cluster_on(step.host)
     if goal.kind != "open" or not cluster or serves_clients(cluster, site):
         return
@@ -278,7 +289,7 @@ def _list_other_running_recoveries(cluster: Cluster, site: Site) -> t.Iterator[t
             yield host, other
 
 
-#: The rules of every step that may let clients in. They may be waiting for nothing but the end of an isolation.
+#: The rules for every step that may admit clients. Removing isolation may be all it takes for clients to connect.
 BEFORE_CLIENTS_COME = (
     nobody_else_serves,
     has_any_data,
@@ -293,7 +304,7 @@ BEFORE_CLIENTS_COME = (
 
 
 def redirection_is_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The commands that redirect clients name no other host. In a move, any of the wanted members will do."""
+    """The redirection commands must not refer to another host. In a move, they may refer to any target member."""
     for host in goal.hosts:
         if dict(site.nodes[host].inventory.command_problems).keys().isdisjoint(step.kind.needs):
             return
@@ -301,7 +312,7 @@ def redirection_is_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterato
 
 
 def new_site_has_the_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Each node that clients are led to has a copy of the data."""
+    """Every node that clients are redirected to must hold a replica of the data."""
     cluster = site.cluster_on(step.host)
     if not cluster or not cluster.copies:
         return
@@ -312,7 +323,7 @@ def new_site_has_the_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
 
 def quorum_is_what_lacks(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The cluster lacks a quorum. Waiting does not help one that has it, and that clients do not reach."""
+    """The cluster must lack a quorum. If it has one and clients cannot reach it, waiting will not help."""
     cluster = site.clusters.get(step.cluster)
     if cluster and cluster.has_quorum:
         remedy = build_remedy(f"point the service name or its load balancer to {join_names(cluster.up)}")

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What people must have set up for a step: variables, files, the canary, and ``dsm_appliance``. Pure.
+"""Rules about a step's prerequisites: variables, files, the canary and ``dsm_appliance``. No side effects.
 
-No other step changes that. So a plan reports these reasons even for steps after a hard refusal, and people can repair
-everything at once.
+No earlier step can change these prerequisites. A plan therefore reports them even for steps that follow a hard refusal,
+so that the operator can fix everything at once.
 """
 
 from __future__ import annotations
@@ -23,19 +23,19 @@ from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
 from .shared_refusals import build_module_refusals
 
 _BACKUP = "dsm_recovery_backup"
-#: What a restored cluster needs to make backups, besides that
+#: The other variables that a restored cluster needs in order to take backups
 BACKUP_VARIABLES = ("dsm_recovery_sources", "dsm_apply_config_argv")
 
 # -- variables and files -----------------------------------------------------------------------------------------------
 
 
 def list_missing_settings(step: Step, unset: frozenset[str]) -> list[str]:
-    """Return what a step needs and does not have, everywhere or on its host."""
+    """Return the variables and files that a step needs, but that are missing globally or on its host."""
     return [name for name in step.kind.needs if name in unset or f"{name} on {step.subject}" in unset]
 
 
 def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """All that the step ``needs`` is there. Every step has this rule, because a run would stop half-way."""
+    """Everything that the step ``needs`` must be present. Every step has this rule, so that no run stops part-way."""
     host = step.subject
     yield from check_command_hosts(step.kind.needs, site)
     for name in list_missing_settings(step, site.unset):
@@ -59,7 +59,7 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def check_command_hosts(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusal]:
-    """Yield a refusal for each silent host that is to run the commands in these variables, or to use the canary."""
+    """Yield a refusal for each unreachable host that must run the commands in ``needs``, or send canary requests."""
     for runner in site.silent_runners:
         if set(runner.runs).isdisjoint(needs):
             continue
@@ -77,7 +77,7 @@ def check_command_hosts(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusa
 
 
 def _check_closed_vault(name: str, site: Site) -> Refusal | None:
-    """Return the refusal for a variable that only lacks the password of its vault. It cannot be accepted."""
+    """Return a hard refusal if a variable is unreadable only because its vault password is missing."""
     reason = dict(site.unreadable).get(name)
     if not reason or not unreadable_variables.has_vault_remedy(reason.remedy):
         return None
@@ -85,18 +85,24 @@ def _check_closed_vault(name: str, site: Site) -> Refusal | None:
 
 
 def _advise_on_missing_variable(name: str, host: str, site: Site) -> Remedy:
-    """Return what gives a variable a value. It may have one that refers to another variable."""
+    """Return the fix for a missing variable. The variable may be set, but refer to an undefined variable."""
     reason = dict(site.unreadable).get(name)
     return build_remedy(f"{reason.remedy}: {reason.message}") if reason else Remedy(RemedyAction.SET, host, name)
 
 
 def config_fits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The config.yaml of the host can be used. A cluster that takes the service address may get clients too early."""
+    """The host's config.yaml must be usable.
+
+    A cluster that takes the service address could receive clients too early.
+    """
     yield from build_module_refusals(step.host, site.nodes[step.host].config_problems)
 
 
 def address_can_be_replaced(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The source has one virtual address, and the new one is free. In a disaster, people may take the file as it is."""
+    """The source config.yaml must have exactly one virtual address, and the new address must be free.
+
+    In a failover, the operator may override this rule and use the file unchanged.
+    """
     reason = recovery_config.check_config_derivation(step.host, step.source, site)
     if reason and goal.traits.is_failover:
         message = f"{reason.message}. If you override this refusal, the cluster will be created from the unchanged file"
@@ -105,7 +111,7 @@ def address_can_be_replaced(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
 
 
 def members_agree_on_the_config(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """All members that have a config.yaml have the same. Otherwise an outdated one might replace the current one."""
+    """All members that have a config.yaml must have the same one, or an outdated file could replace a current one."""
     if step.source != step.host and (reason := recovery_config.check_members_agree(site)):
         why = f"{reason.message}. The run can use the file from {step.source}"
         yield Refusal(reason.code, step.host, why, build_remedy(reason.remedy), DELAY)
@@ -115,13 +121,16 @@ def members_agree_on_the_config(goal: Goal, step: Step, site: Site) -> t.Iterato
 
 
 def backups_can_be_enabled(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The backup settings of the recovery are complete. Otherwise the run would fail after the redirection."""
+    """The restored cluster's backup settings must be complete, or the run would fail after redirecting clients."""
     yield from check_recovery_backups(step.host, site)
     yield from build_module_refusals(_BACKUP, [reason for reason in site.recovery_backup_problems if not reason.hard])
 
 
 def check_recovery_backups(host: str, site: Site) -> list[Refusal]:
-    """Return why a restored cluster can make no backups. Clients need not wait for them: a person can take that on."""
+    """Return the reasons why a restored cluster could not take backups.
+
+    Clients need not wait for backups, so the operator can override any of these reasons except a locked vault.
+    """
     result = "so the restored cluster would not take any backups"
     found = [
         _check_closed_vault(name, site)
@@ -146,13 +155,13 @@ def check_recovery_backups(host: str, site: Site) -> list[Refusal]:
 
 
 def describe_enabling_backups(host: str, site: Site) -> str:
-    """Return how a recovery gets the backups that were left out, or an empty text if its settings are complete."""
+    """Return the instructions for enabling a restored cluster's backups later, or "" if its settings are complete."""
     remedies = dict.fromkeys(refusal.remedy.text.rstrip(".") for refusal in check_recovery_backups(host, site))
     return f"{'; '.join(remedies)}. Then: {Remedy(RemedyAction.OPEN, host).text}" if remedies else ""
 
 
 def goes_without_backups(goal: Goal, site: Site) -> bool:
-    """Return whether the backups of the recovery cannot be enabled, and a person has accepted that."""
+    """Return whether the restored cluster's backups cannot be enabled, and the operator has overridden that refusal."""
     refusals = check_recovery_backups(goal.host, site)
     return bool(refusals) and all(refusal.is_accepted(goal.accept) for refusal in refusals)
 
@@ -161,7 +170,10 @@ def goes_without_backups(goal: Goal, site: Site) -> bool:
 
 
 def canary_can_be_written(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Production takes a canary value. A backup without one proves nothing, but a recovery does not wait for that."""
+    """Production must accept a canary write, because a backup without the canary proves nothing.
+
+    A recovery does not wait for the canary.
+    """
     if goal.kind != "test_node" and (closed := _check_closed_vault(CANARY, site)):
         yield closed
     if step.purpose != RECOVERY:
@@ -169,7 +181,7 @@ def canary_can_be_written(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
 
 def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The backup of a rehearsal is younger than the canary keys. Otherwise it would fail after the whole restore."""
+    """A rehearsal's backup must be newer than the canary keys, or the rehearsal would fail after a full restore."""
     backup = site.find_numbered_backup(step.backup)
     if goal.kind != "rehearse" or not backup or not backup.taken:
         return
@@ -181,7 +193,7 @@ def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 
 
 def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The canary shows that keys decrypt, and which cluster clients reach. Nothing else tells two of them apart."""
+    """The canary must be usable. It is the only proof that keys decrypt, and of which cluster clients are reaching."""
     yield from check_command_hosts([CANARY], site)
     if closed := _check_closed_vault(CANARY, site):
         yield closed
@@ -190,17 +202,20 @@ def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
 
 def _has_failed_key_check(goal: Goal, site: Site) -> bool:
-    """Return whether the canary has failed in the recovery. Until its restore is checked, that was another cluster."""
+    """Return whether the canary check has failed on the restored cluster.
+
+    Between a restore and its key check, any recorded failure belongs to a previous cluster.
+    """
     steps = [step.kind.name for step in goal.done if step.kind.name in ("restore", "check_keys")]
     is_unchecked = steps[-1:] == ["restore"]
     return goal.traits.is_failover and bool(site.canary_problems) and not is_unchecked
 
 
 def refuse_unproved_keys(goal: Goal, host: str, site: Site) -> Refusal:
-    """Return the question about keys that cannot be checked, or whose check has failed in the cluster on a host."""
+    """Return the refusal for keys that cannot be checked, or whose check has failed, in the cluster on a host."""
     if CANARY in site.unset:
         why = f"without {CANARY}, the run cannot check that keys decrypt or which cluster clients are reaching"
-        # A rehearsal that proves nothing is none.
+        # A rehearsal without a key check proves nothing, so it cannot override this refusal.
         risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
         remedy = _advise_on_missing_variable(CANARY, host, site)
         return Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, risk, seen=("unset",))
@@ -219,20 +234,20 @@ def _strip_subject(message: str) -> str:
 
 
 def cluster_is_understood(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The pods and the ring of the cluster can be read. Otherwise a join never counts as complete.
+    """The cluster's pods and ring must be readable, or a join could never be confirmed as complete.
 
-    A node may be needed so urgently that people take that risk.
+    The operator may take that risk if the node is needed urgently.
     """
     yield from _refuse_mismatches(site.clusters.get(step.cluster), DELAY)
 
 
 def guest_could_be_removed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The pods and the ring of production can be read. Otherwise no removal could follow, and the guest would stay."""
+    """Production's pods and ring must be readable, or the DR node could not be removed again after joining."""
     yield from _refuse_mismatches(site.clusters.get(step.cluster), None)
 
 
 def own_cluster_will_be_understood(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The pods and the ring of production can be read. ``test_dr_node`` would wait for its own cluster in vain."""
+    """Production's pods and ring must be readable, or ``test_dr_node`` would wait in vain for its own cluster."""
     if goal.kind == "test_node":
         yield from _refuse_mismatches(site.production_cluster(), DELAY)
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Refusals and remedies that the rules of several steps have in common. Pure."""
+"""Refusals and fixes that are shared by the rules of several steps. No side effects."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ..site import Cluster, Site
 
 
 def build_module_refusals(subject: str, reasons: t.Iterable[Reason]) -> t.Iterator[Refusal]:
-    """Yield what a module has found on a host, or about something else, as refusals."""
+    """Convert the problems that a module reported about a host, or another subject, into refusals."""
     for reason in reasons:
         risk: Risk | None = None if reason.hard else DELAY
         yield Refusal(reason.code, subject, f"{subject}: {reason.message}", build_module_remedy(reason), risk)
@@ -28,7 +28,7 @@ def refuse_untrusted_certificate(cluster: Cluster) -> Refusal:
 
 
 def check_cluster_was_asked(code: str, name: str, site: Site) -> Refusal | None:
-    """Return the refusal for a cluster that may well have a quorum, and that this run could not ask about it."""
+    """Return a refusal if a cluster may have a quorum, but this run was unable to query it."""
     cluster = site.clusters.get(name)
     if cluster and cluster.kubectl_problem and not cluster.has_quorum:
         problem = cluster.kubectl_problem
@@ -45,7 +45,7 @@ def advise_keeping_manual_restore(host: str, cluster: Cluster) -> Remedy:
 
 
 def advise_regaining_quorum(cluster: Cluster) -> Remedy:
-    """Return what gives a cluster its quorum again."""
+    """Return the fix that restores a cluster's quorum."""
     if cluster.certificate_problem:
         return Remedy(RemedyAction.TRUST_CERTIFICATE)
     if cluster.missing:
@@ -54,7 +54,7 @@ def advise_regaining_quorum(cluster: Cluster) -> Remedy:
 
 
 def advise_starting_former_production(former: Cluster, site: Site) -> Remedy:
-    """Return what gives a former production its quorum again, if enough of its nodes still have its data."""
+    """Return the fix that restores a former production cluster's quorum, if enough nodes still hold its data."""
     members = list_known_members(former, site)
     wiped = members & site.nodes_without(former.name)
     if not can_serve_again(former, site):
@@ -67,7 +67,7 @@ def advise_starting_former_production(former: Cluster, site: Site) -> Remedy:
 
 
 def advise_on_unusable_store(site: Site) -> Remedy:
-    """Return what helps while the store cannot be used."""
+    """Return the fix for a store that cannot be used."""
     if site.store and site.store.log_is_damaged:
         return Remedy(RemedyAction.REPAIR_EVENT_LOG)
     if site.second_store:
@@ -76,7 +76,7 @@ def advise_on_unusable_store(site: Site) -> Remedy:
 
 
 def advise_enabling_last_backup(site: Site) -> Remedy:
-    """Return what has to be repaired so that a former production with a quorum can be saved."""
+    """Return the fix that lets a former production cluster with a quorum take its final backup."""
     if site.store is None:
         return advise_on_unusable_store(site)
     if site.store.problem:

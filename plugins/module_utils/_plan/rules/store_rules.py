@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be true before backups are taken, shipped or deleted, and before the store records anything. Pure."""
+"""Rules that must hold before backups are taken, shipped or deleted, or the store records an event.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ from .shared_refusals import (
 
 
 def store_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The store responds, and lists its backups. Without it, nobody knows who became production since."""
+    """The store must be reachable and able to list its backups. Without it, the run could miss an earlier failover."""
     if site.store is None:
         yield Refusal("STORE_UNREADABLE", "store", f"the store {site.store_absence}", advise_on_unusable_store(site))
     elif site.store.cannot_list_backups:
@@ -31,14 +34,14 @@ def store_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def store_is_writable(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The store can be written. One that cannot looks like one without news."""
+    """The store must be writable. Otherwise, a failure to store backups would look like a lack of new backups."""
     if site.store and site.store.problem:
         why = f"the store is not writable because {site.store.problem}"
         yield Refusal("STORE_NOT_WRITABLE", "store", why, Remedy(RemedyAction.FREE_SPACE, "store"))
 
 
 def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The store knows production. Otherwise it is an old copy, or an empty directory where a disk should be."""
+    """The store must have a record of production. Otherwise, it is an old copy, or its disk is not mounted."""
     name = site.production().cluster
     if not site.store or site.store.knows(name):
         return
@@ -49,7 +52,7 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             "CLUSTER_UNKNOWN", "store", why, Remedy(RemedyAction.NO_STORE_LEFT if is_lost else RemedyAction.WAIT)
         )
         return
-    # On the first day, production has no generation yet, and every store is new.
+    # During initial setup, production has no generation number yet, and an empty store is expected.
     is_first_day = name in site.clusters and not site.clusters[name].generation
     if not is_first_day:
         why = "the store has no record of the production cluster: either it is an old copy, or its disk is not mounted"
@@ -59,7 +62,10 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The store is current, and has missed no failover. Only a person tells it of another production."""
+    """The store must be current, and must not have missed a failover.
+
+    Only an operator may tell the store that another cluster has become production.
+    """
     production = site.production_cluster()
     if production and site.store and site.store.has_missed(production.name):
         why = "the store has not recorded that another cluster became production"
@@ -70,7 +76,7 @@ def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[R
 
 
 def members_are_listed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The cluster responds, and has a quorum. Only then can it list the members that the store is to record."""
+    """The cluster must be responding and have a quorum, so that it can list its members for the store to record."""
     cluster = site.clusters.get(step.cluster)
     if cluster and not cluster.has_quorum:
         yield from cluster_has_quorum(goal, step, site)
@@ -80,13 +86,14 @@ def members_are_listed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 
 
 def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The store can read the delivery host. A silent one may have newer backups."""
+    """The store must be able to read from the delivery host, which may hold newer backups."""
     if goal.kind == "ship" and site.unshipped:
-        # The transfer takes what it can get, and then fails with the same reasons.
+        # The transfer ships whatever is available, and then reports the same problems itself.
         return
     problems = site.delivery_problems
     if goal.kind == "ship":
-        # This run may have pinned the key since. If not, the transfer refuses that host, and ships from the others.
+        # This run may have pinned the host key since the check. If not, the transfer refuses that host and ships from
+        # the others.
         problems = tuple(reason for reason in problems if reason.code != "HOST_KEY_CHANGED")
     if site.delivery_problems:
         yield from build_module_refusals("the store", problems)
@@ -96,7 +103,7 @@ def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
 
 
 def cluster_has_a_destination(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The cluster has a destination for its backups. Otherwise a guest would wait for its golden backup for ever."""
+    """The cluster must have a backup destination, or a joining DR node would never get its golden backup."""
     cluster = site.clusters.get(step.cluster)
     code = cluster.backup_config_problem if cluster else ""
     if code:
@@ -105,7 +112,7 @@ def cluster_has_a_destination(goal: Goal, step: Step, site: Site) -> t.Iterator[
 
 
 def former_production_can_be_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The cluster responds with a quorum, and its last backup has not failed in this run."""
+    """The former production cluster must have a quorum, and its final backup must not have failed in this run."""
     former = site.clusters.get(step.cluster)
     if not former:
         why = "no host of a former production cluster is responding"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be true before a host is wiped. Pure."""
+"""Rules that must hold before a host is wiped. No side effects."""
 
 from __future__ import annotations
 
@@ -118,7 +118,7 @@ def _clients_may_have_left(cluster: Cluster, site: Site) -> bool:
 
 
 def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The host has nothing of value, or a person has said that it may go."""
+    """The host must hold nothing of value, or an operator must have authorised the wipe."""
     cluster = site.cluster_on(step.host)
     node = site.nodes[step.host]
     if not cluster:
@@ -187,7 +187,10 @@ def _check_backup_is_intact(host: str, cluster: Cluster, site: Site) -> t.Iterat
 
 
 def _refuse_member_wipe(host: str, production: Cluster, site: Site) -> Refusal:
-    """Return why a member of production stays. It is removed first; without a quorum, it may have the only copy."""
+    """Return the refusal to wipe a production member.
+
+    A member must be removed from its cluster first. If the cluster has no quorum, the member may hold the only copy.
+    """
     if not production.has_quorum:
         why = f"{host} is a member of production and may hold the last copy of its data: {production.why}"
         return Refusal("STRANDED_MEMBER", host, why, advise_regaining_quorum(production), DATA_LOSS)
@@ -239,7 +242,7 @@ def _refuse_wipe_by_other_goal(goal: Goal, host: str, recovery: Cluster, site: S
 
 
 def _check_restored_data_is_spare(goal: Goal, host: str, recovery: Cluster, site: Site) -> t.Iterator[Refusal]:
-    """Yield why the restored data is still needed: nothing else serves it, or nothing else has it."""
+    """Yield a refusal if no other cluster could serve the restored data, or if the data may exist nowhere else."""
     production = site.production_with_quorum()
     if production == recovery:
         production = None
@@ -266,9 +269,9 @@ def _check_restored_data_is_spare(goal: Goal, host: str, recovery: Cluster, site
 
 
 def _has_all_data_of(recovery: Cluster, production: Cluster, site: Site) -> bool:
-    """Return whether a recovery was restored from a backup that the present production has made itself.
+    """Return whether a cluster was restored from a backup that the current production cluster took itself.
 
-    A backup of its predecessor may have more, because production may have been restored from an older one.
+    A predecessor's backup may contain more data, because production may have been restored from an older backup.
     """
     own_backups = {backup.content for backup in site.backups if backup.cluster == production.name}
     replaces_this_production = recovery.replaces == site.production().generation
@@ -282,13 +285,13 @@ def _refuse_other_backup(goal: Goal, host: str, recovery: Cluster, site: Site) -
         f"{goal.host} was restored from backup {name}, but you requested a different backup. Continuing will wipe "
         "the restored cluster"
     )
-    # Redirecting clients never restores over a recovery by the way.
+    # Client redirection must never replace a restored cluster as a side effect.
     risk: Risk | None = DATA_LOSS if goal.kind == "fail_over" else None
     return Refusal("OTHER_BACKUP_RESTORED", goal.host, why, Remedy(RemedyAction.START_OVER, host), risk)
 
 
 def a_token_names_the_recovery(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Clients cannot have reached the recovery, or a person has named that very cluster today."""
+    """If clients may have reached a restored cluster, the operator must supply today's token for that cluster."""
     cluster = site.cluster_on(step.host)
     sign = explain_wipe_token(goal, step.host, site)
     if not cluster or not sign:
@@ -327,9 +330,9 @@ def is_no_work_of_another_run(goal: Goal, step: Step, site: Site) -> t.Iterator[
 
 
 def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A former production has a new last backup in the store, or keeps the majority to take one.
+    """A former production cluster must have an up-to-date final backup, or keep the quorum that it needs to take one.
 
-    It alone has the keys that were made after the backup that was restored.
+    It holds the only copy of any keys that were created after the restored backup was taken.
     """
     former = site.cluster_on(step.host)
     if not former or not holds_last_writes(step.host, goal, site):
@@ -353,7 +356,10 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
 
 def _advise_saving_former(goal: Goal, former: Cluster, site: Site) -> Remedy:
-    """Return how a former production gets a last backup. A failover cannot take it: it needs the other nodes off."""
+    """Return the fix that gives a former production cluster a final backup.
+
+    A failover cannot take this backup itself, because it requires that cluster's other nodes to be powered off.
+    """
     remedy = advise_starting_former_production(former, site)
     needs_separate_run = goal.traits.is_failover and remedy.action is RemedyAction.START_FORMER
     if not needs_separate_run:
@@ -386,7 +392,10 @@ def _find_last_saved_backup(former: Cluster, site: Site) -> Backup | None:
 
 
 def leaves_nothing_behind(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """All members of a recovery that is cancelled respond. One that is down would start it again when it returns."""
+    """All members of an aborted recovery must be reachable.
+
+    A member that is down would start the restored cluster again when it came back.
+    """
     cluster = site.cluster_on(step.host)
     if not cluster:
         return
