@@ -303,7 +303,7 @@ def _find_type_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
     if kind == "list" and isinstance(value, str) and value.lstrip().startswith("["):
         remedy = f"""on the command line write -e '{{"{name}": ["..."]}}'"""
         return _Mistake("is a string that looks like a list", remedy)
-    if kind == "str" and not isinstance(value, (str, int, float)):
+    if kind in ("str", "path") and not isinstance(value, (str, int, float)):
         return _Mistake("must be a single value", "write one name or number")
     return None
 

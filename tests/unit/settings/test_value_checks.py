@@ -162,3 +162,9 @@ def test_a_malformed_heartbeat_url_is_not_quoted(value: Any) -> None:
     (reason,) = value_checks.check_variable_value("dsm_heartbeat_url", value)
     assert reason.code == "VARIABLE_TYPE"
     assert "pl4nted" not in str(reason)
+
+
+def test_a_path_must_be_a_single_value() -> None:
+    (reason,) = value_checks.check_variable_value("dsm_probe_state_file", ["a.json", "b.json"])
+    assert reason.code == "VARIABLE_TYPE"
+    assert value_checks.check_variable_value("dsm_probe_state_file", "~/a.json") == []
