@@ -103,7 +103,7 @@ def test_module_utils_has_only_what_runs_on_hosts() -> None:
 def test_files_that_decide_are_pure() -> None:
     """They import nothing that needs Ansible, input, output or a clock."""
     texts = {name: ast.get_docstring(ast.parse(path.read_text("utf-8"))) or "" for name, path in FILES.items()}
-    pure = {name for name, text in texts.items() if re.search(r"\bPure\b", text)}
+    pure = {name for name, text in texts.items() if re.search(r"\bPure\b|\bNo\s+side\s+effects\b", text)}
     assert len(pure) > 80
     wrong = {name: sorted(imports(name) - pure - set(HARMLESS.split())) for name in pure}
     assert {name: others for name, others in wrong.items() if others} == {}
