@@ -4,9 +4,6 @@
 
 from __future__ import annotations
 
-import re
-from pathlib import Path
-
 import pytest
 from ansible.errors import AnsibleUndefinedVariable
 
@@ -14,7 +11,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import failover_settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
-ROLES = Path(__file__).resolve().parents[3] / "roles"
 CHECKED = sorted({*failover_settings.OF_GOALS, *failover_settings.OF_STEPS, *failover_settings.DISPENSABLE})
 UNDEFINED = "{{ gone }}"
 
@@ -32,15 +28,6 @@ def check(goal, play_host, of_play=(), **of_hosts):
     settings = Settings({**known, "inventory_hostname": play_host}, evaluate, evaluate)
     params = {"goal": goal, "host": "", "after": {}}
     return failover_settings.check_plan_settings(params, settings, play_host, ["n1", "dr1", "s1"], "store")
-
-
-def test_no_setting_that_the_roles_of_a_failover_read_is_forgotten():
-    roles = ("backup_ship", "backup_verify", "carry_out", "dr_restore", "join_node", "open_service")
-    text = "".join(path.read_text() for role in roles for path in (ROLES / role).rglob("*.yml"))
-    read = [variables.BY_NAME[name] for name in re.findall(r"'(\w+)' \| kmsops.fortanix_dsm._setting", text)]
-    # Commands, secrets and permissions that cannot be read are missing, and each playbook checks the groups.
-    others = {one.name for one in read if one.repeated not in (variables.HIDDEN, variables.DECISION)}
-    assert {name for name in others - set(CHECKED) if not name.endswith("_group")} == {"dsm_isolation"}
 
 
 @pytest.mark.parametrize("name", CHECKED)

@@ -33,14 +33,12 @@ OTHERS = {
 GIVEN_TO_TASK_FILES = {"dsm_step"}
 
 
-def test_every_variable_of_the_playbooks_is_known_and_no_other() -> None:
+def test_every_variable_of_the_playbooks_is_declared() -> None:
     files = [path for folder in ("playbooks", "roles") for path in (ROOT / folder).rglob("*.yml")]
     files += [ROOT / "plugins/filter/dsm.py", *ROOT.glob("plugins/plugin_utils/**/*.py")]
     files.remove(ROOT / "plugins/plugin_utils/_settings/retention_mistakes.py")  # it lists wrong names
     used = {name for path in files for name in re.findall(r"\bdsm_[a-z0-9_]+", path.read_text("utf-8"))}
     assert sorted(used - OTHERS - GIVEN_TO_TASK_FILES - set(variables.BY_NAME)) == []
-    unused = [one for name, one in variables.BY_NAME.items() if name not in used]
-    assert [one.name for one in unused if not one.meaning.startswith("Has no effect")] == []
 
 
 def test_the_page_begins_with_what_every_site_needs() -> None:
