@@ -32,7 +32,7 @@ VARIABLES = (
         "str",
         SameAs("dsm_confirm"),
         DECISION,
-        "Confirms scheduled rehearsals, like `dsm_confirm`.",
+        "The DR node that scheduled rehearsals may wipe. It confirms the host in the same way as `dsm_confirm`.",
         used_by={UsedBy.SCHEDULING, UsedBy.HOST_SELECTION},
         if_unreadable=IfUnreadable(stops_playbooks=True, stops_scheduling=True),
         checks=[Check.INVENTORY_HOSTS],
@@ -42,7 +42,7 @@ VARIABLES = (
         "list",
         None,
         OPEN,
-        "Hosts and networks that a node may connect to while its own firewall isolates it, such as "
+        "The hosts and networks that a node may connect to while it is isolated by its own firewall, such as "
         "`hsm.example.com:443`.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(stops_steps=("isolate",)),
@@ -53,8 +53,9 @@ VARIABLES = (
         COMMAND,
         None,
         HIDDEN,
-        "Your command that isolates the DR node from clients and production. With `dsm_isolation`, it is not needed. "
-        "The controller, `dsm_control_host`, the store and the spare nodes must still reach the node.",
+        "Your command for isolating the DR node from clients and production. It is not needed if you set "
+        "`dsm_isolation`. The controller, `dsm_control_host`, the backup store and the spare nodes must still be able "
+        "to reach the node.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,
@@ -67,7 +68,7 @@ VARIABLES = (
         COMMAND,
         None,
         HIDDEN,
-        "Your command that lifts the isolation.",
+        "Your command for removing the network isolation.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,
@@ -79,7 +80,7 @@ VARIABLES = (
         "str",
         SameAs("dsm_control_host"),
         OPEN,
-        "Host on which the isolation commands run.",
+        "The host on which the isolation commands run.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
@@ -89,7 +90,7 @@ VARIABLES = (
         "str",
         SameAs("dsm_control_host"),
         OPEN,
-        "Host on which the commands in `dsm_open_service_steps` run.",
+        "The host on which the commands in `dsm_open_service_steps` run.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
@@ -99,7 +100,7 @@ VARIABLES = (
         STEPS,
         SameAs("dsm_open_service_steps"),
         HIDDEN,
-        "Steps that redirect clients to the nodes at home.",
+        "The steps that redirect clients to the home site.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.REDIRECTION_KEYS],
@@ -110,7 +111,7 @@ VARIABLES = (
         "dict",
         None,
         HIDDEN,
-        "Audit log backup of the restored cluster, in the same format as `dsm_audit_backup`.",
+        "The restored cluster's audit log backup settings, in the same format as `dsm_audit_backup`.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.BACKUP_SECTION],
@@ -120,8 +121,8 @@ VARIABLES = (
         "str",
         None,
         HIDDEN,
-        "Production's decrypted Kubernetes secrets, instead of a file at `dsm_secrets_path`. Keep them in a vault. "
-        "The DR node has them only while a restore runs.",
+        "Production's decrypted Kubernetes secrets, as an alternative to a file at `dsm_secrets_path`. Keep them in a "
+        "vault. They are present on the DR node only during a restore.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,
@@ -131,8 +132,8 @@ VARIABLES = (
         "str",
         "/etc/dsm/secrets.yaml",
         OPEN,
-        "Path of production's decrypted Kubernetes secrets on the DR node, which sites without SGX need. `{secrets}` "
-        "in `dsm_restore_steps` is replaced with it.",
+        "The path of production's decrypted Kubernetes secrets on the DR node. Sites without SGX need this file. "
+        "`{secrets}` in `dsm_restore_steps` is replaced with the path.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
@@ -142,7 +143,7 @@ VARIABLES = (
         DURATION,
         1800,
         OPEN,
-        "Time that a run waits for DSM to start. The next run goes on waiting.",
+        "How long a run waits for DSM to start. After a timeout, rerun the playbook to continue waiting.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=[Check.BEFORE_FIRST_STEP],
@@ -152,7 +153,8 @@ VARIABLES = (
         "int",
         DerivedDefault("all that may decrypt"),
         ADJUSTMENT,
-        "Maximum number of backups that one run tries. The last try goes to a golden backup, even with 1.",
+        "The maximum number of backups that one run tries to restore. The last attempt uses a golden backup, even if "
+        "the limit is 1.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
@@ -162,8 +164,9 @@ VARIABLES = (
         "int",
         30,
         OPEN,
-        "Days for which a node keeps the [copy of a database that is wiped](safety.md#copies-of-wiped-databases). One "
-        "that may be the only copy stays until you delete it. With 0, none is made.",
+        "The number of days for which a node keeps a [copy of its wiped "
+        "database](safety.md#copies-of-wiped-databases). If that may be the only copy of the data, it is kept until "
+        "you delete it. With `0`, no copy is made.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(stops_steps=("reset",)),
         checks=TYPE_ONLY,

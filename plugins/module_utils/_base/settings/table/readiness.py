@@ -29,9 +29,9 @@ VARIABLES = (
         DURATION,
         DerivedDefault("`3d`"),
         OPEN,
-        "Recovery point objective (RPO). Set it to at least the time between two backups. A failover that gives up "
-        "more [asks first](recovery.md#the-check-for-data-loss), with `0` for any known loss. Elsewhere, `0` means "
-        "three days. If hosts have different values, the shortest one counts.",
+        "The recovery point objective (RPO). Set it to at least the interval between backups. A failover that would "
+        "lose more data [stops for confirmation](recovery.md#the-check-for-data-loss). With `0`, a failover stops for "
+        "any known loss, and other checks use three days. If hosts have different values, the shortest applies.",
         used_by={UsedBy.FAILOVER, UsedBy.READINESS, UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_goals=("move", "rehearse"), needs_confirmation=True),
         checks=TYPE_ONLY,
@@ -42,7 +42,7 @@ VARIABLES = (
         DURATION,
         None,
         OPEN,
-        "Recovery time objective (RTO).",
+        "The recovery time objective (RTO).",
         used_by={UsedBy.FAILOVER, UsedBy.READINESS},
         if_unreadable=USE_DEFAULT,
         checks=[Check.BEFORE_FIRST_STEP],
@@ -52,7 +52,7 @@ VARIABLES = (
         "list",
         None,
         ADJUSTMENT,
-        "Addresses to which the jobs of `schedule_jobs` mail their failures.",
+        "The email addresses that are notified when a job installed by `schedule_jobs` fails.",
         used_by={UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_scheduling=True),
         checks=TYPE_ONLY,
@@ -62,8 +62,8 @@ VARIABLES = (
         "str",
         None,
         HIDDEN,
-        "URL that the controller requests when `report_readiness` succeeds with a verdict other than *not ready*. Use "
-        "one URL per cluster, and keep it in a vault. See [Heartbeat](schedule.md#heartbeat).",
+        "The URL that the controller requests when `report_readiness` succeeds with a verdict other than *not ready*. "
+        "Use a separate URL for each cluster, and keep it in a vault. See [Heartbeat](schedule.md#heartbeat).",
         used_by={UsedBy.SCHEDULING},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.SECRET_URL],
@@ -73,7 +73,7 @@ VARIABLES = (
         "str",
         "not_ready",
         ADJUSTMENT,
-        "Least severe verdict at which `report_readiness` fails: `not_ready`, `at_risk` or `never`.",
+        "The least severe verdict that makes `report_readiness` fail: `not_ready`, `at_risk` or `never`.",
         used_by={UsedBy.READINESS},
         if_unreadable=USE_DEFAULT,
         checks=[OneOf(("not_ready", "at_risk", "never"))],
@@ -83,8 +83,8 @@ VARIABLES = (
         "list",
         None,
         OPEN,
-        "Your answers to the questions of `report_readiness`, each with `code`, `subject`, `by` and `at` (in UTC). An "
-        "answer counts for 90 days.",
+        "Your answers to the questions that `report_readiness` asks. Each entry has `code`, `subject`, `by` and `at` "
+        "(in UTC), and is valid for 90 days.",
         used_by={UsedBy.OTHER},
         if_unreadable=USE_DEFAULT,
         checks=[Check.ATTESTATION_KEYS],
@@ -94,8 +94,8 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "Directory on `dsm_control_host` for the HTML pages of `rehearse`, `fail_over` and `report_readiness`, and "
-        "for the files of `check_appliance` and `test_dr_node`.",
+        "The directory on `dsm_control_host` for the HTML reports from `rehearse`, `fail_over` and "
+        "`report_readiness`, and for the files that `check_appliance` and `test_dr_node` write.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
@@ -105,7 +105,8 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "Path of an SSH private key on the controller, without a passphrase. Signs the event log and reports.",
+        "The path of an SSH private key on the controller that is used to sign the event log and reports. The key "
+        "must not have a passphrase.",
         used_by={UsedBy.FAILOVER, UsedBy.KIT_FILES},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
@@ -115,7 +116,7 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "OpenMetrics file (`*.prom`) that `report_readiness` writes on the store.",
+        "The OpenMetrics file (`*.prom`) that `report_readiness` writes on the backup store.",
         used_by={UsedBy.OTHER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
@@ -125,7 +126,7 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "JSON file that `report_readiness` writes on the store.",
+        "The JSON file that `report_readiness` writes on the backup store.",
         used_by={UsedBy.OTHER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,

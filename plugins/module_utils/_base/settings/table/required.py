@@ -28,7 +28,7 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "Host name that clients use to reach DSM. The certificates must contain it.",
+        "The host name that clients use to reach DSM. The certificates must contain it.",
         used_by={UsedBy.FAILOVER, UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_playbooks=True, stops_scheduling=True, stops_goals=CLUSTER_GOALS),
         checks=[Check.BEFORE_PLAYBOOK],
@@ -39,7 +39,7 @@ VARIABLES = (
         "dict",
         None,
         HIDDEN,
-        "Section `backup` of `config.yaml`, in the format of module `backup_config`. Sets the schedule and the "
+        "The `backup` section of `config.yaml`, in the format of the `backup_config` module. It sets the schedule and "
         "destination of DSM backups.",
         used_by={UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_scheduling=True),
@@ -50,7 +50,7 @@ VARIABLES = (
         COMMAND,
         None,
         HIDDEN,
-        "The vendor's command that applies a changed `config.yaml`. `{config}` is its path.",
+        "The vendor's command for applying a changed `config.yaml`. `{config}` is replaced with the file's path.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,
@@ -63,7 +63,8 @@ VARIABLES = (
         COMMAND,
         None,
         HIDDEN,
-        "The vendor's command that starts a backup on a member. Must not end before the snapshot has started.",
+        "The vendor's command for starting a backup on a cluster member. It must not return before the snapshot has "
+        "started.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,
@@ -85,8 +86,8 @@ VARIABLES = (
         STEPS,
         None,
         HIDDEN,
-        "The vendor's restore procedure. It runs on the DR node. A step may have `key_error`, a regular expression "
-        "for the text that it prints when the master key in the backup does not decrypt.",
+        "The vendor's restore procedure. It runs on the DR node. A step can specify `key_error`, a regular expression "
+        "that matches the step's output when the backup's master key cannot be decrypted.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.RESTORE_STEP_KEYS],
@@ -99,7 +100,7 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "`firewall` to isolate the DR node with its own firewall, or a file with your tasks. See "
+        "`firewall` to isolate the DR node with its own firewall, or the path of your own task file. See "
         "[Isolation](../options/isolation.md).",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
@@ -110,7 +111,7 @@ VARIABLES = (
         "bool",
         False,
         OPEN,
-        "`true`, if rehearsals may start a working copy of the production keys on the DR node.",
+        "`true` to allow rehearsals to start a working copy of the production keys on the DR node.",
         used_by={UsedBy.FAILOVER, UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_scheduling=True),
         checks=TYPE_ONLY,
@@ -120,8 +121,8 @@ VARIABLES = (
         STEPS,
         None,
         HIDDEN,
-        "What redirects clients to the restored cluster, such as `[{tasks: by_hand}]`. Each step is a [ready task "
-        "file, your own one, or a command](../options/redirection.md).",
+        "The steps that redirect clients to the restored cluster, such as `[{tasks: by_hand}]`. Each step is a "
+        "[bundled task file, your own task file or a command](../options/redirection.md).",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.REDIRECTION_KEYS],
@@ -134,8 +135,8 @@ VARIABLES = (
         "dict",
         SameAs("dsm_backup"),
         HIDDEN,
-        "Backup destination of the restored cluster, in the same format as `dsm_backup`. It must be complete, with "
-        "its password. With the default, readiness is at risk.",
+        "The restored cluster's backup destination, in the same format as `dsm_backup`. It must be complete, "
+        "including the password. If you keep the default, readiness is *at risk*.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.BACKUP_SECTION],
@@ -145,7 +146,8 @@ VARIABLES = (
         "list",
         None,
         HIDDEN,
-        "The places where a restored cluster delivers its backups. Each is like `dsm_backup_source`.",
+        "The locations to which a restored cluster delivers its backups. Each entry has the same format as "
+        "`dsm_backup_source`.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.SOURCE_KEYS],
