@@ -153,7 +153,7 @@ def test_the_scheduled_jobs_of_the_first_day_run(fresh: Shell) -> None:
     assert len(jobs) == 6
     fresh.type("\n".join(jobs))
     fresh.type(f"site off oor-store\n! {jobs[0]}")
-    subjects = re.findall(r"(?m)^Subject: \S+ (.*)", (fresh.top / "cron/mailbox").read_text())
+    subjects = re.findall(r"(?m)^Subject: \S+ ([^:\n]*)", (fresh.top / "cron/mailbox").read_text())
     assert subjects == ["test mail of schedule_jobs", "ship_backups failed"]
 
 

@@ -6,7 +6,7 @@
 
 """Writes the shell script through which cron runs the playbooks of a site.
 
-It has their environment and their recipients, because a setting in a crontab would apply to all jobs below it.
+The script sets the environment and the recipients, because a setting in a crontab would apply to all jobs below it.
 """
 
 from __future__ import annotations

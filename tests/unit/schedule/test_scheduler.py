@@ -129,6 +129,25 @@ def test_a_failed_job_mails_its_summary_first(controller: Controller) -> None:
     assert (summary, output) == ("It failed.\n100% of the disk is used.", "a step\n")
 
 
+@pytest.mark.parametrize(
+    ("summary", "subject"),
+    [
+        ("Result:    AT RISK (dsm.example.com)", ": AT RISK (dsm.example.com)"),
+        ("Result:    NOT READY. No backup decrypts.", ": NOT READY"),
+        ("Result:    FAILED. ship_backups did not finish.", ""),
+        ("Result:    x\\rBcc: eve\\033\\nBcc: eve", ": xBcc: eve"),
+        ("Result:    =?utf-8?q?=0A?=", ": = ?utf-8?q?=0A?="),
+        ("It failed.\\nResult:    quoted", ""),
+    ],
+)
+def test_the_subject_has_the_result_on_one_line(controller: Controller, summary: str, subject: str) -> None:
+    controller.schedule()
+    controller.install("ansible-playbook", f"echo '{BANNER}'; printf '{summary}\\n'; exit 2")
+    controller.ship()
+    headers = controller.read("mail").partition("\n\n")[0]
+    assert headers.split("\n")[-1] == f"Subject: dsm.example.com: ship_backups failed{subject}"
+
+
 def test_a_lost_ansible_is_mailed_and_cron_gets_what_sendmail_refuses(controller: Controller) -> None:
     controller.schedule()
     (controller.home / "bin/ansible-playbook").unlink()
