@@ -78,10 +78,16 @@
         - name: Show that this is not known
           kmsops.fortanix_dsm.show:
             warning: >-
-              Warning: dsm_open_service_steps or dsm_home_service_steps cannot be read here, so a workflow may not wait for a manual client redirection.
-              What to do: if a step is by_hand, rerun this playbook with the vault password and the variables that the steps use.
+              Cannot read dsm_open_service_steps or dsm_home_service_steps, so a workflow may not wait for a manual client redirection.
+              Fix: If a step is by_hand, rerun this playbook with the vault password and the variables that the steps use.
           no_log: false
 
     # Included at runtime, because Ansible cannot parse these tasks if the collection awx.awx is missing.
     - name: Create what AWX does not have yet
       ansible.builtin.include_tasks: "{{ playbook_dir }}/private/awx/apply.yml"
+
+    - name: Show the result
+      kmsops.fortanix_dsm.show:
+        result: AWX is set up with the job templates, workflows and schedules for this site.
+      no_log: false
+      when: not ansible_check_mode

@@ -36,5 +36,6 @@
 
     - name: Show the schedule
       kmsops.fortanix_dsm.show:
-        answer: "{{ __dsm_schedule.answer + __dsm_schedule.cautions }}"
+        result: "{{ __dsm_schedule.answer }}"
+        warning: "{{ __dsm_schedule.cautions }}"
       no_log: false

@@ -29,5 +29,9 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        answer: "{{ __dsm_simulation.report }}"
+        result: "Simulated {{ __dsm_simulation.report[:__dsm_first_gap | int] | join(' ') }}"
+        table: "{{ __dsm_simulation.report[__dsm_first_gap | int + 1:] | join('\n') }}"
       no_log: false
+      vars:
+        # The first paragraph of the report describes the layout.
+        __dsm_first_gap: "{{ __dsm_simulation.report.index('') }}"

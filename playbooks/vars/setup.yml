@@ -12,5 +12,5 @@ __dsm_groups:
 __dsm_answers_host: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting }}"
 __dsm_answers_path: >-
   {{ ['dsm_report_directory' | kmsops.fortanix_dsm._setting, __dsm_answers_name] | path_join | kmsops.fortanix_dsm.dsm_path_on(__dsm_answers_host) }}
-__dsm_answers_told: >-
-  {{ [] if ansible_check_mode else ['The answers are in ' ~ __dsm_answers_path ~ ', without secrets. Please read that file, and send it back.'] }}
+__dsm_answers_files: "{{ [] if ansible_check_mode else [__dsm_answers_path] }}"
+__dsm_answers_steps: "{{ [] if ansible_check_mode else ['Please review the report, which contains no secrets, and send it back.'] }}"

@@ -193,7 +193,7 @@
 
         - name: Show the hosts that are not in Git
           kmsops.fortanix_dsm.show:
-            msg: "Warning: AWX has not found {{ __dsm_awx_unread | join(', ') }} in Git. What to do: push this inventory, and run this playbook again."
+            warning: "AWX did not find {{ __dsm_awx_unread | join(', ') }} in Git. Fix: Push this inventory, then rerun this playbook."
           no_log: false
           when: __dsm_awx_unread | length > 0
           vars:
@@ -260,14 +260,14 @@
 
     - name: Show who can pass the approvals by
       kmsops.fortanix_dsm.show:
-        msg: >-
-          Warning: with the role Execute in the organization, {{ __dsm_awx_held[0].names | join(', ') }} can restore, redirect clients and wipe
-          nodes without an approval. What to do: unless that is meant, give them this role in the workflows instead (docs/options/awx.md).
+        warning: >-
+          With the Execute role for the whole organization, {{ __dsm_awx_held[0].names | join(', ') }} can restore, redirect clients and wipe
+          nodes without an approval. Fix: Unless you intend that, grant this role on the workflows instead (docs/options/awx.md).
       no_log: false
       when: __dsm_awx_held | length > 0
 
     - name: Show which SSH host keys jobs lack
       kmsops.fortanix_dsm.show:
-        msg: "{{ __dsm_awx.warnings }}"
+        warning: "{{ __dsm_awx.warnings }}"
       no_log: false
       when: __dsm_awx.warnings | length > 0

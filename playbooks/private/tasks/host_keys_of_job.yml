@@ -35,7 +35,7 @@
 
 - name: Show which SSH host keys are not checked
   kmsops.fortanix_dsm.show:
-    msg: "{{ __dsm_host_keys.told }}"
+    warning: "{{ __dsm_host_keys.told }}"
   no_log: false
   when: __dsm_host_keys.told | length > 0
   run_once: true

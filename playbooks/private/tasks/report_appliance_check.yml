@@ -13,7 +13,7 @@
       ansible.builtin.fail:
         msg: >-
           NO_APPLIANCE: no host that has sdkms-cluster was read. {{ __dsm_appliance_report.unread | join('; ') }}
-          What to do: name a member of the cluster and the DR node, and add --become.
+          Fix: name a member of the cluster and the DR node, and add --become.
       no_log: false
       when: not __dsm_appliance_report.has_nodes
 
@@ -22,10 +22,9 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        answer: "{{ __dsm_appliance_report.summary }}"
-      no_log: false
-
-    - name: Show the settings
-      kmsops.fortanix_dsm.show:
-        msg: "{{ __dsm_appliance_report.to_paste + __dsm_answers_told }}"
+        result: "{{ __dsm_appliance_report.summary }}"
+        table: "{{ __dsm_appliance_report.to_paste }}"
+        report: "{{ __dsm_answers_files }}"
+        next: "{{ __dsm_answers_steps }}"
+        severity: "{{ __dsm_appliance_report.holds | ternary('good', 'caution') }}"
       no_log: false

@@ -9,8 +9,6 @@
 
 - name: Report
   when: not ansible_check_mode
-  vars:
-    __dsm_findings: "{{ carry_out_blocked | default([]) + __dsm_appliance_report.summary }}"
   block:
     - name: Compare the answers with the guesses
       ansible.builtin.set_fact:
@@ -21,19 +19,22 @@
     - name: Write the answers to a file
       ansible.builtin.import_tasks: write_answers.yml
 
-    - name: Fail if a guess does not hold
+    - name: Show the findings
+      kmsops.fortanix_dsm.show:
+        result: "{{ ([__dsm_passed] if __dsm_appliance_report.holds else []) + __dsm_appliance_report.summary }}"
+        warning: "{{ carry_out_blocked | default([]) }}"
+        table: "{{ [] if __dsm_appliance_report.holds else __dsm_appliance_report.to_paste }}"
+        report: "{{ __dsm_answers_files }}"
+        next: "{{ __dsm_answers_steps }}"
+        severity: "{{ __dsm_appliance_report.holds | ternary('good', 'bad') }}"
+      no_log: false
+      vars:
+        __dsm_passed: "Passed on {{ inventory_hostname }}: create and reset work, and the node is empty again."
+
+    - name: Fail if an assumption is wrong
       ansible.builtin.fail:
-        msg: "{{ ([__dsm_verdict] + __dsm_findings + __dsm_appliance_report.to_paste + __dsm_answers_told) | join('\n') }}"
+        msg: >-
+          APPLIANCE_DIFFERS: {{ inventory_hostname }} does not behave as expected. It was reset, and production was not modified.
+          Fix: Correct the settings that differ, then rerun this playbook.
       no_log: false
       when: not __dsm_appliance_report.holds
-      vars:
-        __dsm_verdict: >-
-          APPLIANCE_DIFFERS: {{ inventory_hostname }} was reset, and production was not touched. What to do: correct what differs, then
-          run this again.
-
-    - name: Show the result
-      kmsops.fortanix_dsm.show:
-        answer: >-
-          {{ ['Passed on ' ~ inventory_hostname ~ ': create and reset work, and the node is empty again.']
-             + __dsm_findings + __dsm_answers_told }}
-      no_log: false

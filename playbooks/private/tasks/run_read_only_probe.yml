@@ -38,7 +38,8 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ __dsm_probed.report }}"
+    result: "{{ [] if ansible_check_mode else 'The ' ~ 'dsm_probe_phase' | kmsops.fortanix_dsm._setting ~ ' phase has finished.' }}"
+    table: "{{ __dsm_probed.report | join('\n') }}"
   no_log: false
 
 - name: Save the result as JSON

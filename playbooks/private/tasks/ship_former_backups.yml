@@ -16,7 +16,8 @@
 
     - name: Show the result of that shipment
       kmsops.fortanix_dsm.show:
-        answer: "The store now has these backups of the former production, too: {{ __dsm_new_backups | join(', ') }}."
+        note: "The store now also holds these backups of the former production cluster: {{ __dsm_new_backups | join(', ') }}."
+        is_lasting: true
       no_log: false
       vars:
         __dsm_new_backups: "{{ backup_ship_backups | rejectattr('already') | selectattr('published') | map(attribute='id') | list }}"
@@ -24,5 +25,5 @@
   rescue:
     - name: Show why its waiting backups were not shipped
       kmsops.fortanix_dsm.show:
-        msg: "Backups of the former production may still wait at its delivery host: {{ ansible_failed_result.msg | default('') }}"
+        warning: "Backups of the former production cluster may still be waiting on its delivery host: {{ ansible_failed_result.msg | default('') }}"
       no_log: false

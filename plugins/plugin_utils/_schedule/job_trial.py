@@ -32,6 +32,7 @@ _TRIAL_OUTPUT = {
 _FAILED_TASK = re.compile(r"(?m)^fatal: \[(.+?)\]: \w+! => (\{.*\})$")
 #: The text that repeats the host's name before the reason for a failed login
 _SSH_PREAMBLE = re.compile(r".* (over|via) ssh: (\S+@\S+: )?")
+_FIX = re.compile("Fix:|What to do")
 _VAULT_PASSWORD_ERROR = re.compile(r"(?i)vault password")
 _SUDO_ERROR = re.compile(r"(?i)(missing|incorrect) \w+ password|a password is required")
 _LOGIN_ERROR = re.compile(r"(?i)permission denied [(]|authentication failures|incorrect (username/)?password")
@@ -81,6 +82,6 @@ def _quote_failures(failures: t.Iterable[_Failure]) -> str:
     hosts_of: dict[str, list[str]] = {}
     for host, message in failures:
         lines = _SSH_PREAMBLE.sub("", message).split("\n")
-        words = " ".join(line.partition("What to do")[0] for line in lines).split()
+        words = " ".join(_FIX.split(line)[0] for line in lines).split()
         hosts_of.setdefault(strip_ansible_prefixes(" ".join(words)).rstrip(".:"), []).append(host)
     return ". ".join(f"On {', '.join(sorted(hosts))}: {message}" for message, hosts in hosts_of.items())

@@ -36,7 +36,7 @@
 
 - name: Show the plan
   kmsops.fortanix_dsm.show:
-    msg: "{{ backup_parts_store }}: store {{ __backup_parts_plan | join(' and ') }}"
+    plan: "Store {{ __backup_parts_plan | join(' and ') }} on {{ backup_parts_store }}."
   no_log: false
 
 - name: Encrypt config.yaml on the member
@@ -73,3 +73,9 @@
   when:
     - __backup_parts_secrets_wanted | bool
     - not ansible_check_mode
+
+- name: Show the result
+  kmsops.fortanix_dsm.show:
+    result: "{{ backup_parts_store }} holds {{ __backup_parts_plan | join(' and ') }}."
+  no_log: false
+  when: not ansible_check_mode

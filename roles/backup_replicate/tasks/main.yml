@@ -38,7 +38,8 @@
 
 - name: Show the replicated backups and the newest backup of each site
   kmsops.fortanix_dsm.show:
-    msg: "{{ __backup_replicate_result | kmsops.fortanix_dsm.dsm_replicate_report }}"
+    result: "{{ [] if ansible_check_mode else 'Replication to ' ~ backup_replicate_store ~ ' has finished.' }}"
+    backups: "{{ __backup_replicate_result | kmsops.fortanix_dsm.dsm_replicate_report }}"
   no_log: false
   when: __backup_replicate_result is not skipped
 

@@ -12,7 +12,7 @@
 
 - name: Show why another backup is taken
   kmsops.fortanix_dsm.show:
-    msg: >-
+    warning: >-
       SHARED_DIRECTORY: backup {{ __backup_ship_report.in_doubt }} is kept as suspect, because another cluster that delivers to the same
       directory may have made it. Another backup was requested.
   no_log: false

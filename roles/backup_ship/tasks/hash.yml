@@ -47,6 +47,6 @@
 
 - name: Show the delivery hosts that could not compute checksums
   kmsops.fortanix_dsm.show:
-    msg: "{{ backup_ship_unhashed }}"
+    warning: "{{ backup_ship_unhashed }}"
   no_log: false
   when: backup_ship_unhashed | length > 0

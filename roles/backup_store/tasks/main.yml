@@ -6,7 +6,7 @@
 
 - name: Show the delivery hosts whose key has changed
   kmsops.fortanix_dsm.show:
-    msg: "{{ __dsm_changed_host_keys }}"
+    warning: "{{ __dsm_changed_host_keys }}"
   no_log: false
   when: __dsm_changed_host_keys | length > 0
 

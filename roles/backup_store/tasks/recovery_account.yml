@@ -138,9 +138,9 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        answer: "{{ __backup_store_delivery.worked | default(['The recovery account is set up.'], true) }}"
+        result: "{{ __backup_store_delivery.worked | default(['The recovery account is set up.'], true) }}"
         warning: "{{ __backup_store_delivery.doubts }}"
-        msg:
-          - Give the account a quota. If it fills the disk of the store, old backups are deleted to make room.
-          - "Next: ansible-playbook -i inventory kmsops.fortanix_dsm.check_setup"
+        next:
+          - Give the account a quota. If it fills the store's disk, old backups will be deleted to make room.
+          - "Check the setup: ansible-playbook -i inventory kmsops.fortanix_dsm.check_setup"
       no_log: false

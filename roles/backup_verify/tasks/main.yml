@@ -31,7 +31,7 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ __backup_verify_result.summary if ansible_verbosity else __backup_verify_result.headline }}"
+    result: "{{ __backup_verify_result.summary if ansible_verbosity else __backup_verify_result.headline }}"
   no_log: false
 
 - name: Return the verification results

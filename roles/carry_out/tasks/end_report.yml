@@ -7,7 +7,8 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    outcome: "{{ omit if __carry_out_plan_tells_result else carry_out_reported.drill.sentence }}"
+    result: "{{ omit if __carry_out_plan_tells_result else carry_out_reported.drill.sentence }}"
+    is_lasting: true
     details: "{{ carry_out_reported.drill.sentence if __carry_out_plan_tells_result else omit }}"
   no_log: false
   vars:

@@ -40,7 +40,7 @@
 
 - name: Show whether backups could be delivered
   kmsops.fortanix_dsm.show:
-    msg: "{{ __carry_out_delivery.worked | default([]) + __carry_out_delivery.untried | default([]) }}"
+    note: "{{ __carry_out_delivery.worked | default([]) + __carry_out_delivery.untried | default([]) }}"
     warning: >-
       {{ __carry_out_delivery.reasons | kmsops.fortanix_dsm.dsm_sentences if __carry_out_delivery.worked is defined
          else 'The delivery to dsm_recovery_backup is untried, because its task has failed. check_setup finds mistakes in that variable.' }}

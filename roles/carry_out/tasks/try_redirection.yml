@@ -81,5 +81,5 @@
 
 - name: Show that the redirection would work
   kmsops.fortanix_dsm.show:
-    outcome: The redirection was tried without moving a client, and nothing failed.
+    note: Client redirection was tested successfully, without moving any clients.
   no_log: false

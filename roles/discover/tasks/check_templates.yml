@@ -43,5 +43,5 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ inventory_hostname }}: all programs exist, and all placeholders are valid."
+    result: "{{ inventory_hostname }}: all programs exist, and all placeholders are valid."
   no_log: false

@@ -80,6 +80,6 @@
 
     - name: Show the hosts whose key is not as known
       kmsops.fortanix_dsm.show:
-        msg: "{{ __discover_keys.told }}"
+        warning: "{{ __discover_keys.told }}"
       no_log: false
       when: __discover_keys.told | length > 0

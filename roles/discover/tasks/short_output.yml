@@ -38,7 +38,7 @@
 
 - name: Show how playbooks come to show their steps
   kmsops.fortanix_dsm.show:
-    msg: "{{ (__discover_ansible_cfg is changed) | ternary(__discover_written_cfg, __discover_line_for_cfg) }}"
+    note: "{{ (__discover_ansible_cfg is changed) | ternary(__discover_written_cfg, __discover_line_for_cfg) }}"
   no_log: false
   run_once: true
   vars:
@@ -46,4 +46,4 @@
       {{ ansible_check_mode | ternary('Would write', 'Wrote') }} ansible.cfg: playbooks that start here show their steps, and with -v all tasks.
     __discover_line_for_cfg:
       - "To see steps in place of tasks, add this under [defaults] in {{ ansible_config_file | default('your ansible.cfg', true) }}:"
-      - "    stdout_callback = kmsops.fortanix_dsm.steps"
+      - "stdout_callback = kmsops.fortanix_dsm.steps"

@@ -31,6 +31,6 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ inventory_hostname }} is {{ dr_node_plan | ternary('now', 'already') }} prepared: the store has a backup that it can decrypt."
+    result: "{{ inventory_hostname }} is {{ dr_node_plan | ternary('now', 'already') }} prepared: the store has a backup that it can decrypt."
   no_log: false
   when: not ansible_check_mode

@@ -27,6 +27,6 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ inventory_hostname }} has joined. The cluster has {{ expand_cluster_plan.nodes | length }} nodes."
+    result: "{{ inventory_hostname }} has joined. The cluster has {{ expand_cluster_plan.nodes | length }} nodes."
   no_log: false
   when: not ansible_check_mode and expand_cluster_plan.join | bool

@@ -37,7 +37,7 @@
 
 - name: Show the plan
   kmsops.fortanix_dsm.show:
-    msg: "{{ label_datacenters_plan.report }}"
+    note: "{{ label_datacenters_plan.report }}"
   no_log: false
   # Check mode skips the moves, so it reports them as changes here.
   changed_when: ansible_check_mode and label_datacenters_plan.move | length > 0
@@ -68,4 +68,10 @@
     index_var: __label_datacenters_number
   vars:
     __label_datacenters_move: "{{ label_datacenters_plan.move[__label_datacenters_number] }}"
+  when: not ansible_check_mode
+
+- name: Show the result
+  kmsops.fortanix_dsm.show:
+    result: The data centre labels {{ (label_datacenters_plan.change | length > 0) | ternary('now', 'already') }} match the inventory.
+  no_log: false
   when: not ansible_check_mode

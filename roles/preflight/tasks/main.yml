@@ -6,7 +6,7 @@
 
 - name: Show warnings
   kmsops.fortanix_dsm.show:
-    msg: "{{ __preflight_warnings }}"
+    warning: "{{ __preflight_warnings }}"
   no_log: false
   when: __preflight_warnings | length > 0
 

@@ -3,7 +3,7 @@
 ---
 - name: Fail if there are no nodes to watch
   ansible.builtin.fail:
-    msg: "There are no nodes to watch. What to do: add the cluster members to the group dsm_nodes and set dsm_address for each."
+    msg: "There are no nodes to watch. Fix: add the cluster members to the group dsm_nodes and set dsm_address for each."
   no_log: false
   when:
     - quorum_watch_state == 'present'
@@ -26,3 +26,9 @@
   ansible.builtin.include_tasks:
     file: absent.yml
   when: quorum_watch_state == 'absent'
+
+- name: Show the result
+  kmsops.fortanix_dsm.show:
+    result: The quorum watcher is {{ (quorum_watch_state == 'present') | ternary('installed', 'not installed') }} on {{ inventory_hostname }}.
+  no_log: false
+  when: not ansible_check_mode

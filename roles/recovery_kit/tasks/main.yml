@@ -105,7 +105,8 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        answer: "{{ __recovery_kit_built.lines }}"
+        result: "{{ __recovery_kit_built.lines[:1] }}"
+        note: "{{ __recovery_kit_built.lines[1:] }}"
       no_log: false
 
   always:

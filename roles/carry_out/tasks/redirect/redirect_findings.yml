@@ -10,7 +10,7 @@
 - name: Show what the redirection leaves open
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_all_findings.warnings }}"
-    msg: "{{ __carry_out_all_findings.untried | map('regex_replace', '^(.+)$', 'Not tried: \\1.') | list }}"
+    note: "{{ __carry_out_all_findings.untried | map('regex_replace', '^(.+)$', 'Not tested: \\1.') | list }}"
   no_log: false
   vars:
     __carry_out_all_findings: "{{ __carry_out_findings | kmsops.fortanix_dsm._merge_findings }}"

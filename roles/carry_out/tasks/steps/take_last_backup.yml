@@ -45,7 +45,8 @@
 
     - name: Show which backup has the writes to the recovery
       kmsops.fortanix_dsm.show:
-        outcome: "The store keeps {{ __dsm_requested_backup }} as the last backup of the recovery. To fetch keys from it, see docs/reference/moves.md."
+        note: "The store keeps {{ __dsm_requested_backup }} as the restored cluster's last backup. To retrieve keys from it, see docs/reference/moves.md."
+        is_lasting: true
       no_log: false
       when: __carry_out_step.of_recovery
   rescue:
