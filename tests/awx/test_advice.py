@@ -16,16 +16,16 @@ from walker import KIT, objects
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import awx_launch
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.line_wrapping import is_command_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     THIS_RUN,
     format_command,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import (
-    MessageKey,
-    MessagePart,
     PlanDigest,
     RunNotes,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import awx_summary, summary
 
 MADE = objects("dr1", "store1", prefix="Acme KMS", variables={"dsm_service_name": "dsm.example.com"})
@@ -56,8 +56,8 @@ def step(workflow: str, node: dict[str, Any], **answers: Any) -> RunNotes:
 
 
 def advice(run: RunNotes, whole: str) -> str:
-    run.failures = {"dr1": f"A: a. What to do: {whole}"}
-    return next(line.strip() for line in summary.format_run_summary(run, ["dr1"]) if line.startswith("    "))
+    run.failures = {"dr1": f"A: a. Fix: {whole}"}
+    return next(line.strip() for line in summary.format_run_summary(run, ["dr1"]) if is_command_line(line))
 
 
 def launched(line: str) -> tuple[str, dict[str, Any]]:
@@ -132,7 +132,7 @@ def test_a_host_with_another_key_can_be_trusted_for_one_launch() -> None:
         "dr1": diagnose_connection("REMOTE HOST IDENTIFICATION HAS CHANGED! Host key verification failed.")
     }
     told = summary.format_run_summary(run, [])
-    assert "Could not ask dr1: the SSH host key has changed" in told
+    assert "Warning:   Cannot query dr1: the SSH host key has changed." in told
     assert launched(told[-1])[1]["dsm_accept"] == "A,HOST_KEY_CHANGED:dr1"
 
 
@@ -171,39 +171,39 @@ def test_the_workflow_is_not_named_for_another_dr_node() -> None:
 def test_nobody_is_told_to_launch_what_comes_next(name: str) -> None:
     run = failover_step(name)
     run.failures = {"dr1": f"Plan it: {format_command('fail_over', '--check', dsm_confirm='dr1')}"}
-    assert summary.format_run_summary(run, ["dr1"])[1:] == [f"Plan it: {awx_launch.IN_A_LATER_STEP}."]
+    assert summary.format_run_summary(run, ["dr1"])[1:] == [f"Error:     Plan it: {awx_launch.IN_A_LATER_STEP}."]
 
 
 def test_nobody_is_told_to_rehearse_on_the_node_that_is_about_to_be_restored() -> None:
     told = fail_job(failover_step("readiness"), f"Prove it: {format_command('rehearse', dsm_rehearsal_host='dr1')}")
-    assert told["kmsops_next_step"] == f"Prove it: {awx_launch.NOT_NOW}."
+    assert told["kmsops_next_step"] == f"Error:     Prove it: {awx_launch.NOT_NOW}."
 
 
 @pytest.mark.parametrize("is_restored", [True, False])
 def test_the_report_has_no_data_loss_that_was_only_planned(is_restored: bool) -> None:
     run = failover_step("plan")
     run.note_plan("dr1", PlanDigest(data_loss="4 hours.", accepted_loss="By Ada.", goes_on=not is_restored))
-    passed_on = awx_summary.build_job_artefacts(run, awx_summary.build_job_summary(run, []))
+    passed_on = awx_summary.build_job_artefacts(run, [], awx_summary.build_job_summary(run, []))
     assert "4 hours." in passed_on["kmsops_verdict"] and "By Ada." in passed_on["kmsops_summary"]
-    assert ("4 hours.\nBy Ada." in fail_report(**passed_on)["kmsops_summary"]) is is_restored
+    assert ("Data loss: 4 hours.\nWarning:   By Ada." in fail_report(**passed_on)["kmsops_summary"]) is is_restored
 
 
 def test_options_are_written_as_variables() -> None:
     run = job("Acme KMS rehearse")
     run.failures = {"dr1": """test -e a=b has failed. Add -e dsm_accept=A -e "dsm_attested_by='Ada L.'"."""}
-    expected = 'test -e a=b has failed. Add {"dsm_accept": "A", "dsm_attested_by": "Ada L."}.'
+    expected = 'Error:     test -e a=b has failed. Add {"dsm_accept": "A", "dsm_attested_by": "Ada L."}.'
     assert summary.format_run_summary(run, ["dr1"])[1:] == [expected]
 
 
 def fail_job(run: RunNotes, cause: str) -> dict[str, str]:
     run.failures = {"dr1": cause}
-    return awx_summary.build_job_artefacts(run, awx_summary.build_job_summary(run, ["dr1"]))
+    return awx_summary.build_job_artefacts(run, ["dr1"], awx_summary.build_job_summary(run, ["dr1"]))
 
 
 def fail_report(*of_status: str, **variables: Any) -> dict[str, str]:
     run = failover_step("report: redirect clients", **variables)
-    run.shown[MessageKey(MessagePart.OUTCOME, "")] = {"localhost": ["It has ended."]}
-    run.outlook = run.outlook._replace(next_step=of_status)
+    run.note_message("", "localhost", SummaryFields(result=["It has ended."]))
+    run.outlook = SummaryFields(next=of_status)
     return fail_job(run, "It has ended.")
 
 
@@ -212,11 +212,11 @@ def test_the_report_repeats_the_step_that_has_stopped_the_workflow() -> None:
     for name in ("last backups", "redirect clients", "expand if clients are served"):
         passed_on.update(fail_job(failover_step(name, **passed_on), f"A: {name}."))
     assert fail_report(**passed_on, awx_user_name="bob")["kmsops_summary"].splitlines() == [
-        "It has ended.",
-        "A: redirect clients.",
-        "When that is corrected:",
+        "Result:    It has ended.",
+        "Error:     A: redirect clients.",
+        "Note:      AWX user bob launched this workflow. The name in its survey is Ada L.",
+        "Next:      After fixing the error:",
         '    launch the workflow "Acme KMS fail over" with {"dsm_accepted_by": "Ada L.", "dsm_backup_id": "latest"}',
-        "The AWX user bob has launched this workflow, with the name Ada L. in its survey.",
     ]
 
 
@@ -232,9 +232,9 @@ def test_artefacts_have_no_secret_and_no_template_or_command_of_a_user() -> None
 
 
 def test_the_next_step_has_each_launch_with_its_finding() -> None:
-    found = f"- no rehearsal\n  {format_command('rehearse')}\n- unverified\n  {format_command('verify_backups')}"
+    found = f"NO_DRILL: none. {format_command('rehearse')}\nNOT_READ: unverified. {format_command('verify_backups')}"
     assert fail_job(failover_step("readiness"), found)["kmsops_next_step"].splitlines() == [
-        "- unverified",
+        "Error:     NOT_READ: unverified.",
         '    have an administrator launch "Acme KMS verify backups"',
     ]
 
@@ -242,4 +242,4 @@ def test_the_next_step_has_each_launch_with_its_finding() -> None:
 def test_the_report_takes_the_next_step_of_the_status_and_keeps_the_answers() -> None:
     finish = format_command("fail_over", dsm_confirm="dr1", dsm_open_service="true")
     words, launch = fail_report(f"Finish it: {finish}", dsm_accept="A")["kmsops_next_step"].splitlines()
-    assert words == "Finish it:" and launched(launch)[1]["dsm_accept"] == "A"
+    assert words == "Next:      Finish it:" and launched(launch)[1]["dsm_accept"] == "A"

@@ -143,7 +143,9 @@ def _describe_launcher(run: RunNotes) -> str:
     user = format_person(run.typed.get("awx_user_name"))
     named = format_person(run.typed.get("dsm_attested_by") or run.typed.get("dsm_accepted_by"))
     launch = f"AWX user {user} launched this workflow." if user else "This workflow was not launched by an AWX user."
-    return f"{launch} The name in its survey is {named}." if named else f"{launch} Its survey contains no name."
+    if not named:
+        return f"{launch} Its survey contains no name."
+    return f"{launch} The name in its survey is {named.removesuffix('.')}."
 
 
 def _read_artefact(run: RunNotes, name: str) -> tuple[str, ...]:

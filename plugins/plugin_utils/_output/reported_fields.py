@@ -21,12 +21,17 @@ def merge_reported_fields(run: RunNotes, is_summarised: bool = False) -> Summary
 
     :param is_summarised: whether the tasks' fields describe why the run has failed
     """
-    earlier: list[SummaryFields] = []
-    later: list[SummaryFields] = []
-    for message in run.list_messages():
-        is_before_last_plan = message.plans_before < len(run.plans)
-        fields = _select_task_fields(run, message, is_before_last_plan, is_summarised)
-        (earlier if is_before_last_plan else later).append(fields)
+    messages = run.list_messages()
+    later = [message.fields for message in messages if message.plans_before == len(run.plans)]
+    has_later_result = any(fields.result for fields in later)
+    earlier = [
+        _select_lasting_fields(run, message, has_later_result)
+        for message in messages
+        if message.plans_before < len(run.plans)
+    ]
+    if run.has_failed and not is_summarised:
+        earlier = list(map(_drop_optimistic_steps, earlier))
+        later = list(map(_drop_optimistic_steps, later))
     merged = _merge_sources([*earlier, _build_plan_fields(run), *later, _select_outlook_fields(run)])
     if run.has_failed:
         return merged._replace(plan=(), note=())
@@ -57,18 +62,19 @@ def _find_last(candidates: t.Iterable[t.Sequence[str]]) -> t.Sequence[str]:
     return next(filter(None, reversed(list(candidates))), ())
 
 
-def _select_task_fields(
-    run: RunNotes, message: ShownMessage, is_before_last_plan: bool, is_summarised: bool
-) -> SummaryFields:
+def _select_lasting_fields(run: RunNotes, message: ShownMessage, has_later_result: bool) -> SummaryFields:
+    """Return what still applies of a message that was shown before the last plan, for example during a step."""
     fields = message.fields
-    is_superseded = is_before_last_plan and (run.has_failed or bool(find_plan_result(run)))
-    if is_superseded and not message.is_lasting:
+    if message.is_lasting:
+        return fields
+    if run.has_failed or find_plan_result(run):
         return SummaryFields(error=fields.error, warning=fields.warning, report=fields.report)
-    # Steps that assume success would mislead after a failure.
-    expects_failure = is_summarised or fields.severity in (BAD, CAUTION)
-    if run.has_failed and not expects_failure:
-        return fields._replace(next=())
-    return fields
+    return fields._replace(result=()) if has_later_result else fields
+
+
+def _drop_optimistic_steps(fields: SummaryFields) -> SummaryFields:
+    """Leave out next steps that assume success. They would mislead after a failure."""
+    return fields if fields.severity in (BAD, CAUTION) else fields._replace(next=())
 
 
 def _select_outlook_fields(run: RunNotes) -> SummaryFields:

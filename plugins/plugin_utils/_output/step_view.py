@@ -318,7 +318,7 @@ class StepView(Summarizer):
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
         run_summary = summary.build_run_summary(self._run, failed)
-        why = "waiting for you" if summary.is_waiting_for_operator(self._run, failed, run_summary) else ""
+        why = "waits for you" if summary.is_waiting_for_operator(self._run, failed, run_summary) else ""
         for host in list(self._steps):
             self._end_step(host, is_done=False, why=why)
         self._end_line()

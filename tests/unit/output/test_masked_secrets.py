@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import format_command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import MessagePart, RunNotes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import masked_secrets, summary, task_results
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect.task_files import describe_task_failure
 
@@ -39,8 +39,8 @@ def test_a_plan_is_read_and_its_texts_stay_masked() -> None:
 
 
 def test_a_warning_in_a_loop_is_read() -> None:
-    result = build_result(results=[{"parts": {"warning": "Mind."}}])
-    assert task_results.read_shown_messages(result) == {MessagePart.WARNING: ["Mind."]}
+    result = build_result(results=[{"fields": {"warning": ["Mind."]}}])
+    assert task_results.read_task_message(result).fields.warning == ("Mind.",)
 
 
 def test_a_command_loses_no_option_unnoticed() -> None:

@@ -1,258 +1,308 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tests of the summary at the end of a playbook."""
+"""Tests of which facts the summary of a run reports, and in which field."""
 
 from __future__ import annotations
 
-import re
+from typing import Any
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import playbook_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
+    CHECK_BACKUP_JOB,
+    THIS_RUN,
+    format_command,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.rerun_offers import Offer
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import (
-    MessageKey,
-    MessagePart,
+    FailureReport,
     PlanDigest,
     RunNotes,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.modules.show import build_message_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, task_results
+
+RERUN = format_command(THIS_RUN)
+HARD = Reason("NOT_LISTED", "spare1 is not listed", "list it")
+SOFT = Reason("NO_VERSION", "the version is unknown", "set it", hard=False)
 
 
-def showing(**parts: list[str]) -> dict[MessageKey, dict[str, list[str]]]:
-    """What a task has shown on one host, by the options of the module."""
-    return {MessageKey(MessagePart(part), "main.yml"): {"dr1": lines} for part, lines in parts.items()}
-
-
-def planning(*plans: PlanDigest, **fields) -> RunNotes:
-    run = RunNotes("fail_over", **fields)
-    for planned in plans:
-        run.note_plan("dr1", planned)
+def show(run: RunNotes, place: str = "", host: str = "dr1", **options: Any) -> RunNotes:
+    """Record a task of module show. Without a place, it is a task that has not run before."""
+    shown = build_message_result(options)
+    fields = SummaryFields.from_result(shown["fields"])
+    run.note_message(place or str(len(run.shown)), host, fields, shown["is_lasting"])
     return run
 
 
-def test_nine_nodes_with_one_cause_are_one_line() -> None:
-    nodes = [f"dsm{number}" for number in range(1, 10)]
-    run = RunNotes("verify_backups", silent=dict.fromkeys(nodes, "SSH refused"))
-    assert summary.format_run_summary(run, ["dsm1"]) == [
-        "verify_backups failed. Nothing was changed.",
-        f"No response from {', '.join(nodes)}: SSH refused",
-        "What to do: check the network of this controller first, because no host responds.",
-    ]
-    run.note_response("dsm9")
-    assert summary.format_run_summary(run, ["dsm1"])[-1] == "    ansible -i inventory -m ping dsm1"
+def fail(run: RunNotes, result: dict[str, Any], host: str = "dr1") -> RunNotes:
+    run.failures[host] = task_results.read_failure_message(result)
+    run.failure_reports[task_results.read_own_message(result)] = task_results.read_failure_report(result)
+    return run
 
 
-def test_a_login_that_fails_names_the_option_that_helps() -> None:
-    denied = summary.format_run_summary(
-        RunNotes(
-            "x",
-            inaccessible=dict.fromkeys("ab", diagnose_connection("Permission denied (publickey).")),
-            inventory="a,b,",
-        ),
-        ["a", "b"],
-    )
-    assert "--private-key" in denied[-2] and denied[-1] == "    ansible -i a,b, -m ping a,b"
+def refuse(*reasons: Reason, notes: tuple[str, ...] = ()) -> RunNotes:
+    return fail(RunNotes("x"), build_refusal_result([reason.as_dict() for reason in reasons], notes=notes))
 
 
-def test_a_cause_is_told_once_in_its_own_order_and_findings_follow() -> None:
-    cause = "- one\nsee there\n- two\nsee there"
-    run = RunNotes(
-        "x",
-        failures={"a": cause, "b": f"Task failed: {cause}"},
-        shown=showing(answer=["soft"], msg=["z"]),
-    )
-    assert summary.format_run_summary(run, ["a", "b"])[1:] == [*cause.split("\n"), "soft"]
+def plan(run: RunNotes, **digest: Any) -> RunNotes:
+    run.note_plan("dr1", PlanDigest(**digest))
+    return run
 
 
-def test_only_a_warning_comes_before_the_answer() -> None:
-    shown = showing(plan=["1. join"], msg=["a note"], details=["table"], answer=["Done."], warning=["Two clusters."])
-    run = RunNotes("prepare_dr_node", changes={"a": ["Join", "Join"], "b": ["Join"]}, shown=shown, dr_node="dr1")
-    told = summary.format_run_summary(run, [])
-    assert told[:3] == ["Two clusters.", "Done.", "a note"]
-    assert summary.format_changed_tasks(run) == ["Changed on a, b: Join"]
-    assert told[-1].endswith(".rehearse -e dsm_rehearsal_host=dr1")
-    run.is_in_workflow = True
-    assert summary.format_run_summary(run, []) == told[:3]
+def summarise(run: RunNotes, *failed: str) -> dict[str, Any]:
+    return summary.build_run_summary(run, failed).fields.as_result()
 
 
-@pytest.mark.parametrize("copied", ["https://example.com/" + "long-" * 30, "-e dsm_accept=A", "ssh a sudo poweroff"])
-def test_nothing_is_cut_and_what_people_copy_stays_on_one_line(copied: str) -> None:
-    for words in range(60):
-        text = f"{'a ' * words}{copied} and so on."
-        told = summary.format_run_summary(RunNotes("x", shown=showing(msg=[text])), [])[1:]
-        assert " ".join(told).split() == text.split() and any(copied in line for line in told)
-
-
-def test_a_long_table_says_how_much_is_left_out() -> None:
-    run = RunNotes("x", shown=showing(msg=list(map(str, range(summary.LINES + 7)))))
-    assert summary.format_run_summary(run, [])[-1] == "7 more lines are in the output above."
+# -- the first line ----------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
-    ("run", "command"),
+    ("state", "failed", "result", "severity"),
     [
+        ({}, (), "OK. x made no changes.", "good"),
+        ({"touched": True}, (), "OK. x succeeded.", "good"),
+        ({"check": True, "touched": True}, (), "CHECK MODE. x made no changes.", "good"),
         (
-            RunNotes("x", inventory="site.ini", options=" -K"),
-            "ansible-playbook -i site.ini kmsops.fortanix_dsm.fail_over -e dsm_confirm=dr1.example -K",
+            {"check": True, "wrote_canary": True},
+            (),
+            "CHECK MODE. x made no changes except to the canary value.",
+            "good",
         ),
-        (RunNotes("x", kit=True), "./recover.sh fail_over -e dsm_confirm=dr1.example"),
-        (RunNotes("x", template="DSM x"), 'launch the workflow "DSM fail over" with {"dsm_accepted_by": "YOUR-NAME"}'),
+        ({}, ("a",), "FAILED. x made no changes.", "bad"),
+        ({"touched": True}, ("a",), "FAILED. x did not finish.", "bad"),
     ],
 )
-def test_a_command_is_started_as_this_run_was(run: RunNotes, command: str) -> None:
-    run.shown = showing(
-        msg=[f"What to do: {playbook_commands.format_command('fail_over', dsm_confirm='dr1.example')}. Or wait."]
-    )
-    assert summary.format_run_summary(run, [])[1:] == ["What to do:", f"    {command}", "  Or wait."]
+def test_the_result_states_the_outcome(
+    state: dict[str, Any], failed: tuple[str, ...], result: str, severity: str
+) -> None:
+    assert summarise(RunNotes("x", **state), *failed) == {"result": [result], "severity": severity}
+
+
+def test_the_latest_result_comes_first_and_the_hosts_of_one_task_keep_their_order() -> None:
+    run = show(RunNotes("x"), "role", "spare1", result="2 nodes.")
+    show(run, "role", "spare2", result="3 nodes.")
+    fields = summarise(show(run, result="AT RISK", severity="caution"))
+    assert fields == {"result": ["AT RISK", "2 nodes.", "3 nodes."], "severity": "caution"}
+
+
+def test_a_failure_after_a_good_result_is_reported_first_and_cancels_its_next_step() -> None:
+    run = fail(show(RunNotes("x"), result="Done.", note="A fact.", next="Celebrate."), {"msg": "NO_DISK: full."})
+    assert summarise(run, "dr1") == {
+        "result": ["FAILED. x made no changes.", "Done."],
+        "error": ["NO_DISK: full."],
+        "severity": "bad",
+    }
+
+
+def test_a_summarised_failure_keeps_its_own_result_unless_another_host_fails() -> None:
+    run = show(plan(RunNotes("x"), goes_on=True), result="Waiting.", severity="caution", next="Update DNS.")
+    run.failures = {"dr1": "Task failed: Stop.", "dr2": "NO_DISK: full."}
+    run.failure_reports["Stop."] = FailureReport(offers=[Offer("rerun")], is_summarised=True)
+    assert summarise(run, "dr1") == {"result": ["Waiting."], "next": ["Update DNS."], "severity": "caution"}
+    assert summary.is_waiting_for_operator(run, ["dr1"], summary.build_run_summary(run, ["dr1"]))
+    both = summarise(run, "dr1", "dr2")
+    assert (both["result"][0], both["error"]) == ("FAILED. x made no changes.", ["dr2: NO_DISK: full."])
+
+
+def test_the_options_of_earlier_releases_are_mapped_to_fields() -> None:
+    run = show(RunNotes("x"), standing="dr1", answer=["Done.", "Twice."], msg="A fact.", details="Hidden.")
+    fields = summarise(run)
+    assert (fields["clients"], fields["result"], fields["note"]) == (["dr1"], ["Done.\nTwice."], ["A fact."])
+    assert "Hidden." not in str(fields)
+
+
+# -- errors ------------------------------------------------------------------------------------------------------------
+
+
+def test_a_refusal_has_an_error_for_each_reason_and_offers_the_override_last() -> None:
+    fields = summarise(refuse(HARD, SOFT, notes=("Approve the join.",)), "dr1")
+    assert fields["result"] == ["REFUSED. x made no changes."]
+    assert fields["error"] == [
+        "NOT_LISTED: spare1 is not listed. Fix: list it.",
+        "NO_VERSION: the version is unknown. Fix: set it.",
+    ]
+    assert fields["warning"] == ["Approve the join."]
+    (step,) = fields["next"]
+    assert step.endswith(f"NO_VERSION only: {RERUN} -e dsm_accept=NO_VERSION")
+
+
+def test_a_shared_fix_is_spelled_out_once() -> None:
+    first, second = summarise(refuse(HARD, Reason("NOT_KNOWN", "why", HARD.remedy)), "dr1")["error"]
+    assert HARD.remedy in first
+    assert second.endswith("Fix: the same as for NOT_LISTED.")
+
+
+def test_the_reasons_of_a_module_survive_a_rescue_that_repeats_its_message() -> None:
+    result = Refused("Nothing was reset.", remedy="Call the vendor.", reasons=[HARD, SOFT]).as_result()
+    run = fail(RunNotes("x"), result)
+    fields = summarise(fail(run, {"msg": f"{result['msg']} Fix: {result['remedy']}"}), "dr1")
+    assert fields["result"][1:] == ["Nothing was reset."]
+    assert [error.partition(":")[0] for error in fields["error"]] == ["NOT_LISTED", "NO_VERSION"]
+    assert fields["next"][0] == "Call the vendor."
+
+
+def test_an_error_without_reasons_gets_its_code() -> None:
+    run = fail(RunNotes("x"), Refused("The disk is \x1b[2Jfull.", "NO_DISK", "Free space.").as_result())
+    assert summarise(run, "dr1")["error"] == ["NO_DISK: The disk is \\x1b[2Jfull. Fix: Free space."]
+
+
+def test_a_text_is_split_at_its_codes_and_reported_once_for_all_hosts() -> None:
+    cause = "NO_DISK: one\nsee there\nNO_KEY: two\nsee there"
+    run = RunNotes("x", failures={"a": cause, "b": f"Task failed: {cause}"})
+    assert summarise(run, "a", "b")["error"] == ["NO_DISK: one\nsee there", "NO_KEY: two\nsee there"]
 
 
 @pytest.mark.parametrize(
     "text", ["Then run ship_backups.", "Repair it, and run this again.", "To wipe it, add -e dsm_start_over=true"]
 )
-def test_no_wording_gives_a_command(text: str) -> None:
-    assert summary.format_run_summary(RunNotes("x", failures={"a": text}), ["a"])[1:] == [text]
+def test_wording_alone_never_produces_a_command(text: str) -> None:
+    fields = summarise(RunNotes("x", failures={"a": text}), "a")
+    assert (fields["error"], fields.get("next")) == ([text], None)
 
 
-def test_the_last_answer_comes_first_and_the_hosts_of_one_task_keep_their_order() -> None:
-    joined = {"spare1": ["2 nodes."], "spare2": ["3 nodes."]}
-    shown = {MessageKey(MessagePart.ANSWER, "role"): joined, MessageKey(MessagePart.ANSWER, "play"): {"a": ["Done."]}}
-    assert summary.format_run_summary(RunNotes("x", shown=shown), []) == ["Done.", "2 nodes.", "3 nodes."]
-
-
-def test_a_plan_is_left_out_once_there_is_an_answer() -> None:
-    shown = showing(plan=["A backup is started."], answer=["Intact."])
-    first = PlanDigest(steps=["1. verify"], goes_on=True)
-    assert summary.format_run_summary(planning(first, PlanDigest(), shown=shown), []) == ["Intact."]
-    checked = summary.format_run_summary(planning(first, shown=shown, check=True), [])
-    assert checked[1:] == ["Intact.", "1. verify", "A backup is started."]
-
-
-def test_a_disaster_that_ends_well_keeps_the_state_the_losses_and_one_command() -> None:
-    first = PlanDigest(
-        ["Nobody serves."], warning="Alive.", loss="No last backup.", restore_notes=["Selected.", "Lost."]
-    )
-    last = PlanDigest(["Clients reach dr1."], ending=["Backups run."], following=["Next: grow."])
-    shown = showing(answer=["Shipped."], msg=["A note."], outcome=["Restored."])
-    assert summary.format_run_summary(planning(first, last, shown=shown), []) == [
-        "Clients reach dr1.",
-        "No last backup.",
-        "Restored.",
-        "Lost.",
-        "Backups run.",
-        "Next: grow.",
-    ]
-
-
-def test_only_the_notes_of_the_last_restore_stay() -> None:
-    plans = PlanDigest(restore_notes=["Selected 2."]), PlanDigest(restore_notes=["Selected 1."]), PlanDigest()
-    assert summary.format_run_summary(planning(*plans), [])[1:] == ["Selected 1."]
-
-
-def test_a_step_that_fails_is_followed_by_the_command_that_resumes() -> None:
-    planned = PlanDigest(["Nobody serves."], standing_meanwhile=["Some may."], goes_on=True)
-    run = planning(planned, failures={"dr1": "A: a."})
-    told = summary.format_run_summary(run, ["dr1"])
-    assert told[:3] == ["Some may.", "fail_over failed. Nothing was changed.", "A: a."]
-    assert told[-1] == "    ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over"
-    assert summary.format_interruption(run, "Redirect")[0] == "Some may."
-    run.is_in_a_step = False
-    assert summary.format_run_summary(run, ["dr1"]) == [
-        "Nobody serves.",
-        "fail_over failed. Nothing was changed.",
-        "A: a.",
-    ]
-
-
-def test_offers_stay_with_a_message_that_another_task_repeats_and_with_no_other() -> None:
-    offers = {"A: a. Wait.": [Offer("Wait")], "B: rescued.": [Offer("add", (("dsm_accept", "B"),))]}
-    told = summary.format_run_summary(
-        RunNotes("x", failures={"a": "It stays isolated: A: a. Wait."}, offers=offers), ["a"]
-    )
-    assert told[1:] == ["It stays isolated: A: a. Wait.", "    ansible-playbook -i inventory kmsops.fortanix_dsm.x"]
-
-
-def test_the_path_of_a_page_is_named() -> None:
-    assert summary.format_run_summary(RunNotes("x", pages=["/srv/a.html", "/srv/a.html"]), [])[1:] == [
-        "Report: /srv/a.html"
-    ]
-
-
-def test_copies_of_databases_are_named_once_even_if_the_run_fails():
-    kept = {"path": "/k/2", "until": "2026-01-31T12:00:00Z", "notes": ["odd"]}
-    for check, verbs in ((False, ("Deleted", "Kept")), (True, ("Would delete", "Would keep"))):
-        run = RunNotes("fail_over", check=check)
-        for result in ({"kept": kept, "expired": ["/k/1"]}, {"kept": kept}, {"kept": None}):
-            run.note_copies("dr1", result)
-        assert summary.format_run_summary(run, ["dr1"])[1:] == [
-            f"{verbs[1]} the database of dr1 until 31 Jan 2026 in /k/2",
-            f"{verbs[0]} the expired copy of a database on dr1: /k/1",
-            "The copy on dr1: odd",
-        ]
-        run.note_copies("dr2", {"kept": kept})
-        assert summary.format_run_summary(run, ["dr1"])[1].endswith("of dr1, dr2 until 31 Jan 2026 in /k")
-
-
-def test_a_time_keeps_its_form_where_people_type_it():
-    typed = "Give a time such as 2026-01-31T12:00:00Z, or before:2026-01-31T12:00:00Z."
-    run = RunNotes("x", failures={"a": f"It was taken 2026-01-31T12:00:09Z, not on 2026-13-45.\n{typed}"})
-    assert summary.format_run_summary(run, ["a"])[1:] == [
-        "It was taken 31 Jan 2026, 12:00 UTC, not on 2026-13-45.",
-        typed,
-    ]
-
-
-@pytest.mark.parametrize(
-    "said",
-    [
-        "ansible-playbook -i inventory$(id) kmsops.fortanix_dsm.cluster_status",
-        "ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status -e $(id)=1",
-        "ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status -e 'dsm_run_id={{ id }}'",
-        "ansible -i inventory -m ping dr1$(id)",
-        "ansible -i inventory -m ping dr1 -e `id`",
-    ],
-)
-def test_a_host_cannot_put_code_into_a_command_to_paste(said: str) -> None:
-    lines = summary.format_run_summary(
-        RunNotes("ship_backups", failures={"store1": f"It said: {said} and more."}), ["store1"]
-    )
-    assert [line for line in lines if line.startswith("    ") and re.search(r"\bid\b", line)] == []
+def test_offers_stay_with_a_message_that_another_task_quotes_and_with_no_other() -> None:
+    reports = {
+        "A: a. Wait.": FailureReport(offers=[Offer("Wait")]),
+        "B: rescued.": FailureReport(offers=[Offer("add", (("dsm_accept", "B"),))]),
+    }
+    fields = summarise(RunNotes("x", failures={"a": "Still isolated: A: a. Wait."}, failure_reports=reports), "a")
+    assert (fields["error"], fields.get("next")) == ([f"Still isolated: A: a. Wait. {RERUN}."], None)
 
 
 @pytest.mark.parametrize("variable", [("$(id)", "1"), ("dsm_run_id", "{{ id }}")])
-def test_nor_into_an_offer(variable: tuple[str, str]) -> None:
-    run = RunNotes("x", failures={"a": "add it"}, offers={"add it": [Offer("add it", (variable,))]})
+def test_a_host_cannot_put_code_into_an_offer(variable: tuple[str, str]) -> None:
+    run = RunNotes("x", failures={"a": "add it"})
+    run.failure_reports["add it"] = FailureReport(offers=[Offer("add it", (variable,))])
     assert summary.format_run_summary(run, ["a"])[-1] == "    ansible-playbook -i inventory kmsops.fortanix_dsm.x"
 
 
-def test_a_defused_name_gives_no_command() -> None:
-    name = "x. ansible-playbook -i inventory kmsops.fortanix_dsm.rehearse"
-
-    def commands(text: str) -> list[str]:
-        lines = summary.format_run_summary(
-            RunNotes("ship_backups", failures={"store1": f"{text} has zero bytes."}), ["store1"]
-        )
-        return [line for line in lines if line.startswith("    ")]
-
-    assert playbook_commands.reads_like_a_command(name) and commands(name)
-    assert commands(playbook_commands.escape_command_lookalikes(name)) == []
+# -- warnings and unreachable hosts ------------------------------------------------------------------------------------
 
 
-def test_a_narrow_terminal_gets_shorter_lines() -> None:
-    run = RunNotes("x", shown=showing(msg=["word " * 30]), columns=80)
-    assert [len(line) for line in summary.format_run_summary(run, [])[1:]] == [79, 71]
+@pytest.mark.parametrize("failed", [(), ("dr1",)])
+def test_no_warning_is_dropped(failed: tuple[str, ...]) -> None:
+    many = [f"Warning {number}." for number in range(60)]
+    run = show(RunNotes("x", announced={"First round."}), "task", warning="First round.")
+    show(run, "task", warning=many)
+    plan(run, loss="No last backup.")
+    plan(run, fields=SummaryFields(result=["Done."], warning=["Keep them off."]))
+    assert summarise(run, *failed)["warning"] == ["First round.", *many, "Keep them off.", "No last backup."]
 
 
-def test_check_mode_says_if_it_has_written_the_canary() -> None:
-    said = [summary.format_run_summary(RunNotes("x", check=True, wrote_canary=wrote), [])[0] for wrote in (False, True)]
-    assert said == [
-        "x succeeded in check mode. Nothing was changed.",
-        "x succeeded in check mode. Nothing was changed but the value of the canary.",
+def test_hosts_with_the_same_cause_share_one_entry() -> None:
+    nodes = [f"dsm{number}" for number in range(1, 10)]
+    run = RunNotes("verify_backups", silent=dict.fromkeys(nodes, "SSH refused"))
+    offline = summarise(run, "dsm1")
+    assert offline["error"] == [f"SSH refused: {', '.join(nodes)}"]
+    assert "controller" in offline["next"][0]
+    run.note_response("dsm9")
+    assert summary.format_run_summary(run, ["dsm1"])[-1] == "    ansible -i inventory -m ping dsm1"
+    assert summarise(run)["warning"] == [f"SSH refused: {', '.join(nodes[:-1])}"]
+
+
+def test_a_host_that_an_error_reports_as_unreachable_is_not_listed_again() -> None:
+    problem = diagnose_connection("Connection timed out")
+    run = RunNotes("x", failures={"dr1": f"NO_STORE: {problem.describe('a')}."}, heard={"dr1"})
+    run.note_unasked("a", problem)
+    run.note_unasked("b", problem)
+    assert summarise(run, "dr1")["error"][1:] == ["SSH timed out: b"]
+
+
+def test_a_failed_login_reports_the_option_that_helps() -> None:
+    denied = diagnose_connection("Permission denied (publickey).")
+    run = RunNotes("x", inaccessible=dict.fromkeys("ab", denied), inventory="a,b,")
+    *words, command = summary.format_run_summary(run, ["a", "b"])
+    assert "--private-key" in " ".join(words)
+    assert command == "    ansible -i a,b, -m ping a,b"
+
+
+# -- plans -------------------------------------------------------------------------------------------------------------
+
+
+def test_a_plan_is_omitted_once_there_is_a_result_except_in_check_mode() -> None:
+    for check, steps in ((False, None), (True, ["1. verify", "Start a backup."])):
+        run = plan(RunNotes("x", check=check), steps=["1. verify"], goes_on=True)
+        assert summarise(show(run, plan="Start a backup.", result="Intact.")).get("plan") == steps
+
+
+def test_the_result_of_a_plan_replaces_the_messages_of_its_steps_unless_they_last() -> None:
+    run = plan(RunNotes("x"), fields=SummaryFields(clients=["None"]), restore_notes=["Selected.", "Lost."])
+    show(run, result="Shipped.", note="A fact.", backups="1 new")
+    show(run, note="The last backup is 7.", is_lasting=True)
+    plan(run, fields=SummaryFields(result=["Done."], clients=["dr1"], next=["Grow."]))
+    assert summarise(run) == {
+        "result": ["Done."],
+        "clients": ["dr1"],
+        "note": ["The last backup is 7.", "Lost."],
+        "next": ["Grow."],
+        "severity": "good",
+    }
+
+
+def test_only_the_notes_of_the_last_restore_stay() -> None:
+    run = plan(plan(plan(RunNotes("x"), restore_notes=["Selected 2."]), restore_notes=["Selected 1."]))
+    assert summarise(run)["note"] == ["Selected 1."]
+
+
+def test_a_failed_step_is_followed_by_the_command_that_resumes() -> None:
+    run = plan(RunNotes("x", failures={"dr1": "A: a."}), standing=["None"], standing_meanwhile=["Some"], goes_on=True)
+    fields = summarise(run, "dr1")
+    assert fields["clients"] == ["Some"]
+    assert fields["next"][0].endswith(RERUN)
+    assert summary.format_interruption(run, "Redirect")[1] == "Clients:   Some"
+    run.is_in_a_step = False
+    fields = summarise(run, "dr1")
+    assert (fields["clients"], fields.get("next")) == (["None"], None)
+
+
+# -- next steps and other facts ----------------------------------------------------------------------------------------
+
+
+def test_the_next_playbook_of_the_first_day_is_suggested_except_in_a_workflow() -> None:
+    run = RunNotes("prepare_dr_node", changes={"a": ["Join", "Join"], "b": ["Join"]}, dr_node="dr1")
+    assert summary.format_changed_tasks(run) == ["Changed on a, b: Join"]
+    assert summary.format_run_summary(run, [])[-1].endswith(".rehearse -e dsm_rehearsal_host=dr1")
+    run.is_in_workflow = True
+    assert "next" not in summarise(run)
+
+
+def test_a_job_reports_the_site_only_if_it_needs_attention() -> None:
+    run = RunNotes("x", outlook=SummaryFields(clients=["dc1"]), failures={"a": f"TOO_OLD: x. Fix: {CHECK_BACKUP_JOB}"})
+    assert "clients" not in summarise(run, "a")
+    assert "dsm_backup_now" in summarise(run, "a")["error"][0]
+    run.outlook = run.outlook._replace(next=[f"Fail over: {format_command('fail_over')}"])
+    fields = summarise(run, "a")
+    assert (fields["clients"], fields["next"]) == (["dc1"], run.outlook.next)
+    assert "dsm_backup_now" not in fields["error"][0], "no backup can be started while production is down"
+
+
+def test_each_report_is_listed_once() -> None:
+    assert summarise(RunNotes("x", pages=["/srv/a.html", "/srv/a.html"]))["report"] == ["/srv/a.html"]
+
+
+@pytest.mark.parametrize(
+    ("check", "deleted", "kept"), [(False, "Deleted", "Kept"), (True, "Would delete", "Would keep")]
+)
+def test_database_copies_are_listed_once_even_if_the_run_fails(check: bool, deleted: str, kept: str) -> None:
+    copy = {"path": "/k/2", "until": "2026-01-31T12:00:00Z", "notes": ["odd"]}
+    run = RunNotes("fail_over", check=check)
+    for result in ({"kept": copy, "expired": ["/k/1"]}, {"kept": copy}, {"kept": None}):
+        run.note_copies("dr1", result)
+    assert summarise(run, "dr1")["note"] == [
+        f"{kept} the database of dr1 until 2026-01-31 in /k/2",
+        f"{deleted} an expired database copy on dr1: /k/1",
+        "The copy on dr1: odd",
     ]
+    run.note_copies("dr2", {"kept": copy})
+    assert summarise(run, "dr1")["note"][0].endswith("of dr1, dr2 until 2026-01-31 in /k")
 
 
-def test_of_what_stands_above_the_steps_only_warnings_and_commands_are_repeated() -> None:
-    notes = ["A note.", f"Later: {playbook_commands.format_command('ship_backups')}"]
-    run = RunNotes("x", shown=showing(answer=["Done."], warning=["Mind."], msg=notes), announced={"Mind.", *notes})
-    assert summary.format_run_summary(run, [])[:-1] == ["Mind.", "Done.", "Later:"]
+def test_notes_printed_before_the_steps_are_only_repeated_if_they_have_a_command() -> None:
+    notes = ["A fact.", f"Later: {format_command('ship_backups')}"]
+    assert summarise(show(RunNotes("x", announced=set(notes)), note=notes))["note"] == notes[1:]

@@ -90,4 +90,5 @@ def label_entry(name: str, entry: str) -> str:
     """Return an entry as it is printed while the run is in progress. Results, plans and notes need no label there."""
     if name in ("result", "plan", "note") or not LABELS.get(name):
         return entry
-    return f"{LABELS[name]}: {entry}"
+    label = f"{LABELS[name]}: "
+    return entry if entry.startswith(label) else label + entry

@@ -16,6 +16,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output i
     pasteable_commands,
     playbook_commands,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.line_wrapping import is_command_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     ACCEPTED,
     ATTESTED,
@@ -24,13 +25,16 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.rerun_offers import (
     Offer,
     build_offer,
-    read_offers,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import (
+    read_failure_report,
+    read_own_message,
+)
 
 CANARY = "canary-7f3a"
 BEGIN = "ansible-playbook -i inventory kmsops.fortanix_dsm."
@@ -65,7 +69,7 @@ def failed(*refusal: str | Reason, file: dict[str, Any] | None = None, **typed: 
     run = RunNotes(
         "fail_over",
         failures={"dr1": result["msg"]},
-        offers={summary.strip_ansible_prefixes(result["msg"]): read_offers(result)},
+        failure_reports={read_own_message(result): read_failure_report(result)},
         dr_node="dr1",
     )
     if file:
@@ -77,7 +81,7 @@ def failed(*refusal: str | Reason, file: dict[str, Any] | None = None, **typed: 
 def commands(run: RunNotes) -> list[str]:
     """Return the commands of a summary, without their usual beginning."""
     return [
-        line.strip().removeprefix(BEGIN) for line in summary.format_run_summary(run, ["dr1"]) if line.startswith("    ")
+        line.strip().removeprefix(BEGIN) for line in summary.format_run_summary(run, ["dr1"]) if is_command_line(line)
     ]
 
 
@@ -157,7 +161,7 @@ def test_each_variable_that_belongs_in_a_vault_counts_as_secret() -> None:
 
 
 def test_without_a_command_nothing_is_said_of_omitted_options() -> None:
-    assert summary.format_run_summary(failed("A: a.", dsm_api_key=CANARY), ["dr1"])[1:] == ["A: a."]
+    assert summary.format_run_summary(failed("A: a.", dsm_api_key=CANARY), ["dr1"])[1:] == ["Error:     A: a."]
 
 
 def test_the_run_is_repeated_with_all_its_options_and_the_additions() -> None:
@@ -184,7 +188,7 @@ def test_a_run_that_has_started_over_is_not_told_to_do_so_again() -> None:
 
 def test_ctrl_c_after_starting_over_does_not_ask_for_the_same_command() -> None:
     run = failed(dsm_confirm="dr1", dsm_start_over="true", dsm_attested_by="Ada")
-    assert summary.format_interruption(run, "Wipe")[1:] == ["Run the same command again: it continues."]
+    assert summary.format_interruption(run, "Wipe")[1].startswith("Next:      Rerun the same command.")
     run.created = True
     assert summary.format_interruption(run, "Restore")[-1] == f"    {BEGIN}fail_over -e dsm_confirm=dr1"
 
@@ -244,9 +248,9 @@ def test_the_commands_of_a_refusal(refusal: list[str | Reason], options: list[st
 def test_the_error_of_a_module_has_its_offers_and_its_acceptance() -> None:
     error = Refused("No.", reasons=[reason("A", build_offer("add", dsm_also_dead="n1")), reason("B", hard=False)])
     result = error.as_result()
-    text = f"{result['msg']} What to do: {result['remedy']}"
+    text = f"{result['msg']} Fix: {result['remedy']}"
     run = RunNotes(
-        "fail_over", failures={"dr1": text}, offers={summary.strip_ansible_prefixes(result["msg"]): read_offers(result)}
+        "fail_over", failures={"dr1": text}, failure_reports={read_own_message(result): read_failure_report(result)}
     )
     assert commands(run) == ["fail_over -e dsm_also_dead=n1 -e dsm_accept=B"]
 
@@ -255,11 +259,12 @@ def test_each_command_follows_its_alternative() -> None:
     keep = build_offer("to keep it, add", dsm_backup_id="07")
     run = failed(reason("A", keep, build_offer("to start over, pass", dsm_start_over="true"), "or wait"))
     assert summary.format_run_summary(run, ["dr1"])[1:] == [
-        "A: why. What to do: to keep it, add -e dsm_backup_id=07;",
+        "Error:     A: why.",
+        "           Fix: To keep it, add -e dsm_backup_id=07;",
         f"    {BEGIN}fail_over -e dsm_backup_id=07",
-        "  to start over, pass -e dsm_start_over=true;",
+        "           to start over, pass -e dsm_start_over=true;",
         f"    {BEGIN}fail_over -e dsm_start_over=true",
-        "  or wait.",
+        "           or wait.",
     ]
 
 
@@ -269,11 +274,11 @@ def test_the_run_is_repeated_after_the_command_that_it_waits_for() -> None:
 
 
 def test_no_command_is_printed_twice() -> None:
-    run = failed(*(f"{code}: a. What to do: {format_command('ship_backups')}. Then wait." for code in "AB"))
+    run = failed(*(f"{code}: a. Fix: {format_command('ship_backups')}. Then wait." for code in "AB"))
     assert commands(run) == ["ship_backups"]
     assert (
         summary.format_run_summary(run, ["dr1"])[-1]
-        == "B: a. What to do: (use the ship_backups command above). Then wait."
+        == "           Fix: (use the ship_backups command above). Then wait."
     )
 
 
@@ -303,7 +308,7 @@ def test_a_run_is_repeated_as_it_was_started(start: dict[str, Any], whole: str) 
 )
 def test_a_name_survives_the_summary_the_shell_and_ansible(name: str) -> None:
     (repeated,) = commands(failed(reason("A", AGAIN), dsm_accepted_by=name))
-    (named,) = commands(failed(f"What to do: {format_command('fail_over', dsm_accepted_by=name)}. Or wait."))
+    (named,) = commands(failed(f"Fix: {format_command('fail_over', dsm_accepted_by=name)}. Or wait."))
     assert repeated == named
     words = subprocess.run(["sh", "-c", f"printf '%s\\n' {repeated}"], capture_output=True, text=True, check=True)
     _playbook, _flag, given = words.stdout.splitlines()
