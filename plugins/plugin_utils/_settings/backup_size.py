@@ -38,7 +38,7 @@ def estimate_backup_size(
     """
     wrong = sorted({*objects, *(objects_then or {})} - set(GUIDELINE))
     if wrong:
-        raise ValueError(f"{', '.join(wrong)} is none of {', '.join(GUIDELINE)}")
+        raise ValueError(f"{', '.join(wrong)} is not one of {', '.join(GUIDELINE)}")
     ahead = _estimate_by_guideline(objects)
     if not seen:
         return ahead
@@ -108,9 +108,10 @@ def forecast_store_space(
     """
     if kept is None:
         number = int((free / (1 + HEADROOM)) // size) if size else 0
-        return [f"A backup has about {readable(size)}. Retention deletes none; {store} has room for {number} more."], []
+        room = f"No backups expire, and {store} has room for {number} more."
+        return [f"Each backup is about {readable(size)}. {room}"], []
     need = free_space.add_headroom(size * kept, HEADROOM)
-    line = f"A backup has about {readable(size)}. Retention keeps {kept}, which need {readable(need)}; {store} has "
+    line = f"Each backup is about {readable(size)}. Retention keeps {kept}, which need {readable(need)}; {store} has "
     line += f"{readable(free + stored)}."
     if need <= free + stored:
         return [line], []
@@ -119,7 +120,7 @@ def forecast_store_space(
     reason = Reason(
         "STORE_TOO_SMALL",
         line.rstrip("."),
-        f"give {store} {readable(need - free - stored)} more, or keep fewer backups: {fewer}",
+        f"add {readable(need - free - stored)} of space to {store}, or keep fewer backups: {fewer}",
         hard=False,
     )
     return [], [reason]

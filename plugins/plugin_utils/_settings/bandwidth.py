@@ -19,7 +19,7 @@ LOWEST = 1000
 _PREFIXES = {"": 1, "k": 10**3, "m": 10**6, "g": 10**9, "ki": 1 << 10, "mi": 1 << 20, "gi": 1 << 30}
 #: Other tools disagree on what a bare number, ``M``, ``Mb`` and ``mbps`` mean, so only ``bit`` and ``B`` are units.
 _RATE = re.compile(r"(?P<number>[0-9]{1,15}(\.[0-9]+)?) *(?P<prefix>([kKmMgG]i?)?)(?P<unit>[bB]it|B)(/s)?")
-_REMEDY = "write it like 100Mbit/s or 12.5MB/s, or 0 for no limit"
+_REMEDY = "use a value such as 100Mbit/s or 12.5MB/s, or 0 for no limit"
 
 
 def parse_bandwidth_limit(value: t.Any) -> int:
@@ -32,7 +32,9 @@ def check_bandwidth_limit(value: t.Any) -> list[Reason]:
     """Return why a limit cannot be used."""
     if parse_bandwidth_limit(value) != INVALID:
         return []
-    why = "is no number with a unit that tells bits from bytes" if _parse_rate(value) is None else "is less than 1kB/s"
+    why = "is less than 1kB/s"
+    if _parse_rate(value) is None:
+        why = "must be a number with a unit that distinguishes bits from bytes"
     return [Reason("VARIABLE_TYPE", f"{VARIABLE} {why}", _REMEDY)]
 
 

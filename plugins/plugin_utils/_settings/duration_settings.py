@@ -82,7 +82,7 @@ def parse_durations(given: Data, task_vars: Data) -> dict[str, float]:
 
 def build_duration_error(reasons: t.Sequence[Reason]) -> Refused:
     """Return the error about unclear durations."""
-    return Refused("A duration is not understood.", reasons[0].code, reasons=list(dict.fromkeys(reasons)))
+    return Refused("A duration is invalid.", reasons[0].code, reasons=list(dict.fromkeys(reasons)))
 
 
 def check_durations(given: Data) -> list[dict[str, t.Any]]:
@@ -121,7 +121,7 @@ def read_variable_seconds(context: t.Any, name: str, whole: bool = False) -> int
     # The default of the variable may be a variable of the inventory.
     origins = {origin: setting_lookup.look_up_setting(context, origin) for origin in variables.DURATIONS}
     reason = _build_refusal(name, value, origins)
-    raise AnsibleFilterError(f"{reason.code}: {reason.message}. What to do: {reason.remedy}.")
+    raise AnsibleFilterError(f"{reason.code}: {reason.message}. Fix: {reason.remedy}.")
 
 
 def format_duration_setting(value: t.Any) -> str:

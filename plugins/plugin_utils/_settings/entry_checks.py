@@ -96,8 +96,8 @@ def check_unknown_keys(place: str, given: t.Iterable[t.Any], known: t.Sequence[s
     for key in given:
         if key not in known:
             near = difflib.get_close_matches(str(key), known, 1, 0.6)
-            remedy = f"Did you mean {near[0]}?" if near else f"use {', '.join(known)}"
-            reasons.add("VARIABLE_UNKNOWN", f"{place} has no key {key}", remedy)
+            remedy = f"Did you mean {near[0]}?" if near else f"use only these keys: {', '.join(known)}"
+            reasons.add("VARIABLE_UNKNOWN", f"{place} has an unknown key: {key}", remedy)
     return reasons
 
 
@@ -108,10 +108,12 @@ def _check_entry(place: str, entry: t.Any, shape: AllowedKeys) -> list[Reason]:
     reasons = Reasons(check_unknown_keys(place, entry, keys))
     for key in shape.required:
         if not entry.get(key):
-            reasons.add("VARIABLE_MISSING", f"{place} lacks {key}", "add it as docs/reference/variables.md describes")
+            reasons.add("VARIABLE_MISSING", f"{place} is missing {key}", "add it (see docs/reference/variables.md)")
     for key, choices in shape.choices.items():
         if entry.get(key) and entry[key] not in choices:
-            reasons.add("VARIABLE_TYPE", f"{key} in {place} is none of its choices", f"write {' or '.join(choices)}")
+            reasons.add(
+                "VARIABLE_TYPE", f"{key} in {place} has an unsupported value", f"set it to {' or '.join(choices)}"
+            )
     if shape is _SOURCE:
         reasons += _check_source(place, entry)
     return reasons
@@ -124,5 +126,7 @@ def _check_source(place: str, source: Known) -> list[Reason]:
     if is_on_a_host and not str(source["path"]).startswith("/"):
         reasons.add("BAD_SOURCE", f"the path in {place} is not absolute", "write it as /home/dsmbackup/backup/*")
     if source.get("address") and not source.get("user"):
-        reasons.add("VARIABLE_MISSING", f"{place} has an address, but no user", "add the user that the store pulls as")
+        reasons.add(
+            "VARIABLE_MISSING", f"{place} has an address but no user", "add the user that the backup store logs in as"
+        )
     return reasons

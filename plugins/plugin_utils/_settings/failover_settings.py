@@ -61,7 +61,7 @@ def check_plan_settings(
     return UnreadableSettings(
         of_goal=_check_goal_settings(settings, play_host, nodes),
         of_steps={node: settings.check_values(node, OF_STEPS) for node in nodes},
-        notes=[f"{reason.message}, so this run cannot use it." for reason in dispensable.values()],
+        notes=[f"{reason.message}, so this run is not using it." for reason in dispensable.values()],
     )
 
 

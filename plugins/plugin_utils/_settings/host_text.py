@@ -53,7 +53,8 @@ def list_unpatched_ansible_notes(version: str = __version__) -> list[str]:
         return []
     releases = ", ".join(f"{series[0]}.{series[1]}.{first}" for series, first in _PATCHED.items())
     note = (
-        f"ansible-core {version} can evaluate templates in text from hosts (CVE-2024-11079), unless your distribution "
-        f"has patched it. This collection guards against that; your own tasks may not. It is patched since {releases}."
+        f"ansible-core {version} may evaluate templates in text sent by hosts (CVE-2024-11079), unless your "
+        "distribution has patched it. This collection guards against the problem, but your own tasks may not. "
+        f"It is fixed in {releases}."
     )
     return [note]

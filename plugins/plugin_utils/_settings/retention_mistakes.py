@@ -61,8 +61,8 @@ def check_retention_ages(given: Known) -> list[Reason]:
 
 def _check_split_options(names: t.Collection[str]) -> t.Iterator[Reason]:
     if _STRAY_WORDS in names:
-        why = "Ansible has split an option -e at a blank, so that 30 days would be 30 seconds"
-        yield Reason("VARIABLE_TYPE", why, "write durations without blanks, such as -e dsm_max_age=30d")
+        why = "Ansible split an -e option at a space, so a value such as 30 days would be read as 30 seconds"
+        yield Reason("VARIABLE_TYPE", why, "write durations without spaces, such as -e dsm_max_age=30d")
 
 
 def _check_mistyped_names(names: t.Collection[str]) -> t.Iterator[Reason]:
@@ -91,7 +91,7 @@ def _check_seconds_or_days(given: Known) -> t.Iterator[Reason]:
     for name in AGES:
         amount = str(given.get(name)).strip()
         if re.fullmatch(r"[0-9]{1,3}", amount) and 1 < int(amount) <= _MOST_DAYS:
-            why = f"{name} is {amount}, which means seconds, but looks like days"
+            why = f"{name} is {amount}, which means seconds but looks like days"
             yield Reason("RETENTION_UNCLEAR", why, f"write {amount}d or {amount}s", hard=False)
 
 
@@ -99,7 +99,7 @@ def _check_overruled_window(given: Known) -> t.Iterator[Reason]:
     window = parse_duration(given.get("dsm_keep_within")) or 0
     max_age = parse_duration(given.get("dsm_max_age")) or math.inf
     if window > max_age:
-        why = "dsm_max_age deletes backups that are newer than dsm_keep_within, which only limits dsm_max_copies"
-        remedy = "raise dsm_max_age to the time for which you want to keep all backups"
+        why = "dsm_max_age is shorter than dsm_keep_within, which protects backups only from dsm_max_copies"
+        remedy = "raise dsm_max_age to the period for which you want to keep every backup"
         has_unit = str(given["dsm_keep_within"]).strip()[-1].isalpha()
         yield Reason("RETENTION_UNCLEAR", why, remedy, hard=has_unit)

@@ -24,6 +24,6 @@ def check_scenario(given: t.Any) -> list[Reason]:
         return []
     return Reasons.of(
         "SCENARIO_UNKNOWN",
-        f"dsm_scenario is '{given}', which is not a scenario",
-        "write region_lost, unreachable or corrupted, or omit it",
+        f"dsm_scenario is '{given}', which is not a known scenario",
+        "set it to region_lost, unreachable or corrupted, or omit it",
     )

@@ -23,15 +23,15 @@ def check_typed_value(name: str, kind: str, value: t.Any) -> list[Reason]:
     if kind == "bool" and text not in (*_TRUE, *_FALSE):
         return [Reason("VARIABLE_TYPE", f"{name} must be true or false", f"write {name}: true or {name}: false")]
     if kind != "bool" and not _is_number(text):
-        return [Reason("VARIABLE_TYPE", f"{name} must be a number", "write it without a unit or text")]
+        return [Reason("VARIABLE_TYPE", f"{name} must be a number", "remove any unit or other text")]
     if kind == "int" and not float(text).is_integer():
-        return [Reason("VARIABLE_TYPE", f"{name} must be a whole number", "write it without a fraction")]
+        return [Reason("VARIABLE_TYPE", f"{name} must be a whole number", "remove the fractional part")]
     return []
 
 
 def parse_typed_value(name: str, kind: str, value: t.Any) -> int | float | bool:
     """Return the value of a variable as one of :data:`TYPES`, or refuse it."""
-    refuse_unless_accepted(check_typed_value(name, kind, value), (), "A setting is not understood.")
+    refuse_unless_accepted(check_typed_value(name, kind, value), (), "A setting has an invalid value.")
     text = _read_text(value)
     if kind == "bool":
         return text in _TRUE

@@ -84,11 +84,11 @@ def _check_host_name(name: str, host: str, known: t.Mapping[str, str]) -> list[R
     """Check that a host exists. ``known`` maps normalised host names to their spelling in the inventory."""
     if names.find_matching_names(host, known):
         return []
-    remedy = "write the name as the inventory has it, or add the host"
+    remedy = "use the host's name from the inventory, or add the host"
     similar = difflib.get_close_matches(names.normalise_name(host), known, 1, 0.6)
     if similar and name not in _WITHOUT_SUGGESTION:
         remedy = f"write {known[similar[0]]}"
-    return [Reason("HOST_UNKNOWN", f"{name} is {host}, but the inventory has no host {host}", remedy)]
+    return [Reason("HOST_UNKNOWN", f"{name} is {host}, but that host is not in the inventory", remedy)]
 
 
 def _check_zoned_time(name: str, value: t.Any) -> list[Reason]:
@@ -97,7 +97,7 @@ def _check_zoned_time(name: str, value: t.Any) -> list[Reason]:
     try:
         canary_rules.parse_iso_time(str(value))
     except ValueError:
-        remedy = f"write the time in UTC, with a Z at its end: {TIME_FORM}"
+        remedy = f"write the time in UTC, ending in Z: {TIME_FORM}"
         return [Reason("TIME_INVALID", f"{name} is {value}, which is not a time with a time zone", remedy)]
     return []
 
@@ -133,7 +133,9 @@ def check_backup_id_typos(similar: Known) -> list[Reason]:
     found = Reasons()
     for name, value in similar.items():
         if isinstance(value, str) and (asks_for_older_backup(value) or parse_zoned_time(value)):
-            found.add("VARIABLE_UNKNOWN", f"{name} asks for a backup, but no playbook reads it", "write dsm_backup_id")
+            found.add(
+                "VARIABLE_UNKNOWN", f"{name} specifies a backup, but no playbook reads it", "rename it to dsm_backup_id"
+            )
     return found
 
 
@@ -147,7 +149,7 @@ def check_disaster_time_typos(similar: Known) -> list[Reason]:
     """Find the time of a disaster under a mistyped name. A failover would allow data that is a day older."""
     with_a_time = [name for name, value in similar.items() if parse_zoned_time(str(value))]
     return [
-        Reason("VARIABLE_UNKNOWN", f"{name} has a time, but no playbook reads it", "write dsm_disaster_at")
+        Reason("VARIABLE_UNKNOWN", f"{name} specifies a time, but no playbook reads it", "rename it to dsm_disaster_at")
         for name in with_a_time
     ]
 
@@ -210,7 +212,7 @@ def _apply_check(check: Check | OneOf, name: str, value: t.Any) -> list[Reason]:
 def _check_choice(name: str, value: t.Any, choices: t.Sequence[str]) -> list[Reason]:
     if value in choices:
         return []
-    return [Reason("VARIABLE_TYPE", f"{name} is none of its choices", f"write {' or '.join(choices)}")]
+    return [Reason("VARIABLE_TYPE", f"{name} has an unsupported value", f"set it to {' or '.join(choices)}")]
 
 
 def _check_history_counts(name: str, value: t.Any) -> list[Reason]:
@@ -277,11 +279,11 @@ def _find_misread_value(name: str, kind: str, value: t.Any) -> _Mistake | None:
             return _Mistake("is a number, so YAML may have changed it", "put it in quotes")
         is_free_text = is_secret or name.endswith("_by")
         if is_text and not is_free_text and _COMMENT.search(value):
-            predicate = "has a comment in its value, because an INI inventory has no comments after values"
-            return _Mistake(predicate, "write the comment on a line of its own")
+            predicate = "has a comment in its value, because INI inventories do not support trailing comments"
+            return _Mistake(predicate, "move the comment to its own line")
     place = next(_list_retyped_texts(name, value), "")
     if place:
-        return _Mistake(f"has {place} as a number, a date or a truth value, not as text", "put it in quotes")
+        return _Mistake(f"has {place} as a number, date or boolean instead of a string", "put it in quotes")
     return None
 
 
@@ -290,21 +292,21 @@ def _describe_misread_boolean(value: t.Any) -> _Mistake:
     if any(_list_booleans(value)):
         read, typed = "true", "ON"
     verb = "is" if isinstance(value, bool) else "contains"
-    predicate = f"{verb} {read}, because YAML reads {typed} without quotes as {read}"
+    predicate = f"{verb} {read}, because YAML reads an unquoted {typed} as {read}"
     return _Mistake(predicate, f'put the name in quotes: "{typed}"')
 
 
 def _find_type_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
     """Return why a value does not have the type of its variable, or None."""
     if kind == "dict" and not isinstance(value, t.Mapping):
-        return _Mistake("must be a dictionary", "write its keys below it, as in examples/inventory")
+        return _Mistake("must be a dictionary", "indent its keys below it, as in examples/inventory")
     if kind == "list" and not isinstance(value, (str, list, tuple)):
         return _Mistake("must be a list", f"write {name}: [first, second]")
     if kind == "list" and isinstance(value, str) and value.lstrip().startswith("["):
-        remedy = f"""on the command line write -e '{{"{name}": ["..."]}}'"""
+        remedy = f"""on the command line, use -e '{{"{name}": ["..."]}}'"""
         return _Mistake("is a string that looks like a list", remedy)
     if kind in ("str", "path") and not isinstance(value, (str, int, float)):
-        return _Mistake("must be a single value", "write one name or number")
+        return _Mistake("must be a single value", "specify one name or number")
     return None
 
 
@@ -316,7 +318,7 @@ def _check_backup_section(name: str, value: Known) -> list[Reason]:
         reasons += entry_checks.check_unknown_keys(f"{name}.scp", scp, _SCP)
     for key in ("scp", "settings", "secret_settings"):
         if value.get(key) and not isinstance(value[key], t.Mapping):
-            reasons.append(Reason("VARIABLE_TYPE", f"{name}.{key} must be a dictionary", "write its keys below it"))
+            reasons.append(Reason("VARIABLE_TYPE", f"{name}.{key} must be a dictionary", "indent its keys below it"))
     is_scheduled = value.get("state", "present") == "present" and value.get("cron_schedule")
     if reasons or not is_scheduled:
         return reasons

@@ -29,5 +29,6 @@ def test_a_rate_with_a_clear_unit_is_read(value: object, rate: int) -> None:
 @pytest.mark.parametrize("value", [*UNCLEAR, ["1MB/s"], "1bit/s", "999B/s"])
 def test_any_other_value_is_refused_by_name_and_never_lifts_the_limit(value: object) -> None:
     (reason,) = bandwidth.check_bandwidth_limit(value)
-    assert reason.message.startswith("dsm_bandwidth_limit is ") and "100Mbit/s" in reason.remedy
+    assert reason.message.startswith("dsm_bandwidth_limit ")
+    assert "100Mbit/s" in reason.remedy
     assert bandwidth.parse_bandwidth_limit(value) < 0

@@ -16,26 +16,26 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        ("dsm_backup_source: {prefix: /a/*, bucket: {name: b}}", "dsm_backup_source has no key prefix"),
-        ("dsm_backup_source: {prefix: /a/*, bucket: {name: b}}", "dsm_backup_source lacks path"),
-        ("dsm_backup_source: {path: /a/*, layout: per-node}", "layout in dsm_backup_source is none of its choices"),
+        ("dsm_backup_source: {prefix: /a/*, bucket: {name: b}}", "dsm_backup_source has an unknown key: prefix"),
+        ("dsm_backup_source: {prefix: /a/*, bucket: {name: b}}", "dsm_backup_source is missing path"),
+        ("dsm_backup_source: {path: /a/*, layout: per-node}", "layout in dsm_backup_source has an unsupported value"),
         ("dsm_backup_source: {path: backup/*}", "the path in dsm_backup_source is not absolute"),
         (
             "dsm_recovery_sources: [{path: /a/*}, {path: /b/*, adress: x}]",
-            "entry 2 of dsm_recovery_sources has no key adress",
+            "entry 2 of dsm_recovery_sources has an unknown key: adress",
         ),
         ("dsm_recovery_sources: [/a/*]", "entry 1 of dsm_recovery_sources must be a dictionary"),
-        ("dsm_former_sources: [{path: /a/*, address: x}]", "entry 1 of dsm_former_sources has an address, but no user"),
-        ("dsm_other_store: {path: /a, host: x}", "dsm_other_store has no key host"),
-        ("dsm_store_timers: [{job: ship, on_calendar: daily}]", "entry 1 of dsm_store_timers lacks calendar"),
-        ("dsm_restore_steps: [{name: a, argv: [b], keyerror: c}]", "entry 1 of dsm_restore_steps has no key keyerror"),
+        ("dsm_former_sources: [{path: /a/*, address: x}]", "entry 1 of dsm_former_sources has an address but no user"),
+        ("dsm_other_store: {path: /a, host: x}", "dsm_other_store has an unknown key: host"),
+        ("dsm_store_timers: [{job: ship, on_calendar: daily}]", "entry 1 of dsm_store_timers is missing calendar"),
+        ("dsm_restore_steps: [{name: a, argv: [b], keyerror: c}]", "entry 1 of dsm_restore_steps has an unknown key: keyerror"),
         (
             "dsm_open_service_steps: [{name: a, argv: [b], sudo: true}]",
-            "entry 1 of dsm_open_service_steps has no key sudo",
+            "entry 1 of dsm_open_service_steps has an unknown key: sudo",
         ),
-        ("dsm_attested: [{code: A, subject: b, by: c, on_day: d}]", "entry 1 of dsm_attested lacks at"),
-        ("dsm_fence_attested: {by: a, why: b}", "dsm_fence_attested has no key why"),
-        ("dsm_bucket_credentials: {b: {secret_key: x}}", "dsm_bucket_credentials.b has no key secret_key"),
+        ("dsm_attested: [{code: A, subject: b, by: c, on_day: d}]", "entry 1 of dsm_attested is missing at"),
+        ("dsm_fence_attested: {by: a, why: b}", "dsm_fence_attested has an unknown key: why"),
+        ("dsm_bucket_credentials: {b: {secret_key: x}}", "dsm_bucket_credentials.b has an unknown key: secret_key"),
     ],
 )
 def test_a_wrong_key_is_named(text: str, said: str) -> None:

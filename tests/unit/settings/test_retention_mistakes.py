@@ -23,7 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.rete
         ({"dsm_source_keep": 60}, "Did you mean dsm_source_clean_keep?"),
         ({"dsm_max_age": "2d", "dsm_keep_within": "30d"}, "raise dsm_max_age"),
         ({"dsm_max_age": 172800, "dsm_keep_within": "4w "}, "raise dsm_max_age"),
-        ({"dsm_max_age": "1d", "_raw_params": "12h"}, "without blanks"),
+        ({"dsm_max_age": "1d", "_raw_params": "12h"}, "without spaces"),
     ],
 )
 def test_a_slip_is_named(given: dict[str, object], said: str) -> None:

@@ -59,8 +59,8 @@ def test_the_option_that_a_refusal_suggests_repeats_what_was_accepted() -> None:
     soft = {"code": "LATE", "message": "m", "remedy": "r", "hard": False}
     hard, other = {**soft, "code": "DEAD", "hard": True}, {**soft, "code": "STALE"}
     assert FILTERS["dsm_sentences"]([soft, hard], "OLD") == [
-        """LATE: m. What to do: r. To accept it: -e dsm_accept=OLD,LATE.""",
-        "DEAD: m. What to do: r.",
+        """LATE: m. Fix: r. To accept it: -e dsm_accept=OLD,LATE.""",
+        "DEAD: m. Fix: r.",
     ]
     told = FILTERS["dsm_sentences"]([soft, other], None)
     assert told[2:] == ["""To accept LATE and STALE: -e dsm_accept=LATE,STALE."""]
@@ -139,14 +139,14 @@ def test_a_mistyped_request_for_an_older_backup_is_not_ignored(given: dict[str, 
 def test_a_time_under_a_guessed_name_is_refused(name: str) -> None:
     assert value_checks.list_backup_id_typos([name, "dsm_installed_at"]) == [name]
     (reason,) = value_checks.check_backup_id_typos({name: "2026-12-31T17:41:16Z"})
-    assert reason.remedy == "write dsm_backup_id"
+    assert reason.remedy == "rename it to dsm_backup_id"
 
 
 @pytest.mark.parametrize("name", ["dsm_disaster_time", "dsm_disater_at", "disaster_at"])
 def test_the_time_of_a_disaster_is_not_lost_to_a_typo(name: str) -> None:
     assert value_checks.list_disaster_time_typos([name, "dsm_installed_at", "dsm_disaster_at"]) == [name]
     (reason,) = value_checks.check_disaster_time_typos({name: "2026-12-31T17:41:16Z", "dsm_disaster_site": "oor"})
-    assert name in reason.message and reason.remedy == "write dsm_disaster_at"
+    assert name in reason.message and reason.remedy == "rename it to dsm_disaster_at"
 
 
 @pytest.mark.parametrize("url", ["https://monitor.example.com/pl4nted?a=b&c=\n", " HTTP://[::1]:3001/pl4nted"])

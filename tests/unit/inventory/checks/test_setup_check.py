@@ -102,7 +102,7 @@ def test_commands_are_looked_for_where_they_run() -> None:
     assert ("BINARY_MISSING", "dsm_backup_now_argv") in told and ("PLACEHOLDER_UNKNOWN", "dsm_restore_steps") in told
     missing = [one for one in reasons if one.code == "TEMPLATE_MISSING"]
     assert len(missing) == 3 and "https://support.fortanix.com/docs/" in missing[0].remedy
-    assert missing[1].remedy == "set it to your command that lifts the isolation"
+    assert missing[1].remedy == "set it to your command for removing the network isolation"
 
 
 @pytest.mark.parametrize(
