@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Estimates how large backups will be, and how many of them retention keeps. Pure; times are arguments.
+"""Estimates the size of backups and the number that retention keeps. No side effects.
 
-The vendor's guideline: a backup of 100,000 security objects, 10,000 groups, 2,000 apps and 1,000 accounts has 800 MB,
-and each backup is a full one.
+According to the vendor, a backup of 100,000 security objects, 10,000 groups, 2,000 apps and 1,000 accounts takes
+800 MB. Every backup is a full backup.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ GUIDELINE = {"security_objects": 100_000, "groups": 10_000, "apps": 2_000, "acco
 GUIDELINE_BYTES = 800_000_000
 #: Additional free space, as a fraction of the size of the backups
 HEADROOM = 0.1
-#: In seconds. A longer limit makes no difference, and may lead beyond the last date that Python has.
+#: In seconds. A longer limit makes no practical difference, and could overflow Python's date range.
 _CENTURY = 36500 * durations.DAY
 
 
@@ -49,7 +49,7 @@ def estimate_backup_size(
 def count_retained_backups(known: t.Mapping[str, t.Any], now: datetime) -> int | None:
     """Return how many backups retention keeps at most, or None if it does not delete any.
 
-    :param known: the variables of retention, and ``schedule``
+    :param known: the retention variables, and ``schedule``
     """
     keep, most = (int(known.get(name) or 0) for name in ("dsm_keep", "dsm_max_copies"))
     max_age, keep_within = (_read_duration(known, name) for name in ("dsm_max_age", "dsm_keep_within"))
@@ -66,7 +66,7 @@ def count_retained_backups(known: t.Mapping[str, t.Any], now: datetime) -> int |
 
 
 def read_history_counts(known: t.Mapping[str, t.Any]) -> dict[str, int]:
-    """Return ``dsm_keep_history`` with numbers. Raises ValueError if it is wrong."""
+    """Return ``dsm_keep_history`` with numbers. Raises ValueError if it is invalid."""
     counts = known.get("dsm_keep_history") or {}
     for problem in retention_history.check_history_counts("dsm_keep_history", counts):
         raise ValueError(problem)
@@ -74,7 +74,7 @@ def read_history_counts(known: t.Mapping[str, t.Any]) -> dict[str, int]:
 
 
 def _read_duration(known: t.Mapping[str, t.Any], name: str) -> timedelta:
-    """Return a variable that is a duration, 0 if it has no value. Raises ValueError if it is unclear."""
+    """Return a duration variable, or 0 if it is unset. Raises ValueError if it is invalid."""
     if durations.is_invalid_duration(known.get(name)):
         raise ValueError(durations.build_duration_refusal(name, known[name]).message)
     return timedelta(seconds=min(durations.parse_duration(known.get(name)) or 0, _CENTURY))
@@ -101,7 +101,7 @@ def _count_firings(schedule: cron.CronSchedule, now: datetime, within: timedelta
 def forecast_store_space(
     size: int, kept: int | None, free: int, stored: int, store: str, history: int = 0
 ) -> tuple[list[str], list[Reason]]:
-    """Return lines about the space that the backups need, and a reason if the store is too small.
+    """Return lines that describe the required space, or a reason if the backup store is too small.
 
     :param free: free bytes in the store; ``stored``: bytes of its current backups
     :param history: the sum of the counts in ``dsm_keep_history``
@@ -127,6 +127,6 @@ def forecast_store_space(
 
 
 def _estimate_by_guideline(objects: t.Mapping[str, float]) -> int:
-    """Estimate by the kind with the highest share, because the guideline has no size for a single object."""
+    """Scale the guideline by the object kind that exceeds it most, because it gives no size per object."""
     share = max((float(objects.get(kind) or 0) / number for kind, number in GUIDELINE.items()), default=0.0)
     return math.ceil(GUIDELINE_BYTES * share)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads the limit on bandwidth, which people write with its unit. Pure."""
+"""Parses the bandwidth limit, which must include a unit. No side effects."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ import typing as t
 from ...module_utils._base.reasons import Reason
 
 VARIABLE = "dsm_bandwidth_limit"
-#: The rate of a value that cannot be read. Modules refuse it, whereas 0 would lift the limit.
+#: The rate that stands for an invalid value. Modules refuse it, whereas 0 would lift the limit.
 INVALID = -1
-#: Bytes per second. A lower limit is a slip: a backup would take weeks.
+#: Bytes per second. A lower limit must be a mistake, because a backup would take weeks.
 LOWEST = 1000
 _PREFIXES = {"": 1, "k": 10**3, "m": 10**6, "g": 10**9, "ki": 1 << 10, "mi": 1 << 20, "gi": 1 << 30}
 #: Other tools disagree on what a bare number, ``M``, ``Mb`` and ``mbps`` mean, so only ``bit`` and ``B`` are units.
@@ -23,7 +23,7 @@ _REMEDY = "use a value such as 100Mbit/s or 12.5MB/s, or 0 for no limit"
 
 
 def parse_bandwidth_limit(value: t.Any) -> int:
-    """Return a limit in the unit of the option ``rate_limit``: 0 for none, and :data:`INVALID` for a wrong one."""
+    """Return a limit in bytes per second: 0 means no limit, and :data:`INVALID` an invalid value."""
     rate = _parse_rate(value)
     return INVALID if rate is None or 0 < rate < LOWEST else round(rate)
 
@@ -39,7 +39,7 @@ def check_bandwidth_limit(value: t.Any) -> list[Reason]:
 
 
 def _parse_rate(value: t.Any) -> float | None:
-    """Return the bytes per second of a value, or None if its form is not clear."""
+    """Convert a value to bytes per second, or return None if its format is ambiguous."""
     text = "" if value is None else str(value).strip()
     if text in ("", "0"):
         return 0.0

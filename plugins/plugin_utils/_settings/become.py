@@ -4,11 +4,11 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Decides whether a task uses ``become`` on a host that may be the controller, where nobody needs sudo.
+"""Decides whether a task uses ``become`` on a host that may be the controller, where sudo is not needed.
 
-Inventories set ``ansible_become`` for all hosts, and that variable is stronger than the keyword of a task. So such a
-task sets the variable to null, and asks here for its keyword. The variable itself cannot ask: Ansible evaluates it as
-the delegate, which has neither the facts nor the loop of the task.
+Inventories set ``ansible_become`` for all hosts, and that variable overrides a task's ``become`` keyword. Such a task
+therefore sets the variable to null and computes the keyword with this filter. The variable itself cannot use the
+filter, because Ansible evaluates it for the delegated host, without the task's facts or loop variable.
 """
 
 from __future__ import annotations
@@ -22,7 +22,9 @@ _LOCAL_CONNECTIONS = ("local", "ansible.builtin.local")
 
 
 def uses_become(host: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]], asked: t.Any = False) -> bool:
-    """Return what the inventory says for a host, or else ``asked``. On the controller, the inventory can only forbid.
+    """Return the host's ``ansible_become``, or ``asked`` if that is unset.
+
+    On the controller, the inventory can disable ``become`` but cannot enable it.
 
     :param asked: whether the task is meant to run as root
     """
@@ -30,6 +32,6 @@ def uses_become(host: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]], aske
     is_local = is_known and hostvars[host].get("ansible_connection") in _LOCAL_CONNECTIONS
     if (is_local or host in _NAMES_OF_CONTROLLER) and not boolean(asked):
         return False
-    # A host outside of the inventory has the variables of all hosts, as localhost does.
+    # Like localhost, a host that is not in the inventory gets the variables of the group "all".
     of_inventory = hostvars[host if is_known else "localhost"].get("ansible_become")
     return bool(boolean(asked if of_inventory is None else of_inventory))

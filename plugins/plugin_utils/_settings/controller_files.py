@@ -4,9 +4,9 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Finds the files on the controller that variables name.
+"""Locates the controller files that variables refer to.
 
-Relative paths are searched next to the inventory, then in the working directory.
+Relative paths are resolved next to the inventory first, and then in the working directory.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Derives variables of a host from others if the inventory does not have them. Pure."""
+"""Derives host variables that the inventory omits from other variables. No side effects."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def derive_host_address(host: str, known: Known) -> str:
 def list_store_and_delivery_addresses(
     stores: t.Mapping[str, Known], delivery_hosts: t.Mapping[str, Known]
 ) -> list[tuple[str, str]]:
-    """Return these hosts, each with every address that its variables tell. Names are not resolved."""
+    """Return a (host, address) pair for each address in these hosts' variables. Names are not resolved."""
     found = [(host, derive_host_address(host, known)) for host, known in {**stores, **delivery_hosts}.items()]
     return found + [
         (host, str(derive_backup_source(host, known).get("address") or "")) for host, known in delivery_hosts.items()
@@ -31,15 +31,15 @@ def list_store_and_delivery_addresses(
 
 
 def find_delivery_address(known: Known) -> str:
-    """Return the server to which ``dsm_backup`` has DSM deliver by SCP, or an empty text."""
+    """Return the SCP server in ``dsm_backup``, or an empty string."""
     destination = _read_scp_destination(known.get("dsm_backup"))
     return destination[0] if destination else ""
 
 
 def derive_backup_source(host: str, known: Known) -> dict[str, t.Any]:
-    """Return ``dsm_backup_source``. The default is the destination in ``dsm_backup.scp``, if that has path and user.
+    """Return ``dsm_backup_source``. The default is the destination in ``dsm_backup.scp``, if it has a path and user.
 
-    ``audit_log`` says that the backups of the audit log are delivered there, too.
+    The key ``audit_log`` indicates that audit log backups are delivered to the same place.
     """
     found = _build_source(host, known)
     is_shared = takes_audit_logs(found, known.get("dsm_backup"), known.get("dsm_audit_backup"))
@@ -47,13 +47,13 @@ def derive_backup_source(host: str, known: Known) -> dict[str, t.Any]:
 
 
 def takes_audit_logs(source: Known, backup: t.Any, audit_backup: t.Any) -> bool:
-    """Whether both kinds of backups have one destination, and a source takes every name in it."""
+    """Return whether data and audit log backups share a destination in which the source matches every file."""
     same_place = _read_scp_destination(backup) == _read_scp_destination(audit_backup) != ()
     return same_place and str(source.get("path")).endswith(f"{_read_scp_destination(backup)[-1]}/*")
 
 
 def _read_scp_destination(section: t.Any) -> tuple[str, ...]:
-    """Return server and directory of a backup section of ``config.yaml``; empty if it has none."""
+    """Return the server and directory from a ``config.yaml`` backup section, or an empty tuple."""
     scp = section.get("scp") if isinstance(section, t.Mapping) and section.get("state") != "absent" else None
     if not isinstance(scp, t.Mapping) or not scp.get("path"):
         return ()
@@ -77,6 +77,6 @@ def _build_source(host: str, known: Known) -> dict[str, t.Any]:
 
 
 def derive_variable(variable: str, host: str, known: Known) -> t.Any:
-    """Return a variable of a host from the inventory, or its derived value."""
+    """Return a host variable from the inventory, or its derived value."""
     derive = {"dsm_address": derive_host_address, "dsm_backup_source": derive_backup_source}.get(variable)
     return derive(host, known) if derive else known.get(variable)

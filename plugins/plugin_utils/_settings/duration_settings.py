@@ -4,10 +4,10 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Turns durations such as ``30d`` into seconds where they are used: in options of modules, in templates and in plans.
+"""Converts durations such as ``30d`` to seconds where they are used: in module options, templates and plans.
 
-Variables keep what people wrote, so an unclear one only stops the runs that need it. The refusal names the variable
-that people have set, not those that pass its value on.
+Variables keep their original text, so an invalid duration stops only the runs that need it. The refusal identifies
+the variable that the operator set, rather than an option that passes its value on.
 """
 
 from __future__ import annotations
@@ -35,9 +35,9 @@ OPTIONS = frozenset(
         *("grace", "max_lag", "min_ttl", "target_data_loss", "target_recovery_time", "ttl"),
     )
 )
-#: The options that have one of those among their own
+#: The options that have durations among their suboptions
 WITH_OPTIONS = ("isolation",)
-#: What the steps of a plan read, some of them long after the first change: variables, and options of ``carry_out``
+#: The variables and ``carry_out`` options that a plan's steps read, possibly long after the first change
 _VARIABLES_OF_STEPS = variables.list_with_check(Check.BEFORE_FIRST_STEP)
 OPTIONS_OF_STEPS = (
     "carry_out_backup_wait",
@@ -49,7 +49,7 @@ OPTIONS_OF_STEPS = (
 
 
 def convert_duration_options(arguments: Data, task_vars: Data) -> tuple[dict[str, t.Any], list[Reason]]:
-    """Return the arguments of a module with durations in seconds and without unclear ones, and why those are."""
+    """Convert the durations in a module's arguments to seconds. Omit invalid ones, and return a reason for each."""
     converted = dict(arguments)
     reasons = []
     for option, value in arguments.items():
@@ -67,26 +67,26 @@ def convert_duration_options(arguments: Data, task_vars: Data) -> tuple[dict[str
 def require_valid_step_durations(
     settings: setting_lookup.Settings, task_vars: Data, evaluate: setting_lookup.Evaluate
 ) -> None:
-    """Raise :class:`Refused` if a step of a plan would stumble over a duration."""
+    """Raise :class:`Refused` if a later step would fail because of an invalid duration."""
     given = {name: evaluate(task_vars.get(name)) for name in OPTIONS_OF_STEPS}
     given.update(settings.read_for_play(_VARIABLES_OF_STEPS))
     parse_durations(given, task_vars)
 
 
 def parse_durations(given: Data, task_vars: Data) -> dict[str, float]:
-    """Return variables in seconds, 0 for those without a value. Raises :class:`Refused` with all unclear ones."""
+    """Convert variables to seconds, using 0 for unset ones. Raises :class:`Refused`, listing all invalid values."""
     if reasons := _list_refusals(given, task_vars):
         raise build_duration_error(reasons)
     return {name: durations.parse_duration(value) or 0 for name, value in given.items()}
 
 
 def build_duration_error(reasons: t.Sequence[Reason]) -> Refused:
-    """Return the error about unclear durations."""
+    """Return the error that reports invalid durations."""
     return Refused("A duration is invalid.", reasons[0].code, reasons=list(dict.fromkeys(reasons)))
 
 
 def check_durations(given: Data) -> list[dict[str, t.Any]]:
-    """Return why durations are not understood, given by the names of their variables."""
+    """Return a reason for each invalid duration. ``given`` maps variable names to values."""
     return [reason.as_dict() for reason in _list_refusals(given, {})]
 
 
@@ -97,7 +97,7 @@ def _list_refusals(given: Data, literals: Data) -> list[Reason]:
 
 
 def _build_refusal(name: str, value: t.Any, literals: Data) -> Reason:
-    """Return the refusal of a value by the name of a public variable that has this very text, else by ``name``."""
+    """Return a refusal that identifies a public variable with exactly this value, or ``name`` if there is none."""
     holders = []
     for holder, text in literals.items():
         is_public = not holder.startswith("_")
@@ -118,12 +118,12 @@ def read_variable_seconds(context: t.Any, name: str, whole: bool = False) -> int
     if not durations.is_invalid_duration(value):
         seconds = durations.parse_duration(value) or 0
         return math.ceil(seconds) if whole else seconds
-    # The default of the variable may be a variable of the inventory.
+    # The option may have taken its default from an inventory variable.
     origins = {origin: setting_lookup.look_up_setting(context, origin) for origin in variables.DURATIONS}
     reason = _build_refusal(name, value, origins)
     raise AnsibleFilterError(f"{reason.code}: {reason.message}. Fix: {reason.remedy}.")
 
 
 def format_duration_setting(value: t.Any) -> str:
-    """Format a duration for people, whether it is given with units or in seconds."""
+    """Format a duration for display, whether it is given with units or in seconds."""
     return formatting.format_seconds(durations.parse_duration(value))

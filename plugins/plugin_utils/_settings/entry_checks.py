@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks the keys of variables that are dictionaries, or lists of them. Pure."""
+"""Checks the keys of variables that are dictionaries or lists of dictionaries. No side effects."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ Known = t.Mapping[str, t.Any]
 
 
 class AllowedKeys(t.NamedTuple):
-    """The keys of a dictionary."""
+    """The keys that a dictionary must or may have."""
 
     required: tuple[str, ...]
     optional: tuple[str, ...] = ()
@@ -78,7 +78,7 @@ def _list_entries(name: str, value: t.Any, check: Check) -> list[tuple[str, t.An
 
 
 def check_task_step_keys(name: str, value: t.Any) -> list[Reason]:
-    """Return the unknown and the missing keys of the steps that name a task file, and of a ready file's settings."""
+    """Report unknown and missing keys in task file steps, and in the settings of bundled task files."""
     reasons = []
     for step in site_task_files.select_task_file_steps(value):
         place = f"the step {step['tasks']} of {name}"
@@ -91,7 +91,7 @@ def check_task_step_keys(name: str, value: t.Any) -> list[Reason]:
 
 
 def check_unknown_keys(place: str, given: t.Iterable[t.Any], known: t.Sequence[str]) -> list[Reason]:
-    """Return a reason for each key that nothing reads."""
+    """Return a reason for each unknown key."""
     reasons = Reasons()
     for key in given:
         if key not in known:
@@ -120,7 +120,7 @@ def _check_entry(place: str, entry: t.Any, shape: AllowedKeys) -> list[Reason]:
 
 
 def _check_source(place: str, source: Known) -> list[Reason]:
-    """Return what the first shipment would refuse in a source."""
+    """Return the problems in a source that would make ``ship_backups`` refuse it."""
     reasons = Reasons()
     is_on_a_host = bool(source.get("path")) and not source.get("bucket")
     if is_on_a_host and not str(source["path"]).startswith("/"):

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Finds the settings of a plan that cannot be read. Readiness reads all that a failover would."""
+"""Finds the unreadable settings that affect a plan. Readiness checks every setting that a failover would read."""
 
 from __future__ import annotations
 
@@ -37,18 +37,18 @@ _OF_ANY_NODE = sorted(variable.name for variable in variables.VARIABLES if varia
 
 
 class UnreadableSettings(t.NamedTuple):
-    """Why settings cannot be read, by their names."""
+    """The reasons why settings are unreadable, keyed by variable name."""
 
     of_goal: t.Mapping[str, Reason] = {}
     of_steps: t.Mapping[str, t.Mapping[str, Reason]] = {}  # for each host
     of_readiness: t.Mapping[str, Reason] = {}
-    notes: t.Sequence[str] = ()  # about those that a failover does without
+    notes: t.Sequence[str] = ()  # about the dispensable settings
 
 
 def check_plan_settings(
     params: t.Mapping[str, t.Any], settings: Settings, play_host: str, nodes: t.Sequence[str], store: str
 ) -> UnreadableSettings:
-    """Return what a plan with these options has to know. A status only reports it, once for the whole site."""
+    """Return the unreadable settings that affect a plan. A status plan only reports them, once for the whole site."""
     if params["goal"] == "status":
         is_about_one_host = bool(params["host"])
         if is_about_one_host:
@@ -66,7 +66,7 @@ def check_plan_settings(
 
 
 def _check_goal_settings(settings: Settings, play_host: str, nodes: t.Iterable[str]) -> dict[str, Reason]:
-    """Return why settings of a goal or of the gate cannot be read, by their names."""
+    """Check the settings on which a goal or the data loss check depends."""
     found = settings.check_values(play_host, OF_GOALS)
     of_play = settings.read_for_play(_OF_ANY_NODE)
     left_to_nodes = [name for name in _OF_ANY_NODE if name not in of_play]
@@ -76,14 +76,14 @@ def _check_goal_settings(settings: Settings, play_host: str, nodes: t.Iterable[s
 
 
 def _check_dispensable_settings(settings: Settings, host: str, store: str) -> dict[str, Reason]:
-    """Return why the other settings of a failover to a host cannot be read."""
+    """Check the settings for which a failover to this host would fall back to the default."""
     of_store = [name for name in DISPENSABLE if variables.BY_NAME[name].scope is variables.VariableScope.STORE]
     of_host = [name for name in DISPENSABLE if name not in of_store]
     return {**settings.check_values(host, of_host), **settings.check_values(store, of_store)}
 
 
 def _check_readiness_settings(settings: Settings, play_host: str, store: str) -> dict[str, Reason]:
-    """Return why settings cannot be read that the verdict, a failover or the joins after it would read."""
+    """Check the settings that the readiness verdict, a failover or the subsequent joins would read."""
     found = settings.check_values(play_host, _OF_VERDICT)
     for host in settings.list_hosts("dsm_dr_nodes_group"):
         found.update(settings.check_values(host, [*OF_GOALS, *OF_STEPS]))

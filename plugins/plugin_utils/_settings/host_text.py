@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Keeps Ansible from evaluating ``{{ ... }}`` in text that a host has sent.
+"""Prevents Ansible from evaluating ``{{ ... }}`` in text that a host has sent.
 
-Before 2.19, Ansible marks such text, and marks what a template makes of it if the template names a variable that has
-the mark. It does not look into ``hostvars`` for that. Patched releases (CVE-2024-11079) keep the mark of a value that
-comes out of ``hostvars`` whole, but not of one that a filter has built from it. So every template that reads
-``hostvars`` does so through a filter of this collection, and these filters mark the result of their template.
+Before 2.19, Ansible marks such text as unsafe. It also marks a template's result if the template refers to an unsafe
+variable, but it does not look inside ``hostvars``. Releases patched for CVE-2024-11079 preserve the mark when a value
+is taken from ``hostvars`` unchanged, but not when a filter transforms it. Every template therefore reads ``hostvars``
+through one of this collection's filters, which mark the template's result as unsafe.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _PATCHED = {(2, 16): 14, (2, 17): 7, (2, 18): 1}
 
 
 def mark_results_unsafe(function: Filter) -> Filter:
-    """Return the same filter, but the result of a template that uses it is never evaluated again."""
+    """Wrap a filter so that the result of any template that uses it is never evaluated again."""
     if not host_variables.BEFORE_2_19:
         return function
     takes_context = hasattr(function, "jinja_pass_arg")
@@ -41,7 +41,7 @@ def mark_results_unsafe(function: Filter) -> Filter:
 
 
 def pass_host_value(value: t.Any) -> t.Any:
-    """Return a value from ``hostvars`` as it is, in a template that needs no other filter."""
+    """Return a value from ``hostvars`` unchanged. Use this in templates that need no other filter."""
     return value
 
 

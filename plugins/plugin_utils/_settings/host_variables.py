@@ -17,7 +17,7 @@ from ansible.errors import AnsibleError
 from ansible.release import __version__
 from jinja2.exceptions import TemplateError
 
-#: Exceptions of templates that fail
+#: The exceptions that a failing template raises
 FAILURES = (AnsibleError, TemplateError)
 
 #: Variables from which others are derived
@@ -27,7 +27,7 @@ BEFORE_2_19 = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)
 
 
 class GatheredVariables(t.Dict[str, t.Any]):
-    """Those of some variables that are set. Asking for another name raises, so that it cannot pass for unset."""
+    """The requested variables that are set. Looking up any other name raises, so it cannot be mistaken for unset."""
 
     def __init__(self, names: t.Iterable[str], values: t.Mapping[str, t.Any]) -> None:
         super().__init__(values)
@@ -62,7 +62,7 @@ def evaluate_variables(known: t.Mapping[str, t.Any], names: t.Collection[str]) -
 
 
 def read_dsm_variables(known: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], dict[str, str]]:
-    """Return all variables whose names begin like those of this collection, and why others cannot be read."""
+    """Return the readable variables with this collection's prefix, and the error for each unreadable one."""
     found: dict[str, t.Any] = {}
     broken: dict[str, str] = {}
     for name in [name for name in known if _OURS.match(str(name))]:
@@ -74,7 +74,7 @@ def read_dsm_variables(known: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], 
 
 
 def find_unreadable_variables(names: t.Iterable[str], value_of: t.Callable[[str], t.Any]) -> dict[str, str]:
-    """Return the message of Ansible for each variable that cannot be read. It may quote secrets."""
+    """Return Ansible's error message for each unreadable variable. The messages may quote secrets."""
     found = {}
     for name in names:
         try:
@@ -85,7 +85,7 @@ def find_unreadable_variables(names: t.Iterable[str], value_of: t.Callable[[str]
 
 
 def _describe_error(error: Exception) -> str:
-    """Return what Ansible says of a failure. In a filter, ansible-core 2.19 names a closed vault in the cause."""
+    """Return an error's message and its cause, which is where ansible-core 2.19 reports a locked vault."""
     return f"{error} {error.__cause__ or ''}".strip()
 
 
@@ -100,7 +100,7 @@ def protect_from_templating(value: t.Any) -> t.Any:
     if BEFORE_2_19:
         # Later releases deprecate this module.
         return importlib.import_module("ansible.utils.unsafe_proxy").wrap_var(value)
-    # Only texts that are tagged as trusted are templates, and a plain copy has no tags.
+    # Only strings that are tagged as trusted are templates, and a plain copy has no tags.
     return "".join(iter(value))
 
 

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds retention settings that are valid, but would delete more backups than people intend. Pure.
+"""Finds retention settings that are valid, but would delete more backups than intended. No side effects.
 
-Ages in bare seconds are released, and keep working with their meaning. So a reason about them is only a warning.
+Earlier releases accepted ages as a number of seconds, so such a value causes only a warning.
 """
 
 from __future__ import annotations
@@ -26,24 +26,24 @@ AGES = variables.list_with_check(Check.RETENTION_AGE)
 #: The variables that keep backups
 _KEEPING = variables.list_with_check(Check.MISTYPED_NAME)
 _PERIODS = ("daily", "weekly", "monthly")
-#: Names that people know from other backup tools, and what they are here
+#: Names from other backup tools, and their equivalents in this collection
 _FOREIGN_NAMES = {
     "dsm_keep_last": "dsm_keep",
     "dsm_source_keep": "dsm_source_clean_keep",
     **{f"dsm_keep_{period}": HISTORY for period in ("hourly", *_PERIODS, "yearly")},
 }
-#: What Ansible calls the words of an option -e that belong to no variable
+#: The variable in which Ansible collects the words of an -e option that belong to no variable
 _STRAY_WORDS = "_raw_params"
-#: Up to this number, people may mean months by ``m``.
+#: Up to this number, ``m`` may have been meant as months.
 _MOST_MONTHS = 24
-#: Up to this number, people may mean days by a bare one. 0 and 1 say "no limit" and "at once".
+#: Up to this number, a value without a unit may have been meant as days. 0 means "no limit", and 1 "immediately".
 _MOST_DAYS = 366
 
 
 def check_retention_mistakes(names: t.Collection[str], given: Known) -> list[Reason]:
-    """Return why a run that deletes does not begin, and its warnings as soft reasons.
+    """Return the reasons to refuse a run that deletes backups. Warnings are included as soft reasons.
 
-    :param names: those of all variables of the store
+    :param names: the names of all the backup store's variables
     :param given: the values of :data:`AGES` and :data:`HISTORY`
     """
     return [
@@ -55,7 +55,7 @@ def check_retention_mistakes(names: t.Collection[str], given: Known) -> list[Rea
 
 
 def check_retention_ages(given: Known) -> list[Reason]:
-    """Return the ages that people may have meant to be longer."""
+    """Return a reason for each age that may be shorter than intended."""
     return [*_check_minutes_or_months(given), *_check_seconds_or_days(given), *_check_overruled_window(given)]
 
 

@@ -4,9 +4,9 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""The options of roles: their types, and the variables that they stand for in role ``carry_out``.
+"""Converts role options to their declared types, and maps them to the variables that ``carry_out`` reads.
 
-An option wins over its variable while its role runs. It never sets the variable.
+While a role is running, its options take precedence over the corresponding variables. They never set the variables.
 """
 
 from __future__ import annotations
@@ -91,12 +91,12 @@ _OWN = {
     "open_service_steps": "dsm_open_service_steps",
     "open_service_timeout": "carry_out_timeout",
 }
-#: Roles that restore, too. Options of role ``dr_restore`` count for them, so a rehearsal tries what a recovery does.
+#: Other roles that restore a backup. The ``dr_restore`` options apply to them, so a rehearsal matches a real recovery.
 _RESTORING = ("open_service", "rehearsal")
 
 
 def map_options_to_variables(names: t.Iterable[str], role: str) -> list[dict[str, str]]:
-    """Return each ``option`` among these names that stands for a ``variable`` in a role. A later one wins."""
+    """Return the ``option`` and ``variable`` for each of these names that maps to a variable. Later entries win."""
     names = list(names)
     inherited = map_options_to_variables(names, "dr_restore") if role in _RESTORING else []
     own = {name: _OWN.get(name) or _SHARED.get(name[len(role) + 1 :]) for name in names if name.startswith(f"{role}_")}
@@ -104,7 +104,7 @@ def map_options_to_variables(names: t.Iterable[str], role: str) -> list[dict[str
 
 
 def key_values_by_variable(values: t.Iterable[t.Any], given: t.Iterable[t.Mapping[str, str]]) -> dict[str, t.Any]:
-    """Return the values of options by their variables, as plain values.
+    """Return the options' plain values, keyed by the corresponding variables.
 
     :param given: the options in the same order, as :func:`map_options_to_variables` returns them
     """
@@ -115,7 +115,10 @@ def key_values_by_variable(values: t.Iterable[t.Any], given: t.Iterable[t.Mappin
 @setting_lookup.reads_undefined
 @jinja2.pass_context
 def read_typed_option(context: t.Any, name: str) -> int | float | bool:
-    """Return a number or a switch as its role declares it: ``'backup_ship_now' | ..._option``. Ansible only checks."""
+    """Convert a numeric or boolean role option to its declared type: ``'backup_ship_now' | ..._option``.
+
+    Ansible validates role options, but does not convert them.
+    """
     role = next(path for path in _ROLES.iterdir() if name.startswith(f"{path.name}_"))
     declared = yaml_load((role / "meta/argument_specs.yml").read_bytes())["argument_specs"]["main"]["options"][name]
     value = context.get(name)

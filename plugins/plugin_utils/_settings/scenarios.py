@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parses and checks ``dsm_scenario``, the kind of disaster that a rehearsal or a recovery is for. Pure."""
+"""Parses and checks ``dsm_scenario``, the kind of disaster that a rehearsal or recovery addresses. No side effects."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from ...module_utils._readiness.drill_record import SCENARIOS
 
 
 def parse_scenario(given: t.Any) -> str:
-    """Return a scenario as records have it, such as ``region_lost`` for ``Region lost``. Empty if it is not set."""
+    """Normalise a scenario, such as ``Region lost`` to ``region_lost``. Return an empty string if it is unset."""
     return re.sub(r"[\s-]+", "_", str(given or "").strip().lower())
 
 
 def check_scenario(given: t.Any) -> list[Reason]:
-    """Return why a scenario is not understood."""
+    """Return a reason if the scenario is unknown."""
     if parse_scenario(given) in ("", *SCENARIOS):
         return []
     return Reasons.of(

@@ -4,9 +4,9 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Finds the value of a setting: the option of the role that runs, else the variable of the host, else the default.
+"""Looks up a setting in the running role's options, then in the host's variables, and then in the defaults.
 
-Tasks use the filter ``_setting``, and actions :class:`Settings`. The defaults are in ``_base/settings/variables.py``.
+Tasks use the ``_setting`` filter, and action plugins use :class:`Settings`. Defaults are in ``_base/settings/table/``.
 """
 
 from __future__ import annotations
@@ -29,16 +29,16 @@ from ...module_utils._base.settings.variables import SameAs, VariableScope
 from ...module_utils._lifecycle.reason_wording import format_reason
 from . import host_variables, typed_values
 
-#: The fact with the options that the calling role got, by the names of the variables that they stand for
+#: The fact that holds the calling role's options, keyed by the corresponding variables
 OPTIONS = "__carry_out_options"
-#: The variable that names this role. Facts outlive a role, so the options only count for tasks that have it.
+#: The variable that identifies the calling role. Facts outlive a role, so its options apply only while this is set.
 CALLING_ROLE = "carry_out_entry"
-#: The fact of localhost with the names of groups and hosts, wherever the inventory sets them (see host_selection.py)
+#: The localhost fact that holds the selected groups and hosts, wherever the inventory sets them (host_selection.py)
 SELECTION = "__dsm_selection"
 #: Types for which 0 and false are values
 _COUNTED = (*typed_values.TYPES, variables.DURATION)
 _GROUPS = tuple(name for name in variables.BY_NAME if name.endswith("_group"))
-#: How DSM is reached. The controller is in no group, so it takes these from the store unless it has its own.
+#: Settings for reaching DSM. The controller belongs to no group, so it falls back to the backup store's values.
 _OF_THE_SERVICE = ("dsm_api_ca", "dsm_api_host", "dsm_appliance", "dsm_service_address", "dsm_service_name")
 Evaluate = t.Callable[[t.Any], t.Any]
 
@@ -61,16 +61,16 @@ class Settings:
         self._hosts: dict[str, t.Mapping[str, t.Any]] = {}
 
     def value_of_play(self, name: str) -> t.Any:
-        """Return a setting that is about the whole run, as the host of the task has it."""
+        """Return a setting that applies to the whole run, using the value of the task's host."""
         return self.value_for(None, name)
 
     def value_for(self, host: str | None, name: str, anywhere: bool = False) -> t.Any:
-        """Return the value of a setting, or its default. A number or a switch has its type, or is refused.
+        """Return the value of a setting, or its default. Numbers and booleans are converted, or refused if invalid.
 
-        One that refers to an undefined variable counts as not set, so ask :meth:`check_values` before relying on it.
+        A value that refers to an undefined variable is treated as unset. Call :meth:`check_values` to detect that.
 
         :param host: the host that it is needed for
-        :param anywhere: whether a value counts that the inventory has for other hosts only, as it does for all groups
+        :param anywhere: whether to use a value that is set only for other hosts, as group variables always do
         """
         if variables.BY_NAME[name].scope is VariableScope.STRICTEST:
             return min(self.list_site_values(name), key=_rank_duration, default="")
@@ -89,7 +89,7 @@ class Settings:
         return inherited
 
     def list_site_values(self, name: str) -> list[t.Any]:
-        """Return the values that the hosts of the site have for a variable. One of the play replaces them."""
+        """Return a variable's values on all hosts of the site, or only the play's value if the play sets one."""
         of_task = self.read_for_play([name]).get(name)
         if self._is_set_by_play(name):
             return [of_task]
@@ -110,7 +110,7 @@ class Settings:
         return [host for host in hosts if host not in of_other_clusters]
 
     def check_values(self, host: str, names: t.Iterable[str]) -> dict[str, Reason]:
-        """Return why settings that a host has cannot be read, or are not the number, switch or duration they need."""
+        """Return a reason for each setting that is unreadable, or is not a valid number, boolean or duration."""
         found: dict[str, Reason] = {}
         for name in names:
             counts_everywhere = variables.BY_NAME[name].scope is VariableScope.STRICTEST
@@ -141,23 +141,23 @@ class Settings:
         return None
 
     def list_hosts(self, group_variable: str) -> list[str]:
-        """Return the hosts of the group that a variable names."""
+        """Return the hosts in the group that a variable specifies."""
         return [str(host) for host in self._task_vars["groups"].get(str(self.value_of_play(group_variable))) or ()]
 
     def has_option(self, name: str) -> bool:
-        """Return whether the role that runs got the option that stands for a variable."""
+        """Return whether the running role was given the option that corresponds to a variable."""
         return name in self._options
 
     def read_for_play(self, names: t.Collection[str]) -> dict[str, t.Any]:
-        """Return those variables of the host of the task that are set and can be read, as plain values."""
+        """Return the plain values of the task's variables that are set and readable."""
         return self._readable(names, None)
 
     def read_for_host(self, host: str, names: t.Collection[str]) -> dict[str, t.Any]:
-        """Return the readable variables of any host. The inventory may lack a node of a replaced production."""
+        """Return the readable variables of any host. A former production node may not be in the inventory."""
         return self._readable(names, host) if host in self._task_vars["hostvars"] else {}
 
     def read_for_module(self, host: str, name: str) -> t.Any:
-        """Return a plain value or its default. One that cannot be read is refused, unless it is an undefined text."""
+        """Return a plain value or its default. Refuse an unreadable value, unless it is an undefined string."""
         given = self._readable([name], host).get(name)
         if given:
             return given
@@ -168,7 +168,7 @@ class Settings:
         return variables.find_variable_default(name)
 
     def failures(self, host: str, names: t.Iterable[str]) -> dict[str, str]:
-        """Return the message of Ansible for each variable that a host has, and that cannot be read."""
+        """Return Ansible's error message for each of a host's variables that is set but unreadable."""
 
         def value_of(name: str) -> t.Any:
             value = self._given(name, host)
@@ -184,7 +184,7 @@ class Settings:
         found = {}
         for name in names:
             with contextlib.suppress(*host_variables.FAILURES):
-                # Ansible fills in the connection variables of a task, so only the inventory tells whether they are set.
+                # Ansible fills in a task's connection variables, so only the inventory shows whether they are set.
                 is_of_ansible = name.startswith("ansible_")
                 value = self._of_inventory(host, name) if host and is_of_ansible else self._given(name, host)
                 if value is not None:
@@ -203,12 +203,12 @@ class Settings:
         return None
 
     def _candidates(self, name: str, host: str | None) -> t.Iterator[t.Any]:
-        """Yield the values that count for a setting, the strongest first. Later ones are only evaluated on demand."""
+        """Yield a setting's candidate values in order of precedence. Each is evaluated only when it is needed."""
         scope = variables.BY_NAME[name].scope
         is_own_host = host is None or host == self._of_task("inventory_hostname")
         if name in self._options and (is_own_host or scope is not VariableScope.ONE_HOST):
             yield self._options[name]
-            # An empty option switches its variable off. But there is no run without the settings of the store.
+            # An empty option disables its variable, except for the store's settings, which every run needs.
             if scope is not VariableScope.STORE:
                 return
         if host is not None and (scope is VariableScope.STORE or not is_own_host):
@@ -219,7 +219,7 @@ class Settings:
             yield from (self._of_inventory(store, name) for store in self.list_hosts("dsm_store_group"))
 
     def _of_task(self, name: str) -> t.Any:
-        """Return a variable as the task sees it, which includes those of the play, or None."""
+        """Return a variable as the task sees it, including play variables, or None."""
         try:
             return self._evaluate(self._task_vars.get(name))
         except AnsibleUndefinedVariable:
@@ -236,7 +236,7 @@ class Settings:
 
 
 def _rank_duration(value: t.Any) -> float:
-    """Return a key that sorts an unclear duration first, so that it is refused, and 0 last, which sets no limit."""
+    """Return a sort key. An invalid duration sorts first, so that it is refused, and 0 (no limit) sorts last."""
     seconds = parse_duration(value)
     if seconds is None:
         return -math.inf
@@ -244,20 +244,20 @@ def _rank_duration(value: t.Any) -> float:
 
 
 def _is_set(name: str, value: t.Any) -> bool:
-    """Return whether a value counts. Null and empty ones do not, but 0 and false do for numbers and switches."""
+    """Return whether a value is set. Null and empty values are unset, but 0 and false are valid for typed settings."""
     if variables.BY_NAME[name].type not in _COUNTED:
         return bool(value)
     is_blank = isinstance(value, str) and not value.strip()
     return value is not None and not is_blank
 
 
-# Since ansible-core 2.19, a filter ends when it reads an undefined variable, unless it has this decorator.
+# Since ansible-core 2.19, a filter is aborted when it reads an undefined variable, unless it has this decorator.
 reads_undefined = getattr(template, "accept_lazy_markers", lambda function: function)
 
 
 @contextlib.contextmanager
 def refuse_in_template() -> t.Iterator[None]:
-    """Turn a refusal into the error of a filter, from which the summary takes the reason."""
+    """Convert a refusal to a filter error, from which the summary extracts the reason."""
     try:
         yield
     except Refused as error:
@@ -282,7 +282,7 @@ def look_up_setting(context: t.Any, name: str, host: str | None = None, anywhere
 @reads_undefined
 @jinja2.pass_context
 def look_up_setting_or_default(context: t.Any, name: str) -> t.Any:
-    """Return a setting, or its default if it is wrong. Only for one that guards nothing here, or is checked later."""
+    """Return a setting, or its default if it is invalid. Use this only if the value is harmless or checked later."""
     is_wrong = bool(check_settings(context, [name]))
     return variables.find_variable_default(name) if is_wrong else look_up_setting(context, name)
 
@@ -290,7 +290,7 @@ def look_up_setting_or_default(context: t.Any, name: str) -> t.Any:
 @reads_undefined
 @jinja2.pass_context
 def check_settings(context: t.Any, names: t.Iterable[str]) -> list[dict[str, t.Any]]:
-    """Return why settings of the task cannot be read: ``['dsm_keep'] | kmsops.fortanix_dsm._check_settings``."""
+    """Return why the task's settings are unreadable: ``['dsm_keep'] | kmsops.fortanix_dsm._check_settings``."""
     found = Settings(context, lambda value: value).check_values(context["inventory_hostname"], names)
     return [{**reason.as_dict(), "variable": name} for name, reason in found.items()]
 
@@ -308,7 +308,7 @@ def list_settings_stopping_deletion(user: str) -> list[str]:
 @reads_undefined
 @jinja2.pass_context
 def select_readable_settings(context: t.Any, names: t.Collection[str]) -> dict[str, t.Any]:
-    """Return those variables of the task that have a value and can be read, as people wrote them."""
+    """Return the task's variables that are set and readable, without converting them to their types."""
     return {name: value for name, value in host_variables.evaluate_variables(context, names).items() if value != ""}
 
 

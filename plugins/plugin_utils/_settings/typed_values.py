@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads numbers and switches, which are text if they come from ``-e`` or an INI inventory. Pure."""
+"""Parses numbers and booleans, which arrive as strings from ``-e`` or an INI inventory. No side effects."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def parse_typed_value(name: str, kind: str, value: t.Any) -> int | float | bool:
 
 
 def _read_text(value: t.Any) -> str:
-    """Return a value as text. People switch a limit off with false, which is 0."""
+    """Return a value as a lower-case string. ``false`` becomes 0, because operators use it to disable a limit."""
     text = str(value).strip().lower()
     return "0" if text == "false" else text
 

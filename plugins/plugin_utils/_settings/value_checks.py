@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks the names and values of the variables that playbooks read. Pure."""
+"""Checks the names and values of the variables that playbooks read. No side effects."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ NAMES = variables.list_with_check(Check.BEFORE_PLAYBOOK)
 TYPED = variables.list_with_check(Check.INVENTORY_HOSTS, Check.BACKUP_REQUEST, Check.ZONED_TIME)
 #: No similar host name is suggested for these variables, because that host is likely to be a healthy member.
 _WITHOUT_SUGGESTION = ("dsm_broken_node", "dsm_new_node")
-#: Entries of dictionaries that are text, even if they look like a number
+#: Dictionary keys whose values must be strings, even if they look like numbers
 _TEXTS = (
     "address",
     "name",
@@ -48,7 +48,7 @@ _TEXTS = (
     "user",
     "username",
 )
-#: What follows is a comment in YAML, but not in an INI inventory.
+#: The start of a trailing comment, which an INI inventory treats as part of the value.
 _COMMENT = re.compile(r"\s[#;]")
 #: A scheme and a host, in printable ASCII without spaces
 _HTTP_URL = re.compile(r"(?ai)https?://[\w\[][!-~]*")
@@ -102,12 +102,12 @@ def _check_zoned_time(name: str, value: t.Any) -> list[Reason]:
     return []
 
 
-#: The end of a name that people may guess for dsm_backup_id
+#: Suffixes of names that an operator might guess instead of dsm_backup_id
 _NAMES_A_CHOICE = re.compile(r"_(before|until|(restore|recovery|backup)_(id|point|time|to))$")
 
 
 def list_backup_id_typos(given: t.Iterable[t.Any]) -> list[str]:
-    """Return the names of variables that no playbook reads, and that are similar to ``dsm_backup_id``."""
+    """Return the undeclared variable names that resemble ``dsm_backup_id``."""
     typos = []
     for name in _list_unknown_names(given, ("dsm",)):
         if _is_similar(name, "dsm_backup_id") or _NAMES_A_CHOICE.search(name.lower()):
@@ -126,7 +126,7 @@ def _is_similar(name: str, declared: str) -> bool:
 
 
 def check_backup_id_typos(similar: Known) -> list[Reason]:
-    """Find a request for an older backup under a mistyped name. A failover would restore the newest one.
+    """Find a request for an older backup under a mistyped name. A failover would ignore it and restore the newest.
 
     :param similar: the values of :func:`list_backup_id_typos`
     """
@@ -140,13 +140,13 @@ def check_backup_id_typos(similar: Known) -> list[Reason]:
 
 
 def list_disaster_time_typos(given: t.Iterable[t.Any]) -> list[str]:
-    """Return the names of variables that no playbook reads, and that are similar to ``dsm_disaster_at``."""
+    """Return the undeclared variable names that resemble ``dsm_disaster_at``."""
     unknown = _list_unknown_names(given, ("dsm", "disaster"))
     return [name for name in unknown if _is_similar(name, "dsm_disaster_at")]
 
 
 def check_disaster_time_typos(similar: Known) -> list[Reason]:
-    """Find the time of a disaster under a mistyped name. A failover would allow data that is a day older."""
+    """Find a disaster time under a mistyped name. A failover would ignore it and allow data that is a day older."""
     with_a_time = [name for name, value in similar.items() if parse_zoned_time(str(value))]
     return [
         Reason("VARIABLE_UNKNOWN", f"{name} specifies a time, but no playbook reads it", "rename it to dsm_disaster_at")
@@ -155,7 +155,7 @@ def check_disaster_time_typos(similar: Known) -> list[Reason]:
 
 
 def check_variable_name(name: str) -> list[Reason]:
-    """Find a mistyped name: no playbook reads it, but it is similar to a known one. Other names are the operator's."""
+    """Report an undeclared name that resembles a declared one. Other names are assumed to be the operator's own."""
     if name in variables.BY_NAME:
         return []
     near = difflib.get_close_matches(name.lower().replace("-", "_"), variables.BY_NAME, 1, 0.8)
@@ -269,7 +269,7 @@ def _find_command_mistake(variable: Variable, value: t.Any) -> _Mistake | None:
 
 
 def _find_misread_value(name: str, kind: str, value: t.Any) -> _Mistake | None:
-    """Return how YAML or INI has read a value as something else than the user meant, or None."""
+    """Describe how YAML or INI has misinterpreted a value, or return None."""
     if kind in ("str", "dict", "list") and _list_booleans(value):
         return _describe_misread_boolean(value)
     if kind == "str":
@@ -328,7 +328,7 @@ def _check_backup_section(name: str, value: Known) -> list[Reason]:
 
 
 def _list_retyped_texts(place: str, value: t.Any) -> t.Iterator[str]:
-    """Return the places of texts that YAML has read as something else, such as a password of digits."""
+    """Yield the locations of strings that YAML has read as another type, such as an all-digit password."""
     if isinstance(value, t.Mapping):
         for key, entry in value.items():
             if key in _TEXTS and not isinstance(entry, (str, type(None), t.Mapping, list)):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides whether a store may prune by timer: only with settings that ``prune_backups`` would take. Pure."""
+"""Allows a store's pruning timer to run only with settings that ``prune_backups`` would accept. No side effects."""
 
 from __future__ import annotations
 
@@ -37,10 +37,10 @@ _STOPPED = (
 def check_pruning_timer(
     timers: t.Sequence[Data], given: Data, names: t.Iterable[str], unreadable: t.Sequence[Data] = ()
 ) -> dict[str, t.Any]:
-    """Return the ``timers`` that may run, whether that of pruning ``is_stopped``, and ``warnings``.
+    """Return the ``timers`` that may run, whether the pruning timer ``is_stopped``, and ``warnings``.
 
     :param given: the variables that the timers get
-    :param names: those of all variables of the store. A timer never sees a mistyped one.
+    :param names: the names of all the store's variables, because a mistyped variable never reaches a timer
     :param unreadable: why variables cannot be read, each reason with its ``variable``
     """
     others = [timer for timer in timers if timer["job"] != "prune"]

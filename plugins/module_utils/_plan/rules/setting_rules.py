@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Which settings a goal or a step relies on. It does not take the default for one that cannot be read. Pure.
+"""Refuses a goal or step that depends on an unreadable setting, instead of using the default. No side effects.
 
-The gate has two of its own. A command or a secret that cannot be read counts as missing: see :mod:`setup_rules`.
+Each variable declares these goals and steps in ``if_unreadable``. An unreadable command or secret is treated as
+missing instead: see :mod:`setup_rules`.
 """
 
 from __future__ import annotations
@@ -20,14 +21,14 @@ from ..site import Site
 
 
 def goal_can_read_settings(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """All settings that say what the goal is can be read."""
+    """Every setting that defines the goal is readable."""
     for name, reason in site.unreadable:
         if goal.kind in variables.BY_NAME[name].if_unreadable.stops_goals:
             yield _refuse_setting(name, reason)
 
 
 def step_can_read_settings(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """All settings that guard the step, or that shape its result, can be read for its host. Every step has this."""
+    """Every setting that guards the step or affects its result is readable on its host. This applies to all steps."""
     node = site.nodes.get(step.host)
     if node is None:
         return
@@ -37,7 +38,7 @@ def step_can_read_settings(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
 
 
 def _refuse_setting(name: str, reason: Reason) -> Refusal:
-    """Return a refusal that ``-e`` ends. No command is offered that would switch a check off, or make a decision."""
+    """Return a refusal that ``-e`` can resolve. Never offer a command that disables a check or makes a decision."""
     variable = variables.BY_NAME[name]
     if unreadable_variables.has_vault_remedy(reason.remedy):
         remedy = build_remedy(reason.remedy)
