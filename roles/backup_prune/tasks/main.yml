@@ -4,8 +4,7 @@
 - name: Stop if a setting that keeps backups cannot be read
   kmsops.fortanix_dsm.refuse:
     reasons: >-
-      {{ ['dsm_keep', 'dsm_keep_history', 'dsm_keep_within', 'dsm_master_key_rotated_at', 'dsm_max_age', 'dsm_max_copies', 'dsm_required_parts']
-         | kmsops.fortanix_dsm._check_settings }}
+      {{ 'pruning' | kmsops.fortanix_dsm._list_settings_stopping_deletion | kmsops.fortanix_dsm._check_settings }}
   no_log: false
 
 - name: Delete backups that have expired under the retention policy

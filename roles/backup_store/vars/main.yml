@@ -119,25 +119,7 @@ __backup_store_timer_inventory: "{{ backup_store_etc }}/timers.yml"
 __backup_store_timer_config: "{{ backup_store_etc }}/timers.cfg"
 __backup_store_collections: "{{ backup_store_venv | dirname }}/collections-{{ (__backup_store_packed.stdout | default(''))[:16] }}"
 # Variables that are passed to the timer jobs. dsm_accept is not among them, because it is meant for a single run.
-__backup_store_timer_names:
-  - dsm_backup_exclude
-  - dsm_backup_grace
-  - dsm_backup_max_age
-  - dsm_backup_min_ratio
-  - dsm_backup_provenance
-  - dsm_backup_quiet
-  - dsm_backup_schedule
-  - dsm_bandwidth_limit
-  - dsm_cluster_id
-  - dsm_keep
-  - dsm_keep_history
-  - dsm_keep_within
-  - dsm_master_key_rotated_at
-  - dsm_max_age
-  - dsm_max_copies
-  - dsm_max_lag
-  - dsm_required_parts
-  - dsm_verify_slice
+__backup_store_timer_names: "{{ ['timers', 'pruning'] | kmsops.fortanix_dsm._list_settings_used_by }}"
 __backup_store_timer_given: "{{ __backup_store_timer_names | kmsops.fortanix_dsm._select_readable_settings }}"
 __backup_store_timer_variables: >-
   {{ __backup_store_timer_paths

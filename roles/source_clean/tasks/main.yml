@@ -4,8 +4,7 @@
 - name: Stop if a setting that keeps backups cannot be read
   kmsops.fortanix_dsm.refuse:
     reasons: >-
-      {{ ['dsm_source_clean_keep', 'dsm_source_clean_older_than']
-         | kmsops.fortanix_dsm._check_settings }}
+      {{ 'source_cleaning' | kmsops.fortanix_dsm._list_settings_stopping_deletion | kmsops.fortanix_dsm._check_settings }}
   no_log: false
 
 - name: Run the preflight checks

@@ -9,11 +9,11 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-import yaml
 from many_backups import Filler
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import check_timer_settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.declaration import UsedBy
 
 
 @pytest.mark.slow(reason="Ansible packs and starts real modules")
@@ -45,11 +45,28 @@ def test_the_playbook_shows_its_plan_removes_and_is_quiet_then(tmp_path: Path, p
     assert sorted(os.listdir(filler.backups)) == filler.ids[2:]
 
 
-def test_timers_get_every_variable_of_retention_and_none_that_they_would_refuse() -> None:
-    path = Path(__file__).resolve().parents[3] / "roles/backup_store/vars/main.yml"
-    passed = yaml.safe_load(path.read_text("utf-8"))["__backup_store_timer_names"]
-    retention = {one.name for one in variables.SUBJECTS["Retention"] if one.name.startswith(("dsm_keep", "dsm_max"))}
-    assert retention <= set(passed)
+def test_timers_get_every_variable_that_their_jobs_use(decide: Callable[..., dict[str, object]]) -> None:
+    inventory = {"dsm_keep": 5, "dsm_max_lag": "2h", "dsm_accept": "LATE"}
+    found = decide("backup_store", inventory, "__backup_store_timer_names", "__backup_store_timer_given")
+    assert found["__backup_store_timer_names"] == variables.list_used_by(UsedBy.TIMERS, UsedBy.PRUNING)
+    assert found["__backup_store_timer_given"] == {"dsm_keep": 5, "dsm_max_lag": "2h"}
+
+
+@pytest.mark.parametrize(
+    ("playbook", "name"), [("prune_backups", "dsm_keep_within"), ("clean_sources", "dsm_source_clean_keep")]
+)
+def test_an_undefined_reference_stops_the_deletion(
+    tmp_path: Path, play_store: Callable[..., str], playbook: str, name: str
+) -> None:
+    Filler(tmp_path / "store", 6).close()
+    delivery = {"dsm_backup_sources_group": "dsm_store", "dsm_backup_source": {"path": f"{tmp_path}/delivered/*"}}
+    output = play_store(playbook, dsm_store_path=str(tmp_path / "store"), **delivery, **{name: "{{ gone }}"})
+    assert "VARIABLE_UNREADABLE" in output, output
+    assert name in output
+    assert "failed=1" in output
+
+
+def test_timers_do_not_get_a_duration_that_they_would_refuse() -> None:
     given = {"dsm_max_age": "1M", "dsm_backup_grace": "2M", "dsm_keep_history": {"yearly": 1}}
     wish = {"timers": [{"job": "prune"}], "timer_spread": "5M", "timer_variables": given}
     named = [reason["message"].split()[0] for reason in check_timer_settings(wish)]
