@@ -38,6 +38,14 @@ def test_what_was_typed_is_checked_before_any_host_is_asked(site: Site) -> None:
     assert {"HOST_UNKNOWN", "BACKUP_ID_INVALID", "TIME_INVALID"} <= played.codes and "write dr1" in played.output
 
 
+def test_a_malformed_disaster_time_does_not_stop_cluster_status(site: Site) -> None:
+    site.variables["dsm_disaster_at"] = "yesterday"
+    played = site.play("cluster_status")
+    assert played.code == 0, played.output
+    assert played.calls
+    assert "TIME_INVALID" in played.summary
+
+
 @pytest.mark.parametrize("name", ["dsm_broken_node", "dsm_new_node"])
 def test_no_similar_host_is_proposed_for_a_replacement(site: Site, name: str) -> None:
     played = site.play("replace_node", **{"dsm_broken_node": "dc3-n1", "dsm_new_node": "spare1", name: "sparel"})
@@ -48,7 +56,7 @@ def test_a_name_that_yaml_changed_is_refused_before_the_first_change(site: Site)
     site.hostvars["dc1-n1"] = {"dsm_datacenter": True}
     played = site.play("label_datacenters")
     assert played.code != 0 and played.calls == [], played.output
-    assert "dsm_datacenter is true, because YAML reads ON without quotes as true (dc1-n1)" in played.output
+    assert "dsm_datacenter is true, because YAML reads an unquoted ON as true (dc1-n1)" in played.output
 
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
@@ -139,7 +147,7 @@ def test_slips_that_would_delete_too_much_are_refused_together(prepared: Site) -
     prepared.variables.update(dsm_keep_histroy={"daily": 7}, dsm_keep_within="6m")
     pruned = prepared.play("prune_backups", "-e", "dsm_max_age=30 days")
     assert pruned.code != 0 and "backup_prune" not in [call.module for call in pruned.calls], pruned.output
-    for said in ("split an option -e at a blank", "Did you mean dsm_keep_history?", "write 6min or 186d"):
+    for said in ("split an -e option at a space", "Did you mean dsm_keep_history?", "write 6min or 186d"):
         assert said in pruned.summary, pruned.summary
 
 

@@ -1,14 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Fail if the inventory is incomplete or has production nodes among the DR nodes
-  kmsops.fortanix_dsm.refuse:
-    reasons: "{{ __dsm_inventory_problems }}"
-    accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
-  no_log: false
-  when: __dsm_inventory_problems | length > 0
+- name: Check the groups and variables of the inventory
   run_once: true
-  register: __dsm_inventory_checked
   vars:
     __dsm_inventory_problems: >-
       {{ groups | kmsops.fortanix_dsm.dsm_inventory_problems(
@@ -23,12 +17,32 @@
            hostvars=hostvars,
            variables='dsm_needed_variables' | kmsops.fortanix_dsm._setting,
            set_aside=[__dsm_dr_nodes_group, __dsm_spare_nodes_group]) }}
+    # cluster_status does not use dsm_disaster_at, and must still work during a disaster if that time is malformed.
+    __dsm_tolerated_codes: "{{ __dsm_answers_first | default(false) | ternary(['TIME_INVALID'], []) }}"
+    __dsm_inventory_errors: "{{ __dsm_inventory_problems | rejectattr('code', 'in', __dsm_tolerated_codes) | list }}"
+    __dsm_inventory_warnings: "{{ __dsm_inventory_problems | selectattr('code', 'in', __dsm_tolerated_codes) | list }}"
+  block:
+    - name: Fail if the inventory is incomplete or has production nodes among the DR nodes
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_inventory_errors }}"
+        accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+      no_log: false
+      when: __dsm_inventory_errors | length > 0
+      register: __dsm_inventory_checked
+
+    - name: Warn about a malformed time that would stop a failover
+      kmsops.fortanix_dsm.show:
+        warning: "{{ __dsm_inventory_warnings | kmsops.fortanix_dsm.dsm_sentences }}"
+      no_log: false
+      when:
+        - __dsm_tolerated_codes | length > 0
+        - __dsm_inventory_warnings | length > 0
 
 # The only task that tags do not leave out. In a site.yml, they may be meant for other plays.
 - name: Fail if the selected tags leave nothing to do
   ansible.builtin.fail:
     msg: >-
-      TAGS_LEAVE_NOTHING: no task has the tag {{ ansible_run_tags | join(', ') }}, so nothing would be done. What to do: omit
+      TAGS_LEAVE_NOTHING: no task has the tag {{ ansible_run_tags | join(', ') }}, so nothing would be done. Fix: omit
       --tags and --skip-tags (in AWX the job tags).
   no_log: false
   when:
