@@ -32,6 +32,7 @@ class Kind(enum.IntEnum):
     """The subject of a work item. Items with the same harm are listed in this order."""
 
     OWN_CONNECTION = enum.auto()  # the controller may be offline, so nothing else is certain
+    URGENT = enum.auto()  # the text of ``cluster_status_urgent``
     NODE_FAULT = enum.auto()  # a member is running, but something on it is failing
     REPLACED_CLUSTER = enum.auto()  # hosts of a former production cluster are running
     UNSAVED_CLUSTER = enum.auto()  # the same, and the backup store lacks that cluster's last backup
@@ -64,10 +65,12 @@ class When(enum.Enum):
 
     MAY_RETURN = enum.auto()  # the hosts can be started or repaired
     NO_FAILOVER = enum.auto()  # the same, and no failover has replaced their cluster
+    FAILOVER_CANCELLED = enum.auto()  # the hosts can be started, and the operator decides against the failover
     STAYS_DOWN = enum.auto()  # the hosts will not return in time
     NO_RUN_ACTIVE = enum.auto()  # no other run is still working on the hosts
     CLIENTS_USE = enum.auto()  # clients are using the cluster on the hosts
     KEEP_CLUSTER = enum.auto()  # the operator chooses the cluster on the hosts over the other cluster
+    USED_AND_KEPT = enum.auto()  # both of the above
     UNUSED = enum.auto()  # no client has written to the cluster on the hosts
     UNUSABLE = enum.auto()  # clients cannot use the cluster on the hosts, or its data is corrupt
     WANTS_EARLIER_DATA = enum.auto()  # the operator still wants the earlier backup that was chosen for the hosts
@@ -88,8 +91,8 @@ class Action(enum.Enum):
     START = enum.auto()
     START_APART = enum.auto()  # start the hosts where no client can reach them
     POWER_OFF = enum.auto()
-    KEEP_OFF = enum.auto()  # make sure that unreachable hosts really are powered off
-    POINT_DNS = enum.auto()  # point the service name to these hosts only
+    KEEP_OFF = enum.auto()  # stop the old cluster, as part of a failover that the operator has decided on
+    POINT_DNS = enum.auto()  # point the service name to these hosts only; ``detail`` lists the changes
     ADD_TO_DNS = enum.auto()
     INSTALL = enum.auto()  # ``detail`` is the DSM version
     ADD_HOST = enum.auto()  # provide a new, empty machine; ``detail`` is its inventory group
@@ -143,7 +146,7 @@ class Way(t.NamedTuple):
 
 
 class Work(t.NamedTuple):
-    """An item of open work. The operator takes the first way whose condition holds."""
+    """An item of open work. The operator takes the first way that is not blocked and whose condition holds."""
 
     kind: Kind
     harm: Harm
@@ -155,6 +158,10 @@ class Work(t.NamedTuple):
     cautions: tuple[str, ...] = ()
     #: Whether starting production's nodes is harmful or pointless until this item is resolved
     forbids_start: bool = False
+
+    @property
+    def is_emergency(self) -> bool:
+        return self.harm <= Harm.NO_SERVICE
 
 
 class Groups(t.NamedTuple):
@@ -174,10 +181,16 @@ def sort_by_harm(items: t.Iterable[Work]) -> list[Work]:
 
 
 def select_next_work(items: t.Sequence[Work]) -> list[Work]:
-    """Return the items up to the first one with a command that can run, so that a blocked item hides no other."""
+    """Return the items whose steps a summary prints.
+
+    These are all emergencies, and otherwise the items up to the first command that can run. A blocked item therefore
+    never hides another item.
+    """
     selected = []
+    has_command = False
     for work in items:
-        selected.append(work)
-        if any(way.can_run for way in work.ways):
+        if has_command and not work.is_emergency:
             break
+        selected.append(work)
+        has_command = has_command or any(way.can_run for way in work.ways)
     return selected

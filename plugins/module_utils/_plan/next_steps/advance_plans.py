@@ -1,0 +1,114 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Plans the command of a way before it is offered, assuming that its manual steps have been done. Pure.
+
+Only hard refusals block a way. A refusal that can be overridden remains a question for the run itself.
+"""
+
+from __future__ import annotations
+
+from ..facts.host_states import predict_power_loss
+from ..messages.remedies import RemedyAction
+from ..plan_types import Goal, Refusal
+from ..planner import build_plan
+from ..site import NONE, Site
+from .command_goals import goals_of
+from .situation import Situation
+from .work import Action, Blocker, Groups, ManualStep, Way
+
+#: These playbooks refuse an inventory that lists a former production cluster.
+NEED_CURRENT_INVENTORY = frozenset({"configure_backup", "prepare_dr_node", "rehearse", "replace_node", "test_dr_node"})
+#: The state of a host is unknown until it responds, so nothing can be planned after these actions.
+_UNPREDICTABLE = frozenset({Action.START, Action.START_APART, Action.ADD_HOST, Action.REPAIR, Action.WAIT})
+#: The fixes that are not printed in advance, because they override a refusal or power off hosts
+_ONLY_FOR_THE_RUN = frozenset(
+    {RemedyAction.KEEP_RESTORED_BY_HAND, RemedyAction.OTHER_HOST_OR_SWITCH_OFF, RemedyAction.SWITCH_OFF_BEHIND}
+)
+
+
+def plan_way(way: Way, situation: Situation) -> Way:
+    """Return a way with the prerequisites of its command, and with the refusals that no override would lift."""
+    if not way.command:
+        return way
+    if way.command.playbook in NEED_CURRENT_INVENTORY and situation.is_inventory_outdated:
+        way = _add_first_steps(way, list_inventory_steps(situation))
+    if any(step.action in _UNPREDICTABLE for step in way.first):
+        return way
+    refusals = _list_hard_refusals(way, situation)
+    if installations := _list_installations(refusals):
+        way = _add_first_steps(way, installations)
+        refusals = _list_hard_refusals(way, situation)
+    return way._replace(blocked=tuple(dict.fromkeys(map(_build_blocker, refusals))))
+
+
+def list_inventory_steps(situation: Situation) -> list[ManualStep]:
+    """Return the steps that end a failover or a move. No run can see a load balancer's nodes, so they are combined."""
+    update = ManualStep(Action.UPDATE_INVENTORY)
+    missing = situation.overview.without_clients
+    if not missing:
+        return [update]
+    return [ManualStep(Action.ADD_TO_DNS, tuple(missing), addresses=tuple(missing.values())), update]
+
+
+def _add_first_steps(way: Way, steps: list[ManualStep]) -> Way:
+    return way._replace(first=tuple(dict.fromkeys([*steps, *way.first])))
+
+
+def _list_hard_refusals(way: Way, situation: Situation) -> list[Refusal]:
+    """Return why a command would fail. A playbook with several goals succeeds if it can work on any of them."""
+    site = situation.site
+    groups = situation.groups
+    for step in way.first:
+        site = _predict_site(step, site, situation)
+        groups = _predict_groups(step, groups)
+    found: list[Refusal] = []
+    for goal in goals_of(way.command, site, groups) if way.command else ():
+        planned = build_plan(goal, _apply_goal_settings(goal, site))
+        hard = [refusal for refusal in planned.refusals if refusal.is_hard]
+        if planned.steps and not hard:
+            return []
+        found += hard
+    return found
+
+
+def _list_installations(refusals: list[Refusal]) -> list[ManualStep]:
+    remedies = [refusal.remedy for refusal in refusals if refusal.remedy.action is RemedyAction.INSTALL]
+    return [ManualStep(Action.INSTALL, (remedy.hosts,), remedy.detail) for remedy in remedies]
+
+
+def _predict_site(step: ManualStep, site: Site, situation: Situation) -> Site:
+    """Return the site as a run would observe it after a manual step."""
+    nodes = frozenset(map(situation.name_node, step.hosts))
+    if step.action in (Action.POWER_OFF, Action.KEEP_OFF):
+        stopped = predict_power_loss(site, nodes)
+        return stopped._replace(api_writes=site.api_writes - nodes, reached_by_store=site.reached_by_store - nodes)
+    if step.action is Action.POINT_DNS:
+        return site._replace(service=nodes, service_is_assumed=False, balancer_has_no_node=False)
+    if step.action is Action.INSTALL:
+        upgraded = {host: site.nodes[host]._replace(release=step.detail) for host in step.hosts}
+        return site._replace(nodes={**site.nodes, **upgraded})
+    if step.action in (Action.LIST_AS_PRODUCTION, Action.UPDATE_INVENTORY):
+        return site._replace(listed_as_production=NONE)
+    return site
+
+
+def _predict_groups(step: ManualStep, groups: Groups) -> Groups:
+    return groups._replace(nodes=step.hosts) if step.action is Action.LIST_AS_PRODUCTION else groups
+
+
+def _apply_goal_settings(goal: Goal, site: Site) -> Site:
+    """Return the site without problems in redirection commands if the goal is a move, which may use other commands."""
+    if goal.kind != "move":
+        return site
+    nodes = {}
+    for host, node in site.nodes.items():
+        nodes[host] = node._replace(inventory=node.inventory._replace(command_problems=()))
+    return site._replace(nodes=nodes, unset=site.unset - {"dsm_open_service_steps"})
+
+
+def _build_blocker(refusal: Refusal) -> Blocker:
+    remedy = refusal.remedy
+    is_printable = not remedy.offers and remedy.action not in _ONLY_FOR_THE_RUN
+    return Blocker(refusal.code, refusal.why, remedy.text if is_printable else "")

@@ -1,0 +1,107 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Builds the commands and manual steps that several kinds of open work share. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.output.command_lines import AnsibleCommand
+from ..._base.output.playbook_commands import YOUR_NAME
+from ..facts.cluster_overview import BEGUN, ClusterOverview
+from ..facts.dns_reading import read_dns
+from ..messages.dns_wording import describe_dns_change
+from .situation import Situation
+from .work import Action, Condition, ManualStep, Way, When
+
+
+def build_command(playbook: str, **variables: str) -> AnsibleCommand:
+    """Return a command without its empty variables."""
+    return AnsibleCommand(playbook, {name: value for name, value in variables.items() if value})
+
+
+def join_hosts(hosts: t.Iterable[str]) -> str:
+    return ", ".join(hosts)
+
+
+def build_condition(when: When, cluster: ClusterOverview) -> Condition:
+    return Condition(when, tuple(cluster.hosts))
+
+
+def identify_host(host: str, situation: Situation) -> dict[str, str]:
+    """Return the variables that select a host. Playbooks find only a DR node through ``dsm_confirm`` alone."""
+    if host in situation.groups.dr_nodes:
+        return {"dsm_confirm": host}
+    return {"dsm_dr_host": host, "dsm_confirm": host}
+
+
+def build_restore_command(cluster: ClusterOverview, situation: Situation, backup: str = "") -> AnsibleCommand:
+    """Return the command that restores a backup and leaves the cluster isolated."""
+    # After the restore, repeating another operator's choice would accept the loss of all later writes.
+    if cluster.kind == BEGUN:
+        backup = cluster.requested
+    host = situation.choose_working_host(cluster)
+    return build_command("fail_over", **identify_host(host, situation), dsm_backup_id=backup)
+
+
+def build_open_command(cluster: ClusterOverview, situation: Situation, backup: str = "") -> AnsibleCommand:
+    """Return the command that completes a failover to a cluster."""
+    restore = build_restore_command(cluster, situation, backup)
+    return build_command("fail_over", **restore.variables, dsm_open_service="true", dsm_accepted_by=YOUR_NAME)
+
+
+def build_abort_command(cluster: ClusterOverview, situation: Situation) -> AnsibleCommand:
+    host = situation.choose_working_host(cluster)
+    return build_command("abort_recovery", **identify_host(host, situation), dsm_attested_by=YOUR_NAME)
+
+
+def build_replace_command(broken: str, new: str, dead: t.Iterable[str] = ()) -> AnsibleCommand:
+    new_node = "" if new == broken else new
+    return build_command("replace_node", dsm_broken_node=broken, dsm_new_node=new_node, dsm_also_dead=",".join(dead))
+
+
+def build_power_off_step(cluster: ClusterOverview) -> ManualStep:
+    return ManualStep(Action.POWER_OFF, tuple(cluster.hosts), addresses=tuple(cluster.hosts.values()))
+
+
+def build_dns_step(hosts: t.Iterable[str], situation: Situation) -> ManualStep:
+    """Return the step that points the service name to these hosts only."""
+    wanted = tuple(hosts)
+    reading = read_dns(situation.site, frozenset(map(situation.name_node, wanted)))
+    return ManualStep(Action.POINT_DNS, wanted, describe_dns_change(reading))
+
+
+def build_going_back_way(condition: Condition, situation: Situation, loss: str) -> Way:
+    """Return the way that records the cluster on the condition's hosts as production. Clients must already use it."""
+    is_listed = set(situation.groups.nodes) == set(condition.hosts)
+    return Way(
+        condition,
+        first=() if is_listed else (ManualStep(Action.LIST_AS_PRODUCTION, condition.hosts),),
+        command=build_command("declare_production", dsm_attested_by=YOUR_NAME),
+        purpose="record that cluster as production",
+        loss=loss,
+    )
+
+
+def build_failback_way(situation: Situation) -> Way | None:
+    """Return the first stage of a failback, or None if production has no home site to return to."""
+    home = situation.home_hosts
+    is_away = bool(home) and not any(map(situation.is_member, home))
+    if not is_away or not situation.site.production_with_quorum():
+        return None
+    unreachable = tuple(filter(situation.is_unreachable, home))
+    wipes_hosts = not all(map(situation.is_empty, home))
+    command = build_command(
+        "fail_back",
+        dsm_confirm=",".join(sorted(situation.production_hosts)),
+        dsm_attested_by=YOUR_NAME if wipes_hosts else "",
+    )
+    return Way(
+        Condition(When.WANTS_FAILBACK, tuple(home)),
+        first=(ManualStep(Action.START_APART, unreachable),) if unreachable else (),
+        command=command,
+        purpose="begin the failback",
+        preview=AnsibleCommand("fail_back", {}, check=True),
+    )

@@ -1,0 +1,179 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lists all open work on a site, sorted by harm. Every summary takes its next steps from this list. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._cluster.event_log import EventLog
+from ..facts.cluster_overview import BEGUN, REPLACED, ClusterOverview
+from ..messages.move_wording import has_equal_sites
+from ..observe.host_reports import ModuleReports
+from ..site import RECOVERY, InventoryHost, Site
+from . import outages, protection_gaps, recoveries, unfinished_runs
+from .advance_plans import plan_way
+from .dr_node_gap import find_missing_dr_node
+from .replaced_cluster import build_replaced_cluster_work
+from .situation import Situation
+from .unfinished_move import find_unfinished_move
+from .work import Action, Groups, Harm, Kind, ManualStep, Way, Work, sort_by_harm
+
+
+def list_open_work(
+    site: Site, hosts: t.Sequence[InventoryHost], reports: ModuleReports, log: EventLog, groups: Groups
+) -> list[Work]:
+    """Return the open work on an observed site. The list is empty if nothing needs to be done."""
+    return list_situation_work(Situation(site, hosts, reports, log, groups))
+
+
+def list_situation_work(situation: Situation) -> list[Work]:
+    """Return the open work, with each command planned in advance."""
+    if situation.overview.is_doubtful:
+        return []
+    items = _list_other_cluster_work(situation)
+    if not situation.production.works:
+        items += _list_outage_work(items, situation)
+    elif not _is_production_disputed(situation):
+        items += _list_production_work(situation)
+    return sort_by_harm(_plan_ways(work, situation) for work in items)
+
+
+def _plan_ways(work: Work, situation: Situation) -> Work:
+    return work._replace(ways=tuple(plan_way(way, situation) for way in work.ways))
+
+
+def _drop_missing(*items: Work | None) -> list[Work]:
+    return [work for work in items if work]
+
+
+# -- clusters beside production ----------------------------------------------------------------------------------------
+
+
+def _list_other_clusters(situation: Situation) -> list[ClusterOverview]:
+    """Return the clusters beside production: first those that clients use, then those that could take writes."""
+    move = situation.site.move
+    found = []
+    for other in situation.overview.others:
+        is_destination = move is not None and not other.hosts.keys().isdisjoint(move.hosts)
+        is_wiped_by_move = is_destination and other.kind == REPLACED and not other.led
+        if not is_wiped_by_move:
+            found.append(other)
+    return sorted(found, key=lambda other: (not other.led, not other.works))
+
+
+def _is_use_unknown(situation: Situation) -> bool:
+    return situation.site.service_is_assumed and not any(other.led for other in situation.overview.others)
+
+
+def _is_production_disputed(situation: Situation) -> bool:
+    """Return whether clients use another cluster, or may do so. All other work then waits for that decision."""
+    for other in _list_other_clusters(situation):
+        may_have_clients = other.works and not other.is_isolated and other.kind in (REPLACED, RECOVERY)
+        if other.led or (may_have_clients and _is_use_unknown(situation)):
+            return True
+    return False
+
+
+def _list_other_cluster_work(situation: Situation) -> list[Work]:
+    others = _list_other_clusters(situation)
+    is_use_unknown = _is_use_unknown(situation)
+    in_progress = [other for other in others if other.kind in (RECOVERY, BEGUN)]
+    found = []
+    for other in others:
+        if other in in_progress[1:] and not situation.production.works:
+            found.append(recoveries.build_second_recovery_work(other, in_progress[0]))
+        elif other.kind == REPLACED:
+            found.append(build_replaced_cluster_work(other, situation, is_use_unknown))
+        elif other.kind == BEGUN:
+            found.append(recoveries.build_begun_work(other, situation))
+        elif other.kind == RECOVERY:
+            found.append(recoveries.build_restored_work(other, situation, is_use_unknown))
+        else:
+            found.append(recoveries.build_leftover_work(other, situation))
+    return found
+
+
+# -- production --------------------------------------------------------------------------------------------------------
+
+
+def _list_outage_work(of_other_clusters: t.Sequence[Work], situation: Situation) -> list[Work]:
+    """Return the work for a production cluster that is not operational."""
+    if any(work.forbids_start for work in of_other_clusters) or not situation.production_hosts:
+        return []
+    failovers = [work for work in of_other_clusters if work.kind in (Kind.OPEN_RECOVERY, Kind.BEGUN_RECOVERY)]
+    found = [] if failovers else _drop_missing(unfinished_runs.find_isolated_host(situation))
+    failovers += found
+    if not failovers and not _is_production_disputed(situation):
+        found += _drop_missing(outages.find_misdirected_clients(situation))
+    if any(work.forbids_start for work in found):
+        return found
+    can_continue = any(way.can_run for work in failovers for way in _plan_ways(work, situation).ways)
+    return [*found, outages.build_outage_work(situation, bool(failovers), offers_failover=not can_continue)]
+
+
+def _list_production_work(situation: Situation) -> list[Work]:
+    """Return the work for an operational production cluster."""
+    failover = None if situation.site.move else unfinished_runs.find_unfinished_failover(situation)
+    misdirected = outages.find_misdirected_clients(situation)
+    if misdirected and (misdirected.forbids_start or not failover or _points_to_empty_hosts(situation)):
+        return _drop_missing(misdirected, outages.find_down_members(situation, frozenset()))
+
+    membership = _list_membership_work(situation)
+    found = [*_drop_missing(failover, _find_kubectl_problem(situation)), *membership]
+    found += _drop_missing(
+        protection_gaps.find_unusable_store(situation), unfinished_runs.find_isolated_host(situation)
+    )
+    found += unfinished_runs.list_rehearsal_work(situation)
+    if situation.site.move:
+        # Nothing may delay a move while losing either site would stop writes.
+        backups = None if has_equal_sites(situation.site) else protection_gaps.find_missing_backups(situation)
+        return [*found, *_drop_missing(backups)]
+
+    is_preparing = any(work.kind is Kind.UNFINISHED_PREPARATION for work in membership)
+    dr_node = None if is_preparing else find_missing_dr_node(situation)
+    found += _drop_missing(dr_node, protection_gaps.find_outdated_inventory(situation))
+    backups = None if failover else protection_gaps.find_missing_backups(situation)
+    # The first preparation takes and ships the first backup.
+    awaits_first_preparation = not situation.site.backups and (is_preparing or dr_node is not None)
+    if backups and not (awaits_first_preparation and backups.kind is Kind.BACKUPS_MISSING):
+        found.append(backups)
+    return found
+
+
+def _points_to_empty_hosts(situation: Situation) -> bool:
+    site = situation.site
+    empty = {node.name for node in site.nodes.values() if not node.cluster}
+    return bool(site.service) and site.service <= empty
+
+
+def _list_membership_work(situation: Situation) -> list[Work]:
+    """Return the work on production's members. An unfinished change comes before any new change."""
+    change = unfinished_runs.find_unfinished_replacement(situation) or unfinished_runs.find_emptied_member(situation)
+    handled = set(map(situation.name_node, change.hosts)) if change else set()
+    move = situation.site.move
+    if move:
+        # The move's own ways start or give up its unreachable members.
+        handled |= move.dead | set(
+            map(situation.name_node, filter(situation.is_unreachable, situation.production_hosts))
+        )
+    down = outages.find_down_members(situation, frozenset(handled))
+    if change or move:
+        return _drop_missing(down, change or find_unfinished_move(situation))
+    return _drop_missing(
+        down,
+        unfinished_runs.find_unfinished_preparation(situation),
+        unfinished_runs.find_removed_member(situation),
+        protection_gaps.find_too_few_nodes(situation),
+    )
+
+
+def _find_kubectl_problem(situation: Situation) -> Work | None:
+    production = situation.site.production_cluster()
+    problem = production.kubectl_problem if production else None
+    if not problem:
+        return None
+    repair = Way(first=(ManualStep(Action.REPAIR, detail=problem.remedy),))
+    return Work(Kind.NODE_FAULT, Harm.NO_MARGIN, situation.production_hosts, (f"{problem.message}.",), (repair,))

@@ -1,0 +1,170 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lists the work for a production cluster that clients cannot use, or that has lost members. Pure."""
+
+from __future__ import annotations
+
+from ..._base.output.command_lines import AnsibleCommand
+from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
+from ..facts.cluster_overview import BEGUN, RECOVERED, ClusterOverview
+from ..facts.replica_count import ENOUGH
+from ..messages.remedies import RemedyAction
+from ..plan_types import Goal
+from ..planner import build_plan
+from .advance_plans import plan_way
+from .common_ways import build_command, build_dns_step, build_going_back_way, build_replace_command, join_hosts
+from .recoveries import build_failover_way
+from .situation import Situation
+from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+
+#: Stands for a machine that the operator has yet to provide
+NEW_HOST = "NEW-HOST"
+
+
+def build_restart_way(hosts: tuple[str, ...], when: When = When.MAY_RETURN) -> Way:
+    start = ManualStep(Action.START, hosts)
+    return Way(Condition(when, hosts), (start,), build_command("recover_nodes"), "wait for the nodes to rejoin")
+
+
+def build_outage_work(situation: Situation, has_failover_begun: bool, offers_failover: bool) -> Work:
+    """Return the work item for a production cluster that cannot write.
+
+    :param offers_failover: false if another item continues a failover
+    """
+    site = situation.site
+    hosts = situation.production_hosts
+    names = join_hosts(hosts)
+    unreachable = tuple(filter(situation.is_unreachable, hosts))
+    cautions = ["Do not remove any nodes."]
+    when = When.FAILOVER_CANCELLED if has_failover_begun else When.MAY_RETURN
+    if not site.store and not situation.production.name:
+        when = When.NO_FAILOVER
+        cautions.append(
+            f"Cannot tell whether a failover has happened. Only the inventory identifies {names} as production. "
+            "If there has been a failover, DO NOT start these hosts."
+        )
+    ways = [build_restart_way(unreachable, when) if unreachable else _build_repair_way(hosts)]
+    if offers_failover:
+        ways.append(_choose_failover_way(situation))
+    finding = f"Production ({names}) is not operational."
+    return Work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, (finding,), tuple(ways), tuple(cautions))
+
+
+def _build_repair_way(hosts: tuple[str, ...]) -> Way:
+    look = f"find out why DSM is not running on {join_hosts(hosts)} (kubectl get pods, nodetool status)"
+    return build_restart_way(hosts)._replace(first=(ManualStep(Action.REPAIR, hosts, look),))
+
+
+def _choose_failover_way(situation: Situation) -> Way:
+    """Return a failover to the DR node that would lose the least data."""
+    candidates = [host for host in situation.groups.dr_nodes if not situation.is_member(host)]
+    if not candidates:
+        candidates = [host for host in _list_unlisted_standby_hosts(situation) if _rank_backup(host, situation) >= 0]
+    if not candidates:
+        support = "call Fortanix support, because the inventory has no DR node that could take over"
+        condition = Condition(When.STAYS_DOWN, situation.production_hosts)
+        return Way(condition, first=(ManualStep(Action.REPAIR, detail=support),))
+    ways = {host: build_previewed_failover_way(host, situation) for host in candidates}
+
+    def rank(host: str) -> tuple[bool, bool, int]:
+        return not ways[host].blocked, host in situation.site.nodes, _rank_backup(host, situation)
+
+    return ways[max(candidates, key=rank)]
+
+
+def _list_unlisted_standby_hosts(situation: Situation) -> list[str]:
+    """Return the empty hosts outside production. After a move, they are DR nodes before the inventory says so."""
+    return [host for host in situation.site.nodes if situation.is_empty(host) and not situation.is_member(host)]
+
+
+def build_previewed_failover_way(host: str, situation: Situation) -> Way:
+    """Return a new failover to a host, planned in advance."""
+    way = build_failover_way(ClusterOverview(kind=BEGUN, hosts={host: ""}), situation)
+    if situation.is_unreachable(host):
+        way = way._replace(first=(ManualStep(Action.START, (host,)), *way.first))
+    variables = dict(way.command.variables) if way.command else {}
+    selection = {name: variables[name] for name in ("dsm_dr_host", "dsm_confirm") if name in variables}
+    return plan_way(way._replace(preview=AnsibleCommand("fail_over", selection, check=True)), situation)
+
+
+def _rank_backup(host: str, situation: Situation) -> int:
+    """Return a number that is higher for a host that can decrypt a newer backup, or -1 if it can decrypt none."""
+    site = situation.site
+    backup = choose_best_backup(site, site.nodes[host]) if host in site.nodes else None
+    oldest_first = list_backups_newest_first(site)[::-1]
+    return oldest_first.index(backup) if backup in oldest_first else -1
+
+
+def find_misdirected_clients(situation: Situation) -> Work | None:
+    """Return the work item for a service name that points away from production, but to no cluster of this site."""
+    site = situation.site
+    refusals = [refusal for refusal in build_plan(Goal("status"), site).refusals if refusal.code == "CLIENTS_ELSEWHERE"]
+    if not refusals:
+        return None
+    remedy = refusals[0].remedy
+    hosts = situation.production_hosts
+    work = Work(
+        Kind.CLIENTS_ELSEWHERE, Harm.NO_SERVICE, hosts, (f"Clients are not using production ({join_hosts(hosts)}).",)
+    )
+    production = site.production_with_quorum()
+    running = situation.name_hosts(production.up - production.guests) if production else hosts
+    redirect = Way(first=(build_dns_step(running, situation),))
+    if remedy.action is RemedyAction.DECLARE:
+        used = tuple(site.hosts_with(site.nodes[remedy.hosts].cluster))
+        loss = f"You will lose everything that exists only on {join_hosts(hosts)}."
+        keep_used = build_going_back_way(Condition(When.KEEP_CLUSTER, used), situation, loss)
+        keep_production = redirect._replace(condition=Condition(When.KEEP_CLUSTER, hosts))
+        return work._replace(ways=(keep_production, keep_used), forbids_start=True)
+    if situation.production.works:
+        return work._replace(ways=(redirect,))
+    if remedy.action is RemedyAction.FIND_CLIENTS:
+        return work._replace(cautions=("Before you start any node, find out which cluster clients are using.",))
+    return None
+
+
+def find_down_members(situation: Situation, handled: frozenset[str]) -> Work | None:
+    """Return the work item for members that are down while production has a quorum.
+
+    :param handled: nodes that another item removes or rejoins
+    """
+    site = situation.site
+    production = site.production_with_quorum()
+    if not production:
+        return None
+    joining = {node.name for node in site.nodes.values() if node.is_joining}
+    down = situation.name_hosts(production.members - production.up - joining - handled)
+    if not down:
+        return None
+    unreachable = tuple(filter(situation.is_unreachable, down))
+    ways = [build_restart_way(unreachable) if unreachable else _build_repair_way(down)]
+    if not site.move:
+        ways.append(_build_replacement_way(unreachable or down, down, situation))
+    working = len(production.up - production.guests)
+    harm = Harm.TOO_FEW_NODES if working < ENOUGH else Harm.NO_MARGIN
+    return Work(Kind.MEMBER_DOWN, harm, down, (f"Production is running without {join_hosts(down)}.",), tuple(ways))
+
+
+def _build_replacement_way(lost: tuple[str, ...], down: tuple[str, ...], situation: Situation) -> Way:
+    """Return the replacement of the first lost member."""
+    broken = lost[0]
+    also_dead = [host for host in lost if host != broken]
+    way = Way(Condition(When.STAYS_DOWN, lost), purpose=f"replace {broken}")
+    working = [host for host in situation.production_hosts if host not in down and host in situation.site.nodes]
+    if new := next(iter(_list_replacement_hosts(situation)), ""):
+        is_listed = new in situation.overview.unjoined
+        first = () if is_listed else (ManualStep(Action.ADD_TO_GROUP, (new,), "dsm_nodes"),)
+        return way._replace(first=first, command=build_replace_command(broken, new, also_dead))
+    if len(working) >= ENOUGH:
+        return way._replace(command=build_replace_command(broken, working[0], also_dead), purpose=f"remove {broken}")
+    add = ManualStep(Action.ADD_HOST, (NEW_HOST,), "dsm_nodes")
+    return way._replace(first=(add,), command=build_replace_command(broken, NEW_HOST, also_dead))
+
+
+def _list_replacement_hosts(situation: Situation) -> list[str]:
+    """Return the empty hosts that may join production. Standby hosts qualify only while it runs in their region."""
+    candidates = list(situation.overview.unjoined)
+    if situation.production.kind == RECOVERED and not situation.has_moved:
+        candidates += [*situation.groups.spare_nodes, *situation.groups.dr_nodes]
+    return [host for host in candidates if situation.is_empty(host) and not situation.is_member(host)]

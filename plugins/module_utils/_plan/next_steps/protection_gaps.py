@@ -1,0 +1,132 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lists what an operational production cluster lacks: backups, three nodes, and a current inventory. Pure."""
+
+from __future__ import annotations
+
+from ..facts.missing_backups import BackupCause, find_backup_obstacle
+from ..facts.replica_count import ENOUGH
+from ..facts.site_facts import find_current_recovery
+from ..messages.backup_wording import explain_backup_obstacle
+from .advance_plans import list_inventory_steps
+from .common_ways import build_command, build_replace_command, join_hosts
+from .outages import NEW_HOST
+from .situation import Situation
+from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+
+_CHECK_BACKUP_JOB = "check DSM's backup job, its password and the free space on the delivery host"
+
+
+def find_unusable_store(situation: Situation) -> Work | None:
+    site = situation.site
+    store = situation.groups.store
+    if not store or site.can_record:
+        return None
+    if site.store is None:
+        finding = f"Backups cannot be shipped: the backup store ({store}) {site.store_absence}."
+        step = ManualStep(Action.START, (store,))
+        if site.store_access:
+            step = ManualStep(Action.REPAIR, (store,), site.store_access.remedy)
+        way = Way(first=(step,))
+    elif site.store.problem:
+        finding = f"The backup store ({store}) cannot be written: {site.store.problem}."
+        way = Way(first=(ManualStep(Action.REPAIR, (store,), f"repair the disk of {store}, or free space on it"),))
+    else:
+        finding = f"The event log on {store} is damaged, so nothing can be recorded."
+        way = Way(command=build_command("verify_backups"), purpose="print the command that repairs the event log")
+    return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
+
+
+def find_missing_backups(situation: Situation) -> Work | None:
+    """Return the work item for a production cluster that has no recent backup in the store."""
+    site = situation.site
+    production = site.production_with_quorum()
+    if not production or not site.can_record:
+        return None
+    hosts = situation.production_hosts
+    obstacle = find_backup_obstacle(site)
+    cause = explain_backup_obstacle(obstacle).message
+    if production.backup_config_problem:
+        configure = Way(command=build_command("configure_backup"), purpose="configure production's backups")
+        finding = "Production is not running with any backup settings."
+        return Work(Kind.BACKUPS_DISABLED, Harm.NO_BACKUPS, hosts, (finding,), (configure,))
+
+    stored = [backup for backup in site.backups if backup.cluster == production.name and not backup.is_damaged]
+    if any(not backup.is_old for backup in stored):
+        return None
+    finding = "The backup store has no intact backup of production."
+    if stored:
+        finding = f"The newest stored backup was taken at {stored[-1].taken_text}, which misses the RPO target."
+    way = Way(command=build_command("ship_backups", dsm_backup_now="true"), purpose="take and ship a backup")
+    if obstacle.cause in (BackupCause.NOT_SHIPPED, BackupCause.NOT_CHECKED):
+        way = Way(command=build_command("ship_backups"), purpose="ship the delivered backups")
+    elif obstacle.problem:
+        way = way._replace(first=(ManualStep(Action.REPAIR, detail=obstacle.problem.remedy),))
+    elif obstacle.cause is BackupCause.NOT_DELIVERED:
+        way = way._replace(first=(ManualStep(Action.REPAIR, detail=_CHECK_BACKUP_JOB),))
+    return Work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, hosts, (f"{finding} {cause}",), (way,))
+
+
+def find_too_few_nodes(situation: Situation) -> Work | None:
+    site = situation.site
+    production = site.production_with_quorum()
+    if not production:
+        return None
+    is_restored = production == find_current_recovery(site)
+    members = production.permanent_members
+    if is_restored:
+        # ``expand_cluster`` has to finish these joins.
+        members = members - production.unrecorded - {node.name for node in site.nodes.values() if node.is_joining}
+    if len(members) >= ENOUGH:
+        return None
+    ways = _list_expansion_ways(situation) if is_restored else [_build_joining_way(situation)]
+    finding = "With fewer than three nodes, one failure will stop production."
+    return Work(Kind.TOO_FEW_NODES, Harm.TOO_FEW_NODES, situation.production_hosts, (finding,), tuple(ways))
+
+
+def _list_expansion_ways(situation: Situation) -> list[Way]:
+    """Return the ways in which a restored cluster can grow."""
+    site = situation.site
+    expand = Way(command=build_command("expand_cluster"), purpose="add nodes")
+    production = site.production_with_quorum()
+    settled = production.permanent_members - production.unrecorded if production else frozenset()
+    candidates = []
+    for host in dict.fromkeys([*situation.groups.spare_nodes, *situation.groups.dr_nodes]):
+        is_joining = host in site.nodes and site.nodes[host].is_joining
+        if is_joining or situation.name_node(host) not in settled:
+            candidates.append(host)
+    if any(host in site.nodes for host in candidates):
+        return [expand]
+    if situation.overview.unjoined:
+        return [_build_joining_way(situation)]
+    with_new_host = expand._replace(first=(ManualStep(Action.ADD_HOST, (NEW_HOST,), "dsm_spare_nodes"),))
+    if not candidates:
+        return [with_new_host]
+    hosts = tuple(sorted(candidates))
+    start = ManualStep(Action.START, hosts)
+    return [expand._replace(condition=Condition(When.MAY_RETURN, hosts), first=(start,)), with_new_host]
+
+
+def _build_joining_way(situation: Situation) -> Way:
+    """Return the join of an empty host that ``dsm_nodes`` lists."""
+    if unjoined := situation.overview.unjoined:
+        return Way(command=build_replace_command(unjoined[0], unjoined[0]), purpose=f"join {unjoined[0]} to production")
+    add = ManualStep(Action.ADD_HOST, (NEW_HOST,), "dsm_nodes")
+    return Way(first=(add,), command=build_replace_command(NEW_HOST, NEW_HOST), purpose="join it to production")
+
+
+def find_outdated_inventory(situation: Situation) -> Work | None:
+    """Return the work item for the end of a failover or a move. ``prepare_dr_node`` is refused until it is done."""
+    is_complete = len(situation.production_hosts) >= ENOUGH
+    is_confirmed_by_store = not situation.overview.former
+    if not situation.is_inventory_outdated or not is_complete or not is_confirmed_by_store:
+        return None
+    *first, _update = list_inventory_steps(situation)
+    way = Way(first=tuple(first), command=build_command("discover"), purpose="update the inventory")
+    finding = (
+        f"The inventory is outdated: it lists {join_hosts(situation.groups.nodes)} as production instead of "
+        f"{join_hosts(situation.production_hosts)}."
+    )
+    return Work(Kind.OUTDATED_INVENTORY, Harm.NO_DR_NODE, tuple(situation.groups.nodes), (finding,), (way,))

@@ -1,0 +1,201 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lists the work for restored clusters that have not become production. Pure.
+
+An abandoned recovery is only ever wiped. An operational production cluster is stopped only if the operator says so.
+"""
+
+from __future__ import annotations
+
+from ..facts.cluster_overview import ABANDONED, ClusterOverview
+from ..facts.site_facts import list_read_only_survivors
+from .common_ways import (
+    build_abort_command,
+    build_condition,
+    build_dns_step,
+    build_open_command,
+    build_power_off_step,
+    build_restore_command,
+    join_hosts,
+)
+from .replaced_cluster import CLIENTS_UNKNOWN
+from .situation import Situation
+from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+
+
+def build_failover_way(target: ClusterOverview, situation: Situation) -> Way:
+    """Return the next part of a failover to a host that has no restored data yet, if production stays down."""
+    condition = Condition(When.STAYS_DOWN, situation.production_hosts)
+    if survivors := join_hosts(situation.name_hosts(list_read_only_survivors(situation.site))):
+        purpose = f"leave {survivors} running so that clients can still read, and restore a backup on {target.names}"
+        return Way(condition, command=build_restore_command(target, situation), purpose=purpose)
+    purpose = f"restore a backup on {target.names} and redirect clients"
+    return Way(condition, _list_fencing_steps(situation), build_open_command(target, situation), purpose)
+
+
+def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
+    """Return the work item for a failover that has not restored a backup yet."""
+    finding = f"A failover to {begun.names} has begun, but has not restored a backup yet."
+    work = Work(Kind.BEGUN_RECOVERY, Harm.NO_SERVICE, tuple(begun.hosts), (finding,))
+    if not situation.production.works:
+        caution = "Before you continue the failover, make sure that no other operator is running it."
+        return work._replace(cautions=(caution,), ways=(build_failover_way(begun, situation),))
+    cancel = Way(
+        build_condition(When.NO_RUN_ACTIVE, begun),
+        command=build_abort_command(begun, situation),
+        purpose="cancel the failover, because production is operational",
+    )
+    if not begun.requested:
+        return work._replace(harm=Harm.NO_DR_NODE, ways=(cancel,))
+    # An operator who requests an earlier backup may know that production's data is corrupt.
+    restore = Way(
+        build_condition(When.WANTS_EARLIER_DATA, begun),
+        command=build_restore_command(begun, situation),
+        purpose=f"continue the restore of {begun.requested}",
+    )
+    return work._replace(ways=(restore, cancel))
+
+
+def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview) -> Work:
+    return Work(
+        Kind.LEFTOVER_RECOVERY,
+        Harm.NO_SERVICE,
+        tuple(second.hosts),
+        findings=(f"{second.names} holds a second recovery.",),
+        cautions=(f"Do not change {second.names} until {first.names} is serving clients.",),
+    )
+
+
+def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work:
+    """Return the work item for a recovery that was cancelled, or that another cluster has overtaken."""
+    production = join_hosts(situation.production_hosts)
+    finding = f"A failover was cancelled, but {leftover.names} still holds the restored cluster."
+    if leftover.kind == ABANDONED:
+        finding = f"The restored cluster on {leftover.names} is no longer needed: production now runs on {production}."
+    is_reachable = leftover.led or (leftover.works and not leftover.is_isolated)
+    harm = Harm.TWO_CLUSTERS if is_reachable else Harm.NO_DR_NODE
+    work = Work(Kind.LEFTOVER_RECOVERY, harm, tuple(leftover.hosts), (finding,))
+    wipe = Way(command=build_abort_command(leftover, situation), purpose=f"wipe {leftover.names}")
+    if not leftover.led:
+        return work._replace(ways=(wipe,))
+    caution = f"Clients may have written to {leftover.names}. Save their data before you wipe that cluster."
+    point_dns = build_dns_step(situation.production_hosts, situation)
+    return work._replace(cautions=(caution,), ways=(wipe._replace(first=(point_dns,)),))
+
+
+def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_unknown: bool) -> Work:
+    """Return the work item for a restored cluster that is waiting for approval.
+
+    :param is_use_unknown: whether nothing shows which cluster clients are using
+    """
+    if not situation.production.works:
+        return _build_work_during_outage(restored, situation, is_use_unknown)
+    hosts = tuple(restored.hosts)
+    wipe = Way(
+        build_condition(When.UNUSED, restored),
+        command=build_abort_command(restored, situation),
+        purpose=f"cancel the failover and wipe {restored.names}",
+    )
+    if not restored.works:
+        finding = f"The restored cluster on {restored.names} is not operational."
+        return Work(Kind.OPEN_RECOVERY, Harm.NO_DR_NODE, hosts, (finding,), (wipe,))
+
+    production = join_hosts(situation.production_hosts)
+    is_cut_off = restored.is_isolated and not restored.led
+    finding = (
+        f"TWO CLUSTERS RUN: production ({production}) is operational, and so is the restored cluster on "
+        f"{restored.names}, which has not been approved."
+    )
+    if is_cut_off:
+        finding = f"Production ({production}) is operational. The restored cluster on {restored.names} is isolated."
+    findings = (finding, *_describe_choice(restored))
+    work = Work(Kind.OPEN_RECOVERY, Harm.TWO_CLUSTERS, hosts, findings)
+    if restored.led:
+        return work._replace(ways=tuple(_list_ways_while_used(restored, wipe, situation)), forbids_start=True)
+    if is_use_unknown and not is_cut_off:
+        work = work._replace(cautions=(CLIENTS_UNKNOWN,))
+    return work._replace(ways=tuple(_list_ways_beside_production(restored, wipe, situation)))
+
+
+def _build_work_during_outage(restored: ClusterOverview, situation: Situation, is_use_unknown: bool) -> Work:
+    production = situation.production_hosts
+    findings = [f"The restored cluster on {restored.names} has not been approved as production."]
+    findings += _describe_choice(restored)
+    cautions = []
+    if restored.choice:
+        # The command omits the choice, so that the run asks before it makes the loss final.
+        cautions.append("To keep the chosen backup, repeat the choice in dsm_backup_id.")
+    finish = Way(
+        Condition(When.STAYS_DOWN, production),
+        _list_fencing_steps(situation),
+        build_open_command(restored, situation),
+        f"redirect clients to {restored.names}",
+    )
+    ways = [finish]
+    approve = finish._replace(purpose=f"approve {restored.names} as production and enable its backups")
+    if restored.led:
+        findings.append(f"The service name points to {restored.names}, which is not making backups.")
+        cautions.append(f"Do not start {join_hosts(production)}.")
+        ways = [approve._replace(condition=None)]
+    elif is_use_unknown and not restored.is_isolated:
+        cautions.append(f"If clients are using {restored.names}, do not start {join_hosts(production)}.")
+        ways = [approve._replace(condition=build_condition(When.CLIENTS_USE, restored)), finish]
+    hosts = tuple(restored.hosts)
+    forbids_start = restored.led or bool(situation.overview.restarted)
+    return Work(
+        Kind.OPEN_RECOVERY, Harm.NO_SERVICE, hosts, tuple(findings), tuple(ways), tuple(cautions), forbids_start
+    )
+
+
+def _list_ways_while_used(restored: ClusterOverview, wipe: Way, situation: Situation) -> list[Way]:
+    """Return the ways if both clusters are operational, and the service name points to the restored cluster."""
+    production = situation.production
+    go_back = wipe._replace(first=(build_dns_step(situation.production_hosts, situation),))
+    first = [build_power_off_step(production)]
+    if production.led:
+        first.insert(0, build_dns_step(restored.hosts, situation))
+    keep = Way(
+        build_condition(When.KEEP_CLUSTER, restored),
+        tuple(first),
+        build_open_command(restored, situation, restored.choice),
+        "approve the restored cluster and enable its backups",
+        _describe_lost_writes(situation),
+    )
+    return [go_back, keep]
+
+
+def _list_ways_beside_production(restored: ClusterOverview, wipe: Way, situation: Situation) -> list[Way]:
+    """Return the ways if production is operational. An operator who chose the backup probably intends to use it."""
+    switch = Way(
+        Condition(When.UNUSABLE, situation.production_hosts),
+        _list_fencing_steps(situation),
+        build_open_command(restored, situation, restored.choice),
+        f"redirect clients to {restored.names}",
+        _describe_lost_writes(situation),
+    )
+    if restored.choice:
+        return [switch._replace(condition=build_condition(When.WANTS_EARLIER_DATA, restored)), wipe]
+    if restored.is_isolated:
+        return [wipe, switch]
+    return [wipe, switch._replace(condition=build_condition(When.KEEP_CLUSTER, restored))]
+
+
+def _list_fencing_steps(situation: Situation) -> tuple[ManualStep, ...]:
+    """Return the step that stops production. Hosts that now hold another cluster must keep running."""
+    site = situation.site
+    elsewhere = site.nodes_without(situation.production.name)
+    hosts = tuple(host for host in situation.production_hosts if situation.name_node(host) not in elsewhere)
+    return (ManualStep(Action.KEEP_OFF, hosts),) if hosts else ()
+
+
+def _describe_lost_writes(situation: Situation) -> str:
+    return f"You will lose everything written to {join_hosts(situation.production_hosts)} since the restored backup."
+
+
+def _describe_choice(restored: ClusterOverview) -> list[str]:
+    if not restored.choice:
+        return []
+    operator = restored.chosen_by or "An operator"
+    return [f"{operator} chose the backup on {restored.names} ({restored.choice}), which lacks all later keys."]

@@ -1,0 +1,184 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lists the work for a former production cluster whose hosts are running. Pure.
+
+A cluster is powered off only after the service name has left it, and never as the only or the first way.
+"""
+
+from __future__ import annotations
+
+from ..facts.cluster_overview import RECOVERED, ClusterOverview
+from ..facts.site_facts import can_serve_again
+from .advance_plans import plan_way
+from .common_ways import (
+    build_abort_command,
+    build_command,
+    build_condition,
+    build_dns_step,
+    build_failback_way,
+    build_going_back_way,
+    build_open_command,
+    build_power_off_step,
+    join_hosts,
+)
+from .situation import Situation
+from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+
+CLIENTS_UNKNOWN = (
+    "This run cannot tell which cluster clients are using, because the service name points to a load balancer or an "
+    "unknown address. Find out before you power off any host."
+)
+
+
+def describe_replaced_cluster(replaced: str, replaced_works: bool, production: str, production_works: bool) -> str:
+    """Return the alarm about a former production cluster. ``replaced`` and ``production`` name each cluster's hosts."""
+    if replaced_works and production_works:
+        return (
+            f"TWO CLUSTERS RUN: production ({production}) and the cluster that it replaced ({replaced}). "
+            "Some clients may still be writing to the old cluster."
+        )
+    if replaced_works:
+        return (
+            f"THE REPLACED PRODUCTION RUNS ({replaced}), but current production ({production}) does not. "
+            "Some clients may still be writing to the old cluster."
+        )
+    return f"Hosts of the replaced cluster are powered on ({replaced}), so it may start serving again."
+
+
+def build_replaced_cluster_work(old: ClusterOverview, situation: Situation, is_use_unknown: bool) -> Work:
+    """Return the work item for a former production cluster.
+
+    :param is_use_unknown: whether nothing shows which cluster clients are using
+    """
+    production = situation.production
+    alarm = describe_replaced_cluster(old.names, old.works, join_hosts(situation.production_hosts), production.works)
+    work = Work(Kind.REPLACED_CLUSTER, Harm.TWO_CLUSTERS, tuple(old.hosts), (alarm,))
+    if old.led:
+        return work._replace(ways=tuple(_list_ways_while_used(old, situation)), forbids_start=old.works)
+    if is_use_unknown and old.works:
+        return work._replace(cautions=(CLIENTS_UNKNOWN,), ways=tuple(_list_ways_while_unknown(old, situation)))
+    if old.works and not production.works:
+        return work._replace(ways=tuple(_list_ways_during_outage(old, situation)))
+    if old.is_saved:
+        caution = (
+            f"Keep clients away from {old.names}. The backup store has that cluster's last backup; rerun "
+            "save_former_production only if clients may have written there since."
+        )
+        return work._replace(cautions=(caution,), ways=tuple(_list_ways_after_saving(old, situation)))
+    caution = f"Keep clients away from {old.names}. Do not wipe these hosts: they may hold keys that are in no backup."
+    ways = _list_ways_before_saving(old, situation)
+    return work._replace(kind=Kind.UNSAVED_CLUSTER, cautions=(caution,), ways=tuple(ways))
+
+
+def _is_failover_reversible(situation: Situation) -> bool:
+    """Return whether production is a restored cluster that the inventory does not list as production yet."""
+    return situation.production.kind == RECOVERED and situation.overview.is_outdated
+
+
+def _describe_production_loss(situation: Situation) -> str:
+    return f"You will lose everything that clients wrote to {join_hosts(situation.production_hosts)}."
+
+
+def _list_ways_while_used(old: ClusterOverview, situation: Situation) -> list[Way]:
+    """Return the ways if the service name points to the old cluster."""
+    production = situation.production
+    if not old.works or (production.led and production.works):
+        return [_build_keeping_production_way(None, old, situation)]
+    keep_production = _build_keeping_production_way(
+        Condition(When.KEEP_CLUSTER, situation.production_hosts), old, situation
+    )
+    keep_old = _build_keeping_old_way(build_condition(When.KEEP_CLUSTER, old), situation)
+    return [keep_old, keep_production] if _is_failover_reversible(situation) else [keep_production, keep_old]
+
+
+def _list_ways_while_unknown(old: ClusterOverview, situation: Situation) -> list[Way]:
+    ways = [
+        _build_keeping_old_way(build_condition(When.USED_AND_KEPT, old), situation),
+        _build_keeping_production_way(build_condition(When.CLIENTS_USE, old), old, situation),
+    ]
+    if not situation.production.works:
+        return [*ways, Way(first=(build_power_off_step(old),))]
+    if old.is_saved:
+        return [*ways, *_list_ways_after_saving(old, situation)]
+    return [*ways, *_list_saving_ways(None, old, situation)]
+
+
+def _build_keeping_old_way(condition: Condition, situation: Situation) -> Way:
+    """Return the way that keeps the old cluster, which clients are using."""
+    production = situation.production
+    loss = _describe_production_loss(situation)
+    if not _is_failover_reversible(situation) or not production.works:
+        return build_going_back_way(condition, situation, loss)
+    command = build_abort_command(production, situation)
+    return Way(condition, command=command, purpose=f"cancel the failover and wipe {production.names}", loss=loss)
+
+
+def _build_keeping_production_way(condition: Condition | None, old: ClusterOverview, situation: Situation) -> Way:
+    """Return the way that moves clients from the old cluster to production."""
+    production = situation.production
+    hosts = situation.production_hosts
+    point_dns = build_dns_step(hosts, situation)
+    loss = f"You will lose the latest client writes to {old.names}." if old.works else ""
+    if not production.works:
+        return Way(condition, first=(point_dns,), loss=loss)
+    is_isolated = any(situation.site.nodes[host].isolated for host in hosts if host in situation.site.nodes)
+    observed = situation.site.production_cluster()
+    is_unfinished = is_isolated or (observed is not None and not observed.makes_backups)
+    if production.kind != RECOVERED or not is_unfinished:
+        return Way(condition, first=(point_dns,), loss=loss)
+    # A failover removes network isolation only while the old cluster is off.
+    first = (point_dns, build_power_off_step(old)) if is_isolated else (point_dns,)
+    return Way(condition, first, build_open_command(production, situation), "finish the failover", loss)
+
+
+def _list_ways_during_outage(old: ClusterOverview, situation: Situation) -> list[Way]:
+    """Return the ways if only the old cluster is operational, and the service name points elsewhere."""
+    condition = build_condition(When.KEEP_CLUSTER, old)
+    go_back = build_going_back_way(condition, situation, _describe_production_loss(situation))
+    go_back = go_back._replace(first=(build_dns_step(old.hosts, situation), *go_back.first))
+    return [go_back, Way(first=(build_power_off_step(old),))]
+
+
+def _list_ways_before_saving(old: ClusterOverview, situation: Situation) -> list[Way]:
+    if not old.works:
+        return [*_list_ways_to_majority(old, situation), Way(first=(build_power_off_step(old),))]
+    if not _is_failover_reversible(situation):
+        return _list_saving_ways(None, old, situation)
+    false_alarm = Way(
+        build_condition(When.KEEP_CLUSTER, old),
+        first=(build_dns_step(old.hosts, situation),),
+        loss=_describe_production_loss(situation),
+    )
+    return [*_list_saving_ways(Condition(When.KEEP_CLUSTER, situation.production_hosts), old, situation), false_alarm]
+
+
+def _list_saving_ways(condition: Condition | None, old: ClusterOverview, situation: Situation) -> list[Way]:
+    """Return the way that saves the old cluster. If that is blocked, powering it off keeps its data for later."""
+    save = Way(condition, command=build_command("save_former_production"), purpose=f"save the keys on {old.names}")
+    if plan_way(save, situation).can_run:
+        return [save]
+    return [save, Way(condition, first=(build_power_off_step(old),))]
+
+
+def _list_ways_to_majority(old: ClusterOverview, situation: Situation) -> list[Way]:
+    """Return the way that saves an old cluster once its other hosts are running, if they could form a majority."""
+    site = situation.site
+    cluster = site.clusters.get(old.name)
+    if not cluster or not can_serve_again(cluster, site) or not site.production_with_quorum():
+        return []
+    members = next((accepted.members for accepted in site.accepted() if accepted.cluster == old.name), cluster.members)
+    unreachable = tuple(filter(situation.is_unreachable, situation.name_hosts(members)))
+    if not unreachable:
+        return []
+    start = ManualStep(Action.START_APART, unreachable)
+    save = build_command("save_former_production")
+    return [Way(Condition(When.MAY_RETURN, unreachable), (start,), save, "save the old cluster's keys")]
+
+
+def _list_ways_after_saving(old: ClusterOverview, situation: Situation) -> list[Way]:
+    power_off = Way(first=(build_power_off_step(old),))
+    failback = build_failback_way(situation)
+    is_home = not set(old.hosts).isdisjoint(situation.home_hosts)
+    return [failback, power_off] if failback and is_home else [power_off]

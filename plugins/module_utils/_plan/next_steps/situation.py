@@ -1,0 +1,89 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Bundles the facts from which open work is listed, and answers the questions that several lists share. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._cluster.event_log import EventLog
+from ..facts.cluster_overview import ClusterOverview, build_site_overview
+from ..observe.host_reports import ModuleReports
+from ..observe.node_identities import NodeIdentities
+from ..site import InventoryHost, Site
+from .work import Groups
+
+
+class Situation:
+    """An observed site together with its inventory. A *host* has an inventory name; a *node* has a Kubernetes name."""
+
+    def __init__(
+        self, site: Site, hosts: t.Sequence[InventoryHost], reports: ModuleReports, log: EventLog, groups: Groups
+    ) -> None:
+        self.site = site
+        self.log = log
+        self.groups = groups
+        self.overview = build_site_overview(site, hosts, reports, log=log, listed=groups.nodes)
+        self._identities = NodeIdentities(hosts, reports["cluster_info"], log)
+
+    @property
+    def production(self) -> ClusterOverview:
+        return self.overview.production
+
+    @property
+    def production_hosts(self) -> tuple[str, ...]:
+        """Production's members. If nothing else identifies them, the inventory does."""
+        return tuple(self.production.hosts or self.groups.nodes)
+
+    @property
+    def is_inventory_outdated(self) -> bool:
+        """Whether ``dsm_nodes`` lists a former production cluster. A timer's inventory lists no cluster at all."""
+        return self.overview.is_outdated and bool(self.groups.nodes)
+
+    @property
+    def home_hosts(self) -> list[str]:
+        """The hosts to which ``fail_back`` would move production."""
+        if self.groups.home_nodes:
+            return list(self.groups.home_nodes)
+        return list(self.groups.nodes) if self.is_inventory_outdated and not self.has_moved else []
+
+    @property
+    def has_moved(self) -> bool:
+        """Whether production has completed a failback or a planned move."""
+        return bool(self.log.generation(self.production.name).get("moved_at"))
+
+    def name_node(self, host: str) -> str:
+        node = self.site.nodes.get(host)
+        return node.name if node else self._identities.name_node_of_host(host)
+
+    def name_hosts(self, nodes: t.Iterable[str]) -> tuple[str, ...]:
+        """Return the inventory names of nodes. A node that the inventory does not list keeps its own name."""
+        hosts: dict[str, str] = {}
+        for host in (*self.production.hosts, *self.site.nodes, *sorted(self.site.silent)):
+            hosts.setdefault(self.name_node(host), host)
+        return tuple(sorted(hosts.get(node, node) for node in nodes))
+
+    def is_unreachable(self, host: str) -> bool:
+        """Return whether a host shows no sign of life. A host that rejects the login is running."""
+        is_running = host in self.site.nodes or host in self.site.inaccessible
+        return not is_running and self.name_node(host) not in self.site.api_responds
+
+    def is_empty(self, host: str) -> bool:
+        node = self.site.nodes.get(host)
+        return node is not None and not node.cluster and not node.is_joining
+
+    def is_member(self, host: str) -> bool:
+        """Return whether a host is a permanent member of production."""
+        return self.name_node(host) in self.site.production().members
+
+    def choose_working_host(self, cluster: ClusterOverview) -> str:
+        """Return the host by which a command should identify a cluster: preferably a DR node whose DSM is running."""
+
+        def rank(host: str) -> tuple[bool, bool, bool]:
+            observed = self.site.cluster_on(host)
+            is_up = observed is not None and self.name_node(host) in observed.up
+            return not is_up, host not in self.site.nodes, host not in self.groups.dr_nodes
+
+        return min(cluster.hosts, key=rank)

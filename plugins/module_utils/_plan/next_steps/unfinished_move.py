@@ -1,0 +1,99 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lists the next stage of a failback or a planned move that has begun. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.output.playbook_commands import YOUR_NAME
+from ..facts.goal_facts import MoveSides, find_move_sides
+from ..messages.move_wording import clients_have_moved
+from ..plan_types import Goal, Plan, join_names
+from ..planner import build_plan
+from ..site import Site
+from .common_ways import build_command, build_dns_step, join_hosts
+from .situation import Situation
+from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+
+
+class _Stage(t.NamedTuple):
+    """A stage of a move, and what its command allows."""
+
+    purpose: str
+    redirects_clients: bool = False
+    removes_nodes: bool = False
+
+
+def find_unfinished_move(situation: Situation) -> Work | None:
+    """Return the work item for a recorded move. Its stages need a quorum."""
+    site = situation.site
+    move = site.move
+    if not move or not site.production_with_quorum():
+        return None
+    hosts = tuple(move.hosts)
+    way = _build_stage_way(move.dead, situation)
+    unreachable = _list_unreachable_hosts(situation)
+    if not unreachable:
+        return Work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, ways=(way,))
+    start = ManualStep(Action.START, unreachable)
+    with_them = way._replace(condition=Condition(When.MAY_RETURN, unreachable), first=(start, *way.first))
+    without_them = _build_stage_way(move.dead.union(unreachable), situation)
+    without_them = without_them._replace(condition=Condition(When.STAYS_DOWN, unreachable))
+    return Work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, ways=(with_them, without_them))
+
+
+def _list_unreachable_hosts(situation: Situation) -> tuple[str, ...]:
+    """Return the old and new members that the move is waiting for."""
+    move = situation.site.move
+    if not move:
+        return ()
+    needed = {*move.hosts, *situation.production_hosts} - move.dead
+    return tuple(sorted(filter(situation.is_unreachable, needed)))
+
+
+def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
+    """Return the earliest stage that has work left, without the dead hosts."""
+    site = situation.site
+    move = site.move
+    if not move:
+        return Way()
+    hosts = tuple(host for host in move.hosts if host not in dead)
+    goal = Goal("move", hosts=hosts, move_to=move.target, dead_nodes=dead)
+    sides = find_move_sides(goal, site)
+    # A node that has already left may still have to be wiped.
+    leaving = move.leaving | sides.leaving
+    first_stage = build_plan(goal._replace(may_leave=leaving, redirect_clients=False, accepted_by_person=False), site)
+    stage = _choose_stage(sides, first_stage, site)
+    wipes_former_production = any(refusal.code == "RETIRED_MEMBER" for refusal in first_stage.refusals)
+    command = build_command(
+        "move_production" if move.target else "fail_back",
+        dsm_move_to=move.target,
+        dsm_confirm=join_names(leaving),
+        dsm_also_dead=join_names(dead),
+        dsm_attested_by=YOUR_NAME if wipes_former_production else "",
+        dsm_open_service="true" if stage.redirects_clients else "",
+        dsm_accepted_by=YOUR_NAME if stage.removes_nodes else "",
+    )
+    have_all_joined = len(sides.staying) == len(hosts)
+    was_requested = any(site.nodes[host].redirect_request for host in hosts if host in site.nodes)
+    awaits_dns = have_all_joined and was_requested and not clients_have_moved(sides, site)
+    first = (build_dns_step(hosts, situation),) if awaits_dns else ()
+    return Way(first=first, command=command, purpose=stage.purpose)
+
+
+def _choose_stage(sides: MoveSides, first_stage: Plan, site: Site) -> _Stage:
+    if not sides.leaving:
+        return _Stage("finish the move", redirects_clients=True, removes_nodes=True)
+    if sides.are_equal:
+        return _Stage("continue the move at once, because both sites have equally many nodes", redirects_clients=True)
+    if sides.new_site_has_majority and clients_have_moved(sides, site):
+        purpose = f"remove {join_hosts(sorted(sides.leaving))} from the cluster"
+        if site.is_balanced:
+            purpose = f"check that the load balancer is using {join_hosts(sorted(sides.staying))}, then {purpose}"
+        return _Stage(purpose, redirects_clients=True, removes_nodes=True)
+    if first_stage.steps or not sides.staying:
+        return _Stage("finish the first stage of the move")
+    return _Stage("continue the move and redirect clients", redirects_clients=True)

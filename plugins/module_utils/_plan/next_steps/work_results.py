@@ -1,0 +1,66 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Converts open work to and from plain data, so that it can pass through module results and facts. Pure."""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+
+from ..._base.output.command_lines import AnsibleCommand
+from .work import Action, Blocker, Condition, Harm, Kind, ManualStep, Way, When, Work
+
+Data = t.Mapping[str, t.Any]
+
+
+def serialise_work(items: t.Iterable[Work]) -> list[t.Any]:
+    return [_serialise(work) for work in items]
+
+
+def _serialise(value: t.Any) -> t.Any:
+    if isinstance(value, enum.Enum):
+        return value.name
+    if hasattr(value, "_asdict"):
+        return {name: _serialise(field) for name, field in value._asdict().items()}
+    if isinstance(value, tuple):
+        return [_serialise(item) for item in value]
+    return value
+
+
+def parse_work(items: t.Iterable[Data]) -> list[Work]:
+    """Return the work items that :func:`serialise_work` has converted."""
+    return [
+        Work(
+            Kind[item["kind"]],
+            Harm[item["harm"]],
+            tuple(item["hosts"]),
+            tuple(item["findings"]),
+            tuple(map(_parse_way, item["ways"])),
+            tuple(item["cautions"]),
+            item["forbids_start"],
+        )
+        for item in items
+    ]
+
+
+def _parse_way(way: Data) -> Way:
+    condition = way["condition"]
+    return Way(
+        condition=Condition(When[condition["when"]], tuple(condition["hosts"])) if condition else None,
+        first=tuple(map(_parse_step, way["first"])),
+        command=_parse_command(way["command"]),
+        purpose=way["purpose"],
+        loss=way["loss"],
+        preview=_parse_command(way["preview"]),
+        blocked=tuple(Blocker(**blocker) for blocker in way["blocked"]),
+    )
+
+
+def _parse_step(step: Data) -> ManualStep:
+    return ManualStep(Action[step["action"]], tuple(step["hosts"]), step["detail"], tuple(step["addresses"]))
+
+
+def _parse_command(command: Data | None) -> AnsibleCommand | None:
+    return AnsibleCommand(**command) if command else None
