@@ -188,12 +188,12 @@ def _check_backup_setup(known: Result) -> list[Reason]:
         found.add("BACKUP_NOT_CONFIGURED", "production has no backup destination", format_command("configure_backup"))
     elif not sections.get("applied", True):
         found.add(
-            "BACKUP_NOT_APPLIED", "the config.yaml of production was never applied", format_command("configure_backup")
+            "BACKUP_NOT_APPLIED", "production's config.yaml was never applied", format_command("configure_backup")
         )
     if "sources" in known and not known["sources"]:
-        found.add("SOURCE_MISSING", "it is unknown where production delivers its backups", "set dsm_backup_source")
+        found.add("SOURCE_MISSING", "production's backup destination is unknown", "set dsm_backup_source")
     if "store" in known and not known["store"]:
-        found.add("STORE_MISSING", "no host stores the backups", "add a host in another region to dsm_store")
+        found.add("STORE_MISSING", "no backup store is configured", "add a host in another region to dsm_store")
     if known.get("store_asked") and not (known["store_seen"].get("stat") or {}).get("writeable"):
         found.add("STORE_NOT_WRITABLE", "the store is not a writable directory", "check its disk and mount options")
     if (known.get("canary") or {}).get("failed"):

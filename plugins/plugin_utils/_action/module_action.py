@@ -256,7 +256,7 @@ class ModuleAction(ActionBase):
         return {}
 
     def _not_queried(self, other: str) -> Data:
-        return {**SHOWN_AS_SKIPPED, "msg": f"{self._host} was not queried, because {other} has responded"}
+        return {**SHOWN_AS_SKIPPED, "msg": f"{self._host} was not queried because {other} has already responded"}
 
     def _silence(self, problem: AccessProblem) -> Data:
         message = f"no response ({problem.why})" if problem.is_silence else problem.why
@@ -265,7 +265,7 @@ class ModuleAction(ActionBase):
     def _change_cluster(self) -> Data:
         gets_observations = self._handling.gets_observations
         if gets_observations and "testimony" in self._task.args:
-            remedy = "Omit testimony, and run cluster_info (and ledger) for the required hosts before this."
+            remedy = "Omit testimony, and run cluster_info (and ledger) on the required hosts before this task."
             message = f"testimony is collected from the results of this run and cannot be set. {remedy}"
             return dict(Refused(message, "TESTIMONY_GIVEN", remedy).as_result(), failed=True, changed=False)
         observations = {"testimony": self._cache.build_testimony()} if gets_observations else {}

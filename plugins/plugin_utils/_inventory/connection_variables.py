@@ -29,7 +29,12 @@ def describe_missing_forks(hosts: t.Mapping[str, Result]) -> list[str]:
     forks = next((known.get("ansible_forks") for known in hosts.values()), None)
     if not forks or forks >= len(hosts):
         return []
-    return [f"To ask all hosts at once, set this under [defaults] in ansible.cfg: forks = {propose_forks(len(hosts))}"]
+    return [
+        (
+            "To query all hosts in parallel, set this under [defaults] in ansible.cfg: forks = "
+            f"{propose_forks(len(hosts))}"
+        )
+    ]
 
 
 def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:

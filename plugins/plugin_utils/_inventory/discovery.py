@@ -29,11 +29,11 @@ Groups = t.Dict[str, t.Dict[str, Result]]
 
 #: Default names of the inventory groups, and their purposes
 GROUPS = {
-    "dsm_nodes": "the members of production; nodes that are down stay in the list",
+    "dsm_nodes": "production cluster members, including nodes that are down",
     "dsm_dr_nodes": "DR nodes; backups are restored only on these hosts",
-    "dsm_spare_nodes": "empty nodes of the same DSM release that join the restored cluster",
+    "dsm_spare_nodes": "empty nodes with the same DSM version, which join the restored cluster",
     "dsm_backup_sources": "where DSM delivers its backups",
-    "dsm_store": "pulls backups from the delivery hosts and keeps them, out of region",
+    "dsm_store": "out-of-region backup store, which pulls backups from the delivery hosts",
 }
 #: The group and the variable that the way home needs
 HOME, FORMER = "dsm_home_nodes", "dsm_former_sources"
@@ -54,7 +54,7 @@ HOSTS_FILE, VARIABLES_FILE, CA_FILE = "hosts.yml", "group_vars/all/dsm.yml", "gr
 SITE_GROUP = "dsm_site"
 LOGIN_FILE = f"group_vars/{SITE_GROUP}.yml"
 #: First line of files that playbook ``discover`` writes. Files without it belong to the user.
-_AT_HOME = "# The value before the failover, for the way home:"
+_AT_HOME = "# Value before the failover, kept for failback:"
 _HEADER = "# Written by playbook discover."
 #: The end of that line, which shows whether the lines below it were edited
 _CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
@@ -74,14 +74,14 @@ _RECOVERY_VARIABLES = ("dsm_recovery_backup", "dsm_recovery_sources")
 _QUESTIONS = {
     "__discover_cluster": "its cluster",
     "__discover_dsm": "whether DSM is installed",
-    "__discover_tls": "the certificate of the API",
+    "__discover_tls": "the API certificate",
     "__discover_config": "config.yaml",
 }
-_NO_ROUTE = "the controller does not reach the API of the nodes"
+_NO_ROUTE = "the controller cannot reach the nodes' API"
 _EXIT_CODE_OF_TIMEOUT = 124
 _BUCKET_LINES = (
     "# The bucket that DSM delivers to: UNKNOWN, see docs/options/buckets.md.",
-    "# Its settings in config.yaml stay as they are.",
+    "# The bucket settings in config.yaml are left unchanged.",
     "# dsm_backup_source:",
     "#   bucket: {type: s3, name: dsm-backups, region: eu-west-1}",
     "#   path: /backups/*",
@@ -194,8 +194,8 @@ def check_discovered_hosts(
     if not asked:
         return Reasons.of(
             "NO_MEMBER",
-            "no host of the inventory is a node of the present production",
-            "add one of its nodes to the inventory, for example to the DR nodes, and run discover again",
+            "none of the inventory hosts is a member of the current production cluster",
+            "add a production node to the inventory (for example, as a DR node) and rerun discover",
         )
     found = {str(host.production.get("fingerprint")): host.name for host in asked if host.production}
     if len(found) == 1:
@@ -204,7 +204,7 @@ def check_discovered_hosts(
         return Reasons.of(
             "SEVERAL_CLUSTERS",
             f"{' and '.join(found.values())} are members of different clusters",
-            "name the nodes of one cluster only",
+            "specify nodes from one cluster only",
         )
     return merge_host_reasons(_explain_unread_cluster(host) for host in asked)
 
@@ -268,7 +268,9 @@ def _format_api_host(found: DiscoveredInventory) -> list[str]:
     if not found.needs_api_host:
         return []
     if store := next(iter(found.hosts["dsm_store"]), ""):
-        return [f"dsm_api_host: {format_yaml_scalar(store)}  # CHECK: {_NO_ROUTE}, so this host gets the API key"]
+        return [
+            f"dsm_api_host: {format_yaml_scalar(store)}  # CHECK: {_NO_ROUTE}, so this host will receive the API key"
+        ]
     return [f"# dsm_api_host: UNKNOWN, the host that sends requests to DSM, because {_NO_ROUTE}"]
 
 
@@ -370,11 +372,11 @@ def _derive_delivery_hosts(backup: Result | None, stores: t.Mapping[str, Result]
 
 def format_hosts_file(found: DiscoveredInventory) -> str:
     """Return the text of ``hosts.yml``."""
-    lines = [f"{_HEADER} Replace what is marked UNKNOWN.", "---"]
-    lines += [f"{SITE_GROUP}:  # Ansible logs in to these groups as {LOGIN_FILE} says"]
+    lines = [f"{_HEADER} Fill in everything marked UNKNOWN.", "---"]
+    lines += [f"{SITE_GROUP}:  # the login settings in {LOGIN_FILE} apply to these groups"]
     lines += [f"  children: {{{', '.join([*GROUPS, HOME, 'dsm_second_store'])}}}"]
     lines += ["all:", "  children:"]
-    for group, meaning in {**GROUPS, **({HOME: "where fail_back returns to"} if found.hosts[HOME] else {})}.items():
+    for group, meaning in {**GROUPS, **({HOME: "the home site for fail_back"} if found.hosts[HOME] else {})}.items():
         lines += [f"    {group}:  # {meaning}"]
         if found.hosts[group]:
             lines.append("      hosts:")
@@ -399,21 +401,25 @@ def format_variables_file(
     :param connection: connection variables, if this is the only file that is written
     :param appliance: the lines that set ``dsm_appliance``
     """
-    lines = [f"{_HEADER} Replace what is marked UNKNOWN.", "---"]
+    lines = [f"{_HEADER} Fill in everything marked UNKNOWN.", "---"]
     if connection:
         lines += [*_format_login_variables(connection), ""]
     lines += _format_cluster_comments(found.cluster)
     if found.service_name:
-        lines.append(f"dsm_service_name: {format_yaml_scalar(found.service_name)}  # from the certificate of the API")
+        lines.append(f"dsm_service_name: {format_yaml_scalar(found.service_name)}  # from the API certificate")
     else:
-        lines.append("# dsm_service_name: UNKNOWN, the name under which clients reach DSM")
+        lines.append("# dsm_service_name: UNKNOWN, the DNS name that clients use to reach DSM")
     if found.ca:
         lines.append(f'dsm_api_ca: "{{{{ inventory_dir }}}}/{CA_FILE}"  # {_replace_unprintable(found.signed_by)}')
     elif found.signed_by:
-        lines.append(f"# dsm_api_ca: UNKNOWN, a file with the CA {_replace_unprintable(found.signed_by)}")
+        lines.append(
+            f"# dsm_api_ca: UNKNOWN, a file containing the CA certificate {_replace_unprintable(found.signed_by)}"
+        )
     lines += _format_api_host(found)
     where = (
-        f"on {_replace_unprintable(found.config_on)}" if found.config_on else "UNKNOWN: none of the nodes has it there"
+        f"on {_replace_unprintable(found.config_on)}"
+        if found.config_on
+        else ("UNKNOWN: not found at this path on any node")
     )
     lines += [
         f"dsm_config_path: {format_yaml_scalar(config_path)}  # {where}",
@@ -425,10 +431,10 @@ def format_variables_file(
     if _delivers_to_bucket(found.backup):
         lines += ["", *_BUCKET_LINES]
     if appliance:
-        lines += ["", "# What differs from the guesses of the collection (docs/reference/appliance.md):"]
+        lines += ["", "# Where your appliances differ from the collection's assumptions (docs/reference/appliance.md):"]
         lines += map(_add_review_comment, appliance)
     for purpose, needed in variables.NEEDED.items():
-        lines += ["", f"# For {purpose} (docs/first-day.md has examples):"]
+        lines += ["", f"# For {purpose} (see docs/first-day.md for examples):"]
         for name in needed:
             if name not in _RECOVERY_VARIABLES:
                 state = "set already" if name in set_already else f"UNKNOWN, {variables.describe_variable(name)}"
@@ -441,7 +447,7 @@ def format_variables_file(
 
 def _format_login_variables(connection: Result) -> list[str]:
     return [
-        "# How Ansible logs in to the hosts of DSM. In group_vars/all, this would count for your other hosts, too.",
+        "# Login settings for the DSM hosts. In group_vars/all, they would also apply to your other hosts.",
         *(f"{name}: {format_yaml_scalar(value)}" for name, value in connection.items()),
     ]
 
@@ -449,7 +455,7 @@ def _format_login_variables(connection: Result) -> list[str]:
 def _add_review_comment(line: str) -> str:
     """Return a line of ``dsm_appliance`` with a comment if a person has to look at it."""
     if _ARGUMENTS.match(line):
-        return f"{line}  # CHECK: from the vendor's help; may accept a licence or skip a question"
+        return f"{line}  # CHECK: from the vendor's help text; may accept a licence or skip a prompt"
     return line
 
 
@@ -458,8 +464,8 @@ def list_appliance_todos(appliance: t.Sequence[str]) -> list[str]:
     steps = []
     if arguments := [line.strip() for line in appliance if _ARGUMENTS.match(line)]:
         steps.append(
-            "Check these arguments in dsm_appliance. They are from the vendor's help, and may accept a licence or skip "
-            f"a question: {'; '.join(arguments)}"
+            "Check these arguments in dsm_appliance. They come from the vendor's help text and may accept a licence "
+            f"or skip a prompt: {'; '.join(arguments)}"
         )
     if any(map(_RECOVERY_ADDRESS.match, appliance)):
         steps.append(
@@ -475,7 +481,9 @@ def describe_unanswered(host: str, known: Result) -> list[str]:
     subjects = [subject for name, subject in _QUESTIONS.items() if _is_unanswered(known.get(name) or {})]
     if not subjects:
         return []
-    return [f"No answer in time from {host} about {', '.join(subjects)}. Settings may be missing, so run this again."]
+    return [
+        f"Timed out while querying {host} about {', '.join(subjects)}. Settings may be missing; rerun this playbook."
+    ]
 
 
 def _is_unanswered(result: Result) -> bool:
@@ -620,8 +628,8 @@ def check_file_conflicts(foreign: t.Mapping[str, str], directory: str) -> list[R
         return []
     why = "; ".join(dict.fromkeys(foreign.values()))
     elsewhere = build_offer("write to another directory with", dsm_discover_directory=f"{directory.rstrip('/')}-new")
-    replacing = build_offer("or replace the files, keeping a copy of each, with", dsm_discover_replace="true")
-    message = f"{' and '.join(foreign)} would be replaced ({why}), and nothing was written"
+    replacing = build_offer("or replace the files (keeping a copy of each) with", dsm_discover_replace="true")
+    message = f"nothing was written, because {' and '.join(foreign)} would be replaced ({why})"
     return [Reason("FILE_EXISTS", message, f"{elsewhere.text}, {replacing.text}", offers=(elsewhere, replacing))]
 
 
@@ -629,7 +637,7 @@ def format_manual_changes(
     found: DiscoveredInventory, groups: t.Mapping[str, str], successor: NewProduction, why: str
 ) -> list[str]:
     """Return what the user must change after production was replaced, if ``discover`` cannot change the inventory."""
-    lines = [f"Nothing was written: {why}. Change the inventory yourself:"]
+    lines = [f"Nothing was written: {why}. Update the inventory manually:"]
     for group, hosts in found.hosts.items():
         lines.append(f"{groups.get(group, group)}: {', '.join(hosts) or 'no host'}")
     if successor.sources:
@@ -639,7 +647,7 @@ def format_manual_changes(
         ]
         lines.append(f"{FORMER}: {json.dumps(successor.former_sources)}")
     if successor.backup:
-        lines.append("dsm_backup: the value that dsm_recovery_backup has")
+        lines.append("dsm_backup: the current value of dsm_recovery_backup")
     return [*lines, *_list_follow_up_notes(successor)]
 
 
@@ -647,11 +655,11 @@ def _list_follow_up_notes(successor: NewProduction) -> list[str]:
     """Return notes for the time after the inventory has the new production."""
     lines = []
     if successor.former:
-        lines.append(f"Do not start: {', '.join(successor.former)}. Their cluster would run beside production.")
+        lines.append(f"Do not start {', '.join(successor.former)}: the old cluster would run alongside production.")
     if successor.backup or successor.sources:
         lines.append(
-            "Before the next disaster, set dsm_recovery_backup and dsm_recovery_sources to a host that survives the "
-            "loss of this production"
+            "Before the next disaster, point dsm_recovery_backup and dsm_recovery_sources to a host that would "
+            "survive the loss of the new production site"
         )
     return lines
 
@@ -671,9 +679,12 @@ def format_next_steps(
     ]
     lines += to_do
     if successor:
-        lines = [f"The inventory in {directory} now has the new production.", *_list_follow_up_notes(successor)]
+        lines = [
+            f"The inventory in {directory} now lists the new production cluster.",
+            *_list_follow_up_notes(successor),
+        ]
     if host != "localhost":
-        lines.append(f"These files are on {host}. Copy them to where your playbooks run, in AWX to the project.")
+        lines.append(f"These files are on {host}. Copy them to where you run playbooks (in AWX, to the project).")
     following = "report_readiness" if successor else "check_setup"
     return [*lines, f"Next: ansible-playbook -i {directory} kmsops.fortanix_dsm.{following}"]
 
@@ -720,16 +731,19 @@ def _explain_unread_cluster(host: DiscoveredHost) -> Reason:
         return explain_unreachable_host(host.name, result)
     if "membership" not in result:
         message = str(result.get("msg") or "module cluster_info failed").strip()
-        remedy = str(result.get("remedy") or "run it again with -vvv")
+        remedy = str(result.get("remedy") or "rerun with -vvv")
         return Reason(str(result.get("error_code") or "NOT_READ"), f"{host.name}: {message}", remedy)
     if result["membership"] == "none" or result.get("marker"):
         return Reason(
-            "NO_MEMBER", f"{host.name}: not a member of production", "name a node of the cluster that serves clients"
+            "NO_MEMBER",
+            f"{host.name}: not a member of production",
+            "specify a node of the cluster that is serving clients",
         )
     return Reason(
         "CLUSTER_SILENT",
-        f"{host.name}: no cluster is shown: {result.get('membership_why') or 'its control plane does not respond'}",
-        f"run kubectl get nodes on {host.name}, or name another node of the cluster",
+        f"{host.name}: cannot read the cluster: "
+        f"{result.get('membership_why') or 'its control plane is not responding'}",
+        f"run kubectl get nodes on {host.name}, or specify another cluster node",
     )
 
 
@@ -890,7 +904,7 @@ def _format_backup_variable(backup: Result | None) -> list[str]:
     """Return the YAML of variable ``dsm_backup`` with the current values of ``config.yaml``."""
     if not backup:
         return [
-            f"# When DSM makes backups, and where it delivers them: UNKNOWN, see {variables.ARTICLES}{_BACKUP_ARTICLE}",
+            f"# DSM's backup schedule and destination: UNKNOWN, see {variables.ARTICLES}{_BACKUP_ARTICLE}",
             "# dsm_backup:",
             f'#   cron_schedule: "{safe_settings.HOURLY}"  # in UTC',
             "#   backup_mode: snapshot",
@@ -920,14 +934,14 @@ def _format_recovery_variables(found: DiscoveredInventory, set_already: t.Contai
         f"    {server}",
         "    authmode: password",
         f"    username: {_RECOVERY_USER}",
-        '    password: "{{ vault_dsm_recovery_scp_password }}"  # a new one, which you put into the vault',
+        '    password: "{{ vault_dsm_recovery_scp_password }}"  # a new password; add it to the vault',
         f"    path: {_RECOVERY_PATH}",
-        "dsm_recovery_sources:  # where the store finds them; without an address, in a directory of its own",
+        "dsm_recovery_sources:  # where the store finds these backups; no address means a local directory",
         f"  - path: {_RECOVERY_PATH}/*",
     ]
     return [
-        "# Where a restored cluster delivers its backups: out of region, and not into the directory of production.",
-        "# The playbook create_recovery_account creates this account and this directory on the store.",
+        "# Backup destination for a restored cluster. Keep it out of region and separate from production's directory.",
+        "# The create_recovery_account playbook creates this account and directory on the backup store.",
         *(proposal if found.hosts["dsm_store"] else (f"# {line}" for line in proposal)),
     ]
 
@@ -938,8 +952,8 @@ def _format_audit_variable(backup: Result | None, audit: Result) -> list[str]:
     if directory := backup_config_rules.find_shared_directory({"backup": backup, "auditBackup": audit}):
         lines += [
             (
-                "# UNKNOWN: how to tell these from the backups of the database, "
-                f"which are in {_replace_unprintable(directory)}, too."
+                "# UNKNOWN: how to distinguish audit log backups from database backups, which are also in "
+                f"{_replace_unprintable(directory)}."
             ),
             f"# {backup_config_rules.SEPARATE}",
         ]
@@ -947,7 +961,7 @@ def _format_audit_variable(backup: Result | None, audit: Result) -> list[str]:
 
 
 def _format_backup_section(variable: str, backup: Result) -> list[str]:
-    lines = [f"{variable}:  # as config.yaml has it; production keeps its password if none is given here"]
+    lines = [f"{variable}:  # from config.yaml; production keeps its current password unless you set one here"]
     for key, value in backup.items():
         if key in _SCHEDULE and backup_config_rules.HIDDEN not in str(value):
             lines.append(f"  {key}: {format_yaml_scalar(value)}")

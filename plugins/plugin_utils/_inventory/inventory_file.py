@@ -107,7 +107,7 @@ def _update_file(
     if kind == discovery.HOSTS_FILE:
         wanted = discovery.plan_inventory_groups(parse_inventory_groups(text), found)
         if wanted is None:
-            raise UnchangeableFileError("it has the nodes of another cluster")
+            raise UnchangeableFileError("it lists the nodes of another cluster")
         if wanted[discovery.HOME] and discovery.HOME not in parse_inventory_groups(text):
             text = re.sub(r"(?m)^( +)dsm_dr_nodes:", rf"\1{discovery.HOME}:\n\1  hosts: {{}}\n\g<0>", text, count=1)
         return rewrite_groups(text, wanted)
@@ -118,13 +118,13 @@ def _update_file(
         before = _to_plain_values(yaml.compose(text))
         after = _to_plain_values(yaml.compose(changed or ""))
     except yaml.YAMLError:
-        raise UnchangeableFileError("it is not YAML") from None
+        raise UnchangeableFileError("it is not valid YAML") from None
     if successor.backup:
         before["dsm_backup"] = before.get("dsm_recovery_backup")
     if changed is None or {**after, discovery.FORMER: None} != {**before, discovery.FORMER: None}:
         raise UnchangeableFileError("dsm_recovery_backup is missing from it, or was generated from dsm_backup")
     if _is_overridden(before.get("dsm_recovery_backup"), successor.scp):
-        raise UnchangeableFileError("another file has the dsm_recovery_backup that counts")
+        raise UnchangeableFileError("another file overrides its dsm_recovery_backup")
     return changed
 
 
@@ -185,7 +185,7 @@ def rewrite_groups(text: str, wanted: Wanted) -> str:
         if host not in staying:
             gone += host_lines
     if gone:
-        lines += ["# In no group since production changed. Do not start DSM nodes that are listed here:"]
+        lines += ["# Removed from all groups when production changed. Do not start any DSM node listed here:"]
         lines += [f"#   {line}" for line in gone]
     result = "\n".join(lines) + "\n"
     _require_rest_unchanged(text, result, changed, order)
@@ -231,7 +231,7 @@ def _require_rest_unchanged(before: str, after: str, changed: Wanted, order: t.I
     for content in (*expected.values(), *found.values()):
         content["hosts"] = content.get("hosts") or {}
     if expected != found:
-        raise UnchangeableFileError("its groups cannot be changed without changing other parts")
+        raise UnchangeableFileError("its groups cannot be updated without affecting the rest of the file")
 
 
 def _parse_children(text: str) -> dict[str, dict[str, t.Any]]:
@@ -244,7 +244,7 @@ def _parse_children(text: str) -> dict[str, dict[str, t.Any]]:
             return dict(children)
     except (yaml.YAMLError, AttributeError, KeyError, TypeError):
         pass
-    raise UnchangeableFileError("it is not a list of groups below all.children")
+    raise UnchangeableFileError("it does not list its groups under all.children")
 
 
 def _to_plain_values(node: yaml.Node | None) -> t.Any:

@@ -18,7 +18,7 @@ TARGET, HISTORY = "dsm_target_data_loss", "dsm_keep_history"
 #: The schedule that ``discover`` proposes where DSM makes no backups yet
 HOURLY = "10 * * * *"
 _HISTORY_COUNTS = "{daily: 14, weekly: 8, monthly: 12}"
-_HEADING = "# For the scheduled jobs. What deletes is yours to uncomment."
+_HEADING = "# Settings for the scheduled jobs. Those that delete backups are commented out; uncomment them to opt in."
 _HOUR = 3600
 #: Rare backups tend to be large, so this share of the time between two is allowed for making and shipping one.
 _SHIPPING_SHARE = 1 / 12
@@ -37,13 +37,13 @@ def format_safe_settings(schedule: object, set_already: t.Container[str], servic
     """Return the lines for a new inventory."""
     proposals = [
         _propose_target(schedule),
-        _Proposal(HISTORY, _HISTORY_COUNTS, "deletes nothing; these stay when other backups expire", is_harmless=True),
+        _Proposal(HISTORY, _HISTORY_COUNTS, "backups to keep when others expire; deletes nothing", is_harmless=True),
         _Proposal(
-            "dsm_fail_when", "at_risk", "report_readiness fails at each risk, such as a missed RPO", is_harmless=True
+            "dsm_fail_when", "at_risk", "report_readiness fails on any risk, such as a missed RPO", is_harmless=True
         ),
         _propose_report_directory(service_name),
         _Proposal("dsm_max_age", "30d", "prune_backups deletes older backups from the store"),
-        _Proposal("dsm_source_clean_older_than", "7d", "clean_sources deletes shipped ones from the delivery host"),
+        _Proposal("dsm_source_clean_older_than", "7d", "clean_sources deletes shipped backups from the delivery host"),
     ]
     lines = [_HEADING]
     for name, value, effect, is_harmless in proposals:
@@ -73,11 +73,13 @@ def _propose_report_directory(service_name: str) -> _Proposal:
 def _propose_target(schedule: object) -> _Proposal:
     gap = _measure_longest_gap(schedule or HOURLY)
     if gap is None:
-        return _Proposal(TARGET, "UNKNOWN", "a little more than the time between two backups")
+        return _Proposal(TARGET, "UNKNOWN", "slightly longer than the backup interval")
     hours = _choose_target_hours(gap)
     if hours * _HOUR > THREE_DAYS:
-        return _Proposal(TARGET, f"{hours}h", "fits dsm_backup, but a failover would give up that much unasked")
-    effect = "your RPO; it fits the schedule in dsm_backup, if each backup is shipped"
+        return _Proposal(
+            TARGET, f"{hours}h", "matches dsm_backup, but a failover could lose this much without confirmation"
+        )
+    effect = "your RPO target; matches the dsm_backup schedule if every backup is shipped"
     return _Proposal(TARGET, f"{hours}h", effect, is_harmless=True)
 
 
@@ -91,9 +93,9 @@ def advise_on_target(schedule: object, given: t.Iterable[object]) -> list[str]:
     # 0 only makes a failover ask about any loss.
     in_force = min(filter(None, targets), default=THREE_DAYS)
     if in_force < gap:
-        return [f"Backups are too rare for the target for data loss. Make more, or set {TARGET}: {hours}h"]
+        return [f"Backups are too infrequent for the RPO target. Back up more often, or set {TARGET}: {hours}h"]
     if not targets and hours * _HOUR < THREE_DAYS:
-        return [f"The target for data loss is three days. To fit your backups, set {TARGET}: {hours}h"]
+        return [f"The RPO target is three days. To match your backup schedule, set {TARGET}: {hours}h"]
     return []
 
 

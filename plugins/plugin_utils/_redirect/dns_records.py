@@ -23,15 +23,15 @@ _LONG_TTL = 300
 _TRUE = ("true", "yes", "on", "y", "t", "1")
 #: What to do about the answers of a DNS server, and about the errors of the module ``nsupdate``
 _REMEDIES = {
-    "REFUSED": "allow this key to update the A and AAAA records of that name, and thaw the zone if it is frozen",
-    "SERVFAIL": "read the log of the server. BIND must be able to write a journal beside the file of the zone",
-    "NOTAUTH": "set server to the primary server of the zone, and check the setting zone",
-    "Zone lookup": "set server to the primary server of the zone",
+    "REFUSED": "allow this key to update the name's A and AAAA records, and thaw the zone if it is frozen",
+    "SERVFAIL": "check the server's log. BIND must be able to write a journal next to the zone file",
+    "NOTAUTH": "set server to the zone's primary server, and check the zone setting",
+    "Zone lookup": "set server to the zone's primary server",
     "PeerBadKey": "check key_name and key_algorithm, and that the server still has this key",
     "PeerBadSignature": "check key_secret",
-    "TSIG key error": "set key_secret to the Base64 text of the key",
-    "the time we sent": "set the clocks of the controller and the server right",
-    "DNS server error": "check the settings server and port, and that the controller reaches the server over TCP",
+    "TSIG key error": "set key_secret to the Base64-encoded key",
+    "the time we sent": "synchronise the clocks on the controller and the server",
+    "DNS server error": "check the server and port settings, and that the controller can reach the server over TCP",
 }
 
 
@@ -69,7 +69,9 @@ def build_dns_records(step: Data) -> DnsRecords:
     problems = [
         _check_record_name(name, names.normalise_name(str(settings.get("zone") or ""))),
         _check_target_addresses(targets, are_given=bool(given)),
-        "" if ttl.isdecimal() else f"The setting ttl is {written}: write a number of seconds, or a duration like 5m.",
+        ""
+        if ttl.isdecimal()
+        else (f"The ttl setting ({written}) is invalid: use a number of seconds or a duration such as 5m."),
     ]
     if any(problems):
         return DnsRecords(problem=" ".join(filter(None, problems)), name="", ttl=_TTL, present={}, absent=[])
@@ -96,8 +98,8 @@ def order_record_changes(found: t.Sequence[Data], records: DnsRecords) -> Record
     kept = existing.intersection(records["present"])
     may_split = len(kept) != 1 and bool(existing)
     warning = (
-        "The A and AAAA records of the name may lead to different clusters now: "
-        "keep an old production off until this step has passed."
+        "The A and AAAA records may now point to different clusters. Keep the old production cluster powered off "
+        "until this step succeeds."
     )
     return RecordChanges(
         remove_first=records["absent"] if kept else [],
@@ -122,11 +124,14 @@ def _read_record_name(step: Data) -> str:
 
 def _check_record_name(name: str, zone: str) -> str:
     if not name:
-        return "No record is named: set dsm_service_name, or record in the settings of the step."
+        return "No record is specified: set dsm_service_name, or set record in the step's settings."
     if names.parse_address(name):
         return f"{name} is an address, which DNS cannot redirect: set dsm_service_name to the name that clients use."
     if zone and not _is_in_zone(name, zone):
-        return f"{name} is not in the zone {zone}: correct the setting zone, or set record to a whole name in it."
+        return (
+            f"{name} is not in the zone {zone}: correct the zone setting, or set record to a fully qualified name "
+            "in that zone."
+        )
     return ""
 
 
@@ -139,8 +144,11 @@ def _check_target_addresses(targets: t.Mapping[str, str], are_given: bool) -> st
     if targets and not wrong:
         return ""
     if are_given:
-        return f"The setting addresses has {wrong}: write IP addresses only."
-    return f"No IP address is known of {wrong or 'the cluster'}: set its dsm_address, or addresses in the settings."
+        return f"The addresses setting contains {wrong}: use IP addresses only."
+    return (
+        f"No IP address is known for {wrong or 'the cluster'}: set its dsm_address, or set addresses in the "
+        "step's settings."
+    )
 
 
 def check_nsupdate_results(results: t.Sequence[Data], step: Data) -> str:
@@ -157,8 +165,8 @@ def describe_nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
     """Return what has gone wrong in a loop over the module ``nsupdate``, and what to do."""
     refusal = next((code for code in map(_read_response_code, results) if code not in ("NOERROR", "NXRRSET")), "")
     failed: Data = next((result for result in results if result.get("failed")), {})
-    said = f"it answers {refusal}" if refusal else site_task_files.read_task_error_line(failed)
-    remedy = next((f" What to do: {remedy}." for sign, remedy in _REMEDIES.items() if sign in said), "")
+    said = f"the server returned {refusal}" if refusal else site_task_files.read_task_error_line(failed)
+    remedy = next((f" Fix: {remedy}." for sign, remedy in _REMEDIES.items() if sign in said), "")
     shown = said if refusal else quote_output(said)
     return (
         f"{_read_record_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {shown}.{remedy}"
@@ -168,11 +176,13 @@ def describe_nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
 def build_nsupdate_findings(trial: Data, step: Data) -> RedirectFindings:
     """Return what a trial leaves open, from the answer of ``roles/carry_out/files/try_dns_update.py``."""
     name, server = _read_record_name(step), step["settings"]["server"]
-    untried = [f"that secondary DNS servers and other views follow a change of {name} on {server}"]
+    untried = [f"that secondary DNS servers and other views pick up a change to {name} on {server}"]
     if trial["ttl"] is None:
-        untried.append(f"that {server} stores a change of {name}, and that its TTL is short: it shows no such record")
+        untried.append(
+            f"that {server} stores a change to {name} and that its TTL is short: the server returned no such record"
+        )
     elif not trial["is_stored"]:
-        untried.append(f"that {server} stores a change of {name}: it did not show the one that was sent")
+        untried.append(f"that {server} stores a change to {name}: the server did not return the test update")
     ttl = trial["ttl"] or 0
     return RedirectFindings(warnings=_warn_of_ttl(ttl, step), untried=untried, ttl=ttl)
 
@@ -180,13 +190,13 @@ def build_nsupdate_findings(trial: Data, step: Data) -> RedirectFindings:
 def _warn_of_ttl(ttl: int, step: Data) -> list[str]:
     if step["trial"]:
         warning = (
-            f"{_read_record_name(step)} has a TTL of {ttl} seconds, so clients may follow a failover that much later. "
-            f"This counts as recovery time. What to do: lower the TTL to {_TTL}."
+            f"{_read_record_name(step)} has a TTL of {ttl} seconds, so clients may take that long to follow a "
+            f"failover. This adds to the recovery time. Fix: lower the TTL to {_TTL}."
         )
     else:
         warning = (
-            f"The old record of {_read_record_name(step)} has a TTL of {ttl} seconds, "
-            "and clients may keep it for that long. What to do: flush the caches of their resolvers."
+            f"The old record for {_read_record_name(step)} has a TTL of {ttl} seconds, so clients may cache it for "
+            "that long. Fix: flush their resolvers' caches."
         )
     return [warning] if ttl > _LONG_TTL else []
 
@@ -206,8 +216,8 @@ def check_route53_results(results: t.Sequence[Data], step: Data, listing: Data) 
         if result["set"] and (result["set"].get("alias") or result["set"].get("identifier")):
             kind = "is an alias" if result["set"].get("alias") else "has a routing policy, such as weights"
             return (
-                f"{_read_record_name(step)} {kind}, and this step only changes simple records. "
-                "What to do: redirect it with your own task file, or by hand."
+                f"{_read_record_name(step)} {kind}, but this step can only change simple records. Fix: redirect it "
+                "manually or with your own task file."
             )
     return _check_record_types(_list_existing_types(results), step)
 
@@ -215,11 +225,11 @@ def check_route53_results(results: t.Sequence[Data], step: Data, listing: Data) 
 def _check_hosted_zones(zones: t.Sequence[Data], settings: Data) -> str:
     meant = _select_zones(zones, settings)
     if not meant:
-        return f"hosted_zone_id is no zone named {settings['zone']}. What to do: correct one of these settings."
+        return f"hosted_zone_id does not refer to a zone named {settings['zone']}. Fix: correct one of these settings."
     if len(meant) > 1:
         return (
-            f"Route 53 has {len(meant)} zones named {settings['zone']} ({', '.join(meant)}), and a failover would "
-            "change only the first. What to do: write a step for each zone that clients use, with its hosted_zone_id."
+            f"Route 53 has {len(meant)} zones named {settings['zone']} ({', '.join(meant)}), but a failover would "
+            "change only the first. Fix: add a step with the hosted_zone_id of each zone that clients use."
         )
     return ""
 
@@ -250,8 +260,8 @@ def build_route53_findings(results: t.Sequence[Data], step: Data, listing: Data,
         return RedirectFindings(warnings=warnings, untried=[], ttl=ttl)
     warnings += _warn_of_other_zones(listing["hosted_zones"], step, steps)
     untried = (
-        f"that the key may change {_read_record_name(step)} in Route 53 (ChangeResourceRecordSets): "
-        "a rehearsal only reads"
+        f"that the key is allowed to change {_read_record_name(step)} in Route 53 (ChangeResourceRecordSets): a "
+        "rehearsal only reads records"
     )
     return RedirectFindings(warnings=warnings, untried=[untried], ttl=ttl)
 
@@ -272,8 +282,8 @@ def _warn_of_other_zones(zones: t.Sequence[Data], step: Data, steps: t.Any) -> l
         if zone_id not in changed and _is_in_zone(name, zone) and _is_in_zone(zone, own)
     ]
     warning = (
-        f"Route 53 has other zones that may answer for {name}, and that no step changes: {', '.join(others)}. "
-        "What to do: add a step with the hosted_zone_id of each one that clients use."
+        f"Route 53 has other zones that may answer for {name} but are not changed by any step: {', '.join(others)}. "
+        "Fix: add a step with the hosted_zone_id of each zone that clients use."
     )
     return [warning] if others else []
 
@@ -282,18 +292,18 @@ def describe_route53_failure(results: t.Sequence[Data], step: Data) -> str:
     """Return what has gone wrong in a loop over the module ``route53``, which does not catch a refused key."""
     failed: Data = next((result for result in results if result.get("failed")), {})
     return (
-        f"{_read_record_name(step)} cannot be updated in Route 53: {quote_task_error(failed)}. "
-        "What to do: check the key, its rights, and the settings zone, private_zone and hosted_zone_id."
+        f"{_read_record_name(step)} cannot be updated in Route 53: {quote_task_error(failed)}. Fix: check the key, "
+        "its permissions, and the zone, private_zone and hosted_zone_id settings."
     )
 
 
 def _check_record_types(existing: t.Collection[str], step: Data) -> str:
     """A missing record is probably a wrong name, which a trial reports. A failover creates it, and checks the name."""
     if "CNAME" in existing:
-        return f"{_read_record_name(step)} is a CNAME. What to do: set record to the name that it points to."
+        return f"{_read_record_name(step)} is a CNAME. Fix: set record to the name that it points to."
     if step["trial"] and not existing:
         return (
-            f"{_read_record_name(step)} has no A or AAAA record. What to do: check that clients use this name, "
-            "in this zone."
+            f"{_read_record_name(step)} has no A or AAAA record. Fix: check that this is the name and zone that "
+            "clients use."
         )
     return ""

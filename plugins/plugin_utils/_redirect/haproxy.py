@@ -37,8 +37,8 @@ _LOOKS_AT_SILENCE = 15
 _STATISTICS = "# pxname,"
 
 _UNTRIED = (
-    "that HAProxy reaches the nodes and finds them healthy, and has servers for the spare nodes",
-    "that HAProxy keeps the switch after a reload (server-state-file), and ends its old processes (hard-stop-after)",
+    "that HAProxy can reach the nodes, finds them healthy and has servers defined for the spare nodes",
+    "that HAProxy keeps the switch after a reload (server-state-file) and stops its old processes (hard-stop-after)",
 )
 
 
@@ -126,9 +126,11 @@ def plan_server_switch(results: t.Sequence[Data], step: Data) -> SwitchPlan:
         elif step["trial"] or len(lost) == len(answers):
             problems.append(f"{name} is unreachable: {quote_task_error(result)}.")
     if not answers or not _list_backends(step):
-        problems.append("The step haproxy needs at least one name in each of the settings hosts and backend.")
+        problems.append("The haproxy step requires at least one name in both the hosts and backend settings.")
     if not _read_wait(step):
-        problems.append("The setting wait is no time above 0: write a number of seconds, or a duration like 5m.")
+        problems.append(
+            "The wait setting must be a duration above 0: use a number of seconds or a duration such as 5m."
+        )
 
     warnings = [*_warn_of_other_backends(balancers, step), *_warn_of_templates(balancers)]
     if problems or step["trial"]:
@@ -172,13 +174,14 @@ def _parse_server_states(result: Data) -> list[_ServerState]:
     """Return the servers of all backends."""
     if result.get("rc") != 0:
         raise _UnusableBalancerError(
-            f"cannot be asked ({quote_task_error(result)}): check that it runs, and the setting socket"
+            f"cannot be queried ({quote_task_error(result)}): check that it is running and that the socket setting is "
+            "correct"
         )
     states = result["stdout"].partition(_STATISTICS)[0]
     lines = [line.split() for line in states.splitlines() if line.strip()]
     if lines[:1] in ([["user"]], [["operator"]]):
         raise _UnusableBalancerError(
-            f"has the level {lines[0][0]} on this socket: add 'level admin' to its 'stats socket'"
+            f"grants only level {lines[0][0]} on this socket: add 'level admin' to its 'stats socket'"
         )
     columns = next((line[1:] for line in lines if line[:2] == ["#", "be_id"]), None)
     if lines[:1] != [["admin"]] or not columns:
@@ -248,7 +251,7 @@ def _find_servers_to_enable(rows: list[_ServerState], backend: str, step: Data) 
     of_backend = [row for row in rows if row.backend == backend]
     if not of_backend:
         known = ", ".join(sorted({row.backend for row in rows}))
-        raise _UnusableBalancerError(f"has no backend {backend} with servers (it has: {known or 'none'})")
+        raise _UnusableBalancerError(f"has no backend {backend} with servers (available: {known or 'none'})")
     found = [(node, _find_node_servers(of_backend, node, step["leaving"])) for node in step["nodes"]]
     missing = [f"{node['name']} ({node['address'] or 'no address'})" for node, servers in found if not servers]
     if missing or not found:
@@ -260,7 +263,7 @@ def _find_servers_to_enable(rows: list[_ServerState], backend: str, step: Data) 
     if all(row.weight == "0" for row in wanted):
         weightless = ", ".join(row.name for row in wanted)
         raise _UnusableBalancerError(
-            f"would send no client to {weightless} in the backend {backend}: raise the weight above 0"
+            f"would not send any clients to {weightless} in the backend {backend}: raise the weight above 0"
         )
     return wanted
 
@@ -280,14 +283,14 @@ def _find_node_servers(rows: list[_ServerState], node: Data, others: t.Iterable[
 def _describe_stuck_server(row: _ServerState, balancer: _Balancer) -> str:
     """Return why a server would get no client although HAProxy accepts ``enable server``, or an empty text."""
     if row.state & _UNRESOLVED or (row.fqdn and not row.address):
-        return f"because {row.fqdn or 'its name'} has no address: give it one in DNS, or write it into the server line"
+        return f"because {row.fqdn or 'its name'} has no address: add one in DNS or in the server line"
     if row.tracked in (other.path for other in balancer.disable):
         return f"because it tracks {row.tracked}, which this step disables: give it a 'check' of its own"
     is_held = row.state & (_DISABLED_BY_TRACK | _DRAINED_BY_TRACK)
     if is_held and row.tracked not in (other.path for other in balancer.enable):
         return (
-            f"because it tracks {row.tracked}, which is disabled or drained: "
-            f"add {row.tracked.partition('/')[0]} to the setting backend, or give it a 'check' of its own"
+            f"because it tracks {row.tracked}, which is disabled or drained: add {row.tracked.partition('/')[0]} to "
+            "the backend setting, or give the server a 'check' of its own"
         )
     return ""
 
@@ -343,11 +346,14 @@ def _describe_useless_server(result: Data, health: Data) -> str:
     path = f"{server['backend']}/{server['name']}"
     if not _has_failed_its_check(line):
         return (
-            f"HAProxy on {server['balancer']} has not reported a passed health check of {path} yet: "
-            "if that check is slow, raise wait in the settings of the step."
+            f"HAProxy on {server['balancer']} has not yet reported a successful health check for {path}: if the check "
+            "is slow, increase wait in the step's settings."
         )
-    check = line.get("check_desc") or "like the server that it tracks"
-    return f"HAProxy on {server['balancer']} finds {path} down ({check}): let it reach that port of the node."
+    check = line.get("check_desc") or "inherited from the server that it tracks"
+    return (
+        f"HAProxy on {server['balancer']} reports {path} as down ({check}): make sure that it can reach that port "
+        "on the node."
+    )
 
 
 def _read_loop_results(registered: Data) -> t.Sequence[Data]:
@@ -429,11 +435,13 @@ def describe_withdrawal(withdrawn: Data) -> str:
     sentences = []
     if left := [server for server in tried if server not in off]:
         sentences.append(
-            f"TWO CLUSTERS MAY GET CLIENTS: {name_servers(left)} may be enabled beside old servers. "
-            "Keep an old production off until this step has passed, or disable one side by hand."
+            f"TWO CLUSTERS MAY GET CLIENTS: {name_servers(left)} may be enabled alongside old servers. Keep the old "
+            "production cluster powered off until this step succeeds, or disable one side manually."
         )
     if off:
-        sentences.append(f"Disabled again until this step passes, because old servers stay: {name_servers(off)}.")
+        sentences.append(
+            f"Disabled again until this step succeeds, because old servers are still enabled: {name_servers(off)}."
+        )
     return " ".join(sentences)
 
 
@@ -442,9 +450,11 @@ def describe_withdrawal(withdrawn: Data) -> str:
 
 def _warn_of_other_backends(balancers: t.Iterable[_Balancer], step: Data) -> list[str]:
     return [
-        f"HAProxy on {hosts} also has the nodes in {backends}, which the step does not switch, so the clients of "
-        "another port, such as KMIP, do not follow. What to do: list each backend of DSM in the setting backend"
-        f"{'' if step['trial'] else ', and switch its servers by hand now'}."
+        (
+            f"HAProxy on {hosts} also lists the nodes in {backends}, which this step does not switch, so clients on "
+            "other ports, such as KMIP, will not be redirected. Fix: list every DSM backend in the backend "
+            f"setting{'' if step['trial'] else ', and switch those servers manually now'}."
+        )
         for backends, hosts in _group_balancers(balancers, lambda balancer: _list_unswitched_backends(balancer, step))
     ]
 
@@ -470,8 +480,10 @@ def _warn_of_templates(balancers: t.Iterable[_Balancer]) -> list[str]:
         return [row.backend for row in balancer.enable if (row.backend, row.fqdn) in disabled]
 
     return [
-        f"HAProxy on {hosts} fills the servers of {backends} from one name in DNS, so an enabled one may get the "
-        "address of another node. What to do: give each node a server line in place of the server-template."
+        (
+            f"HAProxy on {hosts} populates the servers in {backends} from one DNS name, so an enabled server may be "
+            "given another node's address. Fix: replace the server-template with a server line for each node."
+        )
         for backends, hosts in _group_balancers(balancers, sharing_a_name)
     ]
 
@@ -479,7 +491,7 @@ def _warn_of_templates(balancers: t.Iterable[_Balancer]) -> list[str]:
 def _warn_of_unreachable(lost: list[str], step: Data) -> list[str]:
     warning = (
         f"HAProxy on {', '.join(lost)} is unreachable and was not switched, so it may send clients to other nodes. "
-        f"What to do: before it gets clients again, leave only {', '.join(node['name'] for node in step['nodes'])} "
+        f"Fix: before it receives clients again, leave only {', '.join(node['name'] for node in step['nodes'])} "
         f"enabled in {', '.join(_list_backends(step))}."
     )
     return [warning] if lost else []
@@ -492,8 +504,11 @@ def _warn_of_reload(balancers: t.Iterable[_Balancer]) -> list[str]:
         return [row.path for row in balancer.enable] if loses_new or gets_old else []
 
     return [
-        f"A reload or restart of HAProxy on {hosts} undoes the switch, unless it saves and loads a server-state-file. "
-        f"What to do: in its configuration, remove 'disabled' from {servers}, and add it to the other servers there."
+        (
+            f"Reloading or restarting HAProxy on {hosts} will undo the switch unless it saves and loads a "
+            f"server-state-file. Fix: in its configuration, remove 'disabled' from {servers} and add it to the other "
+            "servers in the same backend."
+        )
         for servers, hosts in _group_balancers(balancers, kept_if_the_file_differs)
     ]
 
@@ -506,9 +521,11 @@ def _warn_of_old_processes(balancers: t.Iterable[_Balancer], step: Data) -> list
         return [f"dst [{address}]" if ":" in address else f"dst {address}" for address in addresses]
 
     return [
-        f"Old processes of HAProxy on {hosts}, from before a reload, keep their clients on the old nodes until "
-        "hard-stop-after. What to do: end each haproxy that this lists there, except the newest: "
-        f"sudo ss -tnp '{condition}'"
+        (
+            f"HAProxy processes on {hosts} that predate a reload will keep their clients on the old nodes until "
+            "hard-stop-after expires. Fix: on that host, stop each haproxy process that this command lists, except the "
+            f"newest: sudo ss -tnp '{condition}'"
+        )
         for condition, hosts in _group_balancers(balancers, destinations, " or ")
     ]
 

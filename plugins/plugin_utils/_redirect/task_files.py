@@ -125,11 +125,11 @@ def load_task_file(path: str) -> list[t.Any]:
         mark = getattr(error, "problem_mark", None)
         raise UnusableTaskFileError(f"{path} is not valid YAML{f' in line {mark.line + 1}' if mark else ''}") from None
     if isinstance(tasks, str) and tasks.startswith("$ANSIBLE_VAULT"):
-        raise UnusableTaskFileError(f"{path} is encrypted, but its secrets belong into variables of a vault")
+        raise UnusableTaskFileError(f"{path} is encrypted; decrypt it and move its secrets to vault variables")
     if not tasks or not isinstance(tasks, list) or not all(isinstance(task, dict) for task in tasks):
         raise UnusableTaskFileError(f"{path} is not a list of tasks")
     if any("hosts" in task or "import_playbook" in task for task in tasks):
-        raise UnusableTaskFileError(f"{path} is a playbook, and not a list of tasks")
+        raise UnusableTaskFileError(f"{path} is a playbook, not a list of tasks")
     return tasks
 
 
@@ -178,7 +178,7 @@ def _check_file(variable: str, path: str, instead: str) -> list[Reason]:
     try:
         modules = scan_task_file(path).modules
     except UnusableTaskFileError as error:
-        return Reasons.of("STEPS_INVALID", f"{variable}: {error}", f"name a file with Ansible tasks, or {instead}")
+        return Reasons.of("STEPS_INVALID", f"{variable}: {error}", f"specify an Ansible task file, or {instead}")
     missing, removed = [], Reasons()
     for module in modules:
         try:
@@ -186,7 +186,7 @@ def _check_file(variable: str, path: str, instead: str) -> list[Reason]:
                 missing.append(module)
         except AnsibleError as error:
             said = " ".join(str(error).split()).rstrip(".")
-            message = f"{variable}: {os.path.basename(path)} uses {module}, which Ansible refuses: {said}"
+            message = f"{variable}: {os.path.basename(path)} uses {module}, which Ansible rejects: {said}"
             removed.add("STEPS_INVALID", message, "replace that module")
     return [*removed, *_explain_missing_modules(variable, path, missing)]
 
@@ -198,8 +198,8 @@ def _explain_missing_modules(variable: str, path: str, missing: t.Sequence[str])
     install = f"ansible-galaxy collection install {' '.join(collections)}"
     return Reasons.of(
         "STEPS_INVALID",
-        f"{variable}: {os.path.basename(path)} uses {', '.join(missing)}, which this controller does not have",
-        f"install that: {install}" if collections else "correct that, and write modules with their full names",
+        f"{variable}: {os.path.basename(path)} uses {', '.join(missing)}, which Ansible cannot find on this controller",
+        f"run {install}" if collections else "correct the module names, using fully qualified names",
     )
 
 
@@ -213,7 +213,7 @@ def _check_library(variable: str, name: str) -> list[Reason]:
     ready = site_task_files.READY.get(name)
     if not ready or not ready.library or importlib.util.find_spec(ready.library):
         return []
-    message = f"{variable}: {name} needs {ready.package}, which the Python of Ansible does not have"
+    message = f"{variable}: {name} requires {ready.package}, which is not installed in Ansible's Python environment"
     return Reasons.of("STEPS_INVALID", message, _describe_installation(ready.package))
 
 
@@ -222,11 +222,11 @@ def _describe_installation(package: str) -> str:
     environment = Path(sys.prefix)
     is_of_pipx = environment.match("pipx/venvs/*") or (environment / "pipx_metadata.json").exists()
     if is_of_pipx:
-        return f"install it beside ansible-core: pipx inject {shlex.quote(environment.name)} {package}"
+        return f"install it alongside ansible-core: pipx inject {shlex.quote(environment.name)} {package}"
     with_pip = f"{shlex.quote(sys.executable)} -m pip install {package}"
     if sys.prefix == sys.base_prefix:
-        return f"install it from the packages of your system, or with: {with_pip}"
-    return f"install it beside ansible-core: {with_pip}"
+        return f"install it with your system's package manager, or with: {with_pip}"
+    return f"install it alongside ansible-core: {with_pip}"
 
 
 def check_redirect_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[dict[str, t.Any]]:
@@ -240,9 +240,9 @@ def list_unrehearsed_steps(steps: t.Any, inventories: t.Sequence[str]) -> site_t
     for number, step in enumerate(site_task_files.list_steps(steps), 1):
         kind = site_task_files.classify_redirect_step(step)
         if kind == "command":
-            claims.append(f"that step {number} redirects clients: no rehearsal runs its command")
+            claims.append(f"that step {number} redirects clients: rehearsals do not run its command")
         elif kind == "hand":
-            claims.append("that people redirect clients by hand, and how long they take")
+            claims.append("manual client redirection, and how long it takes")
         elif str(step["tasks"]).strip() not in site_task_files.READY:
             claims.append(_describe_untried_file(find_task_file(step["tasks"], inventories)))
     return site_task_files.RedirectFindings(warnings=[], untried=claims, ttl=0)
@@ -251,19 +251,19 @@ def list_unrehearsed_steps(steps: t.Any, inventories: t.Sequence[str]) -> site_t
 def _describe_untried_file(path: str) -> str:
     skipped = ", ".join(filter(_SKIPPED.fullmatch, scan_task_file(path).modules))
     return (
-        f"that {os.path.basename(path)} can make its changes: it ran in check mode, "
-        f"which skips {skipped or 'each module that has none'}"
+        f"that {os.path.basename(path)} can make its changes: it ran in check mode, which skips "
+        f"{skipped or 'modules that do not support it'}"
     )
 
 
 def describe_task_failure(result: Data, task: Data, steps: t.Any) -> str:
     """Return a sentence about a task that has failed, without the secrets of the steps that it may belong to."""
     if not task:
-        return "Ansible could not include a task file, and has said why above."
+        return "Ansible could not include a task file; see the error above."
     where = f"the task '{task.get('name') or task.get('action')}'"
     ends = [end for end in result.get("results") or [result] if isinstance(end, t.Mapping) and end.get("failed")]
     if task.get("no_log") or any(end.get("_ansible_no_log") for end in (result, *ends)):
-        return f"{where} has failed, and no_log hides why."
+        return f"{where} failed, but no_log hides the reason."
     said = " ".join(dict.fromkeys(f"{end.get('msg') or ''} {end.get('stderr') or ''}" for end in ends or [result]))
     settings = [
         setting
@@ -273,4 +273,4 @@ def describe_task_failure(result: Data, task: Data, steps: t.Any) -> str:
     secrets = [str(value).strip() for key, value in settings if _SECRET_NAME.search(str(key))]
     # Ansible would not find a secret any more once its lines are joined.
     words = redact_secrets(mask_secrets(said), secrets).split()
-    return f"{where} says: {' '.join(words).rstrip('.') or 'nothing'}."
+    return f"{where} reported: {' '.join(words).rstrip('.') or 'nothing'}."

@@ -53,7 +53,7 @@ def run_program(argv: t.Sequence[str], text: str = "", like: JobCommand | None =
             check=False,
         )
     except subprocess.TimeoutExpired:
-        return Answer(124, stderr=f"{argv[0]} has not ended within {seconds} s")
+        return Answer(124, stderr=f"{argv[0]} did not finish within {seconds} s")
     except OSError as error:
         return Answer(127, stderr=f"{argv[0]}: {error.strerror}")
     return Answer(done.returncode, os.fsdecode(done.stdout), os.fsdecode(done.stderr))
@@ -63,7 +63,7 @@ def read_crontab() -> str:
     """Return the crontab. One that cannot be read must not pass for an empty one, or writing would delete its jobs."""
     answer = run_program([find_program("crontab"), "-l"])
     if answer.code and "no crontab for" not in answer.stderr:
-        remedy = "let this account use cron, see /etc/cron.allow"
+        remedy = "allow this account to use cron (see /etc/cron.allow)"
         raise Refused(f"the crontab cannot be read: {answer.complaint}", "CRONTAB_UNUSABLE", remedy)
     return answer.stdout
 
@@ -72,8 +72,8 @@ def write_crontab(text: str) -> None:
     """Replace the crontab."""
     answer = run_program([find_program("crontab"), "-"], text)
     if answer.code:
-        remedy = "look at the lines with --check --diff. If one is too long, move its variables into the inventory"
-        raise Refused(f"cron does not take the new crontab: {answer.complaint}", "CRONTAB_UNUSABLE", remedy)
+        remedy = "review the lines with --check --diff. If a line is too long, move its variables into the inventory"
+        raise Refused(f"cron rejected the new crontab: {answer.complaint}", "CRONTAB_UNUSABLE", remedy)
 
 
 def is_cron_unseen() -> bool:

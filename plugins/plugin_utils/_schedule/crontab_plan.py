@@ -85,8 +85,8 @@ class CrontabPlan:
                 yield f"The job {playbook} is DISABLED. To enable it, uncomment its line with crontab -e."
         if self._replacements:
             yield (
-                f"Your own lines replace the managed jobs, and are untried: {_name_jobs(self._replacements)}. "
-                "To restore the managed jobs, delete your lines with crontab -e, and rerun this playbook."
+                f"Your own lines replace the managed jobs and have not been tested: {_name_jobs(self._replacements)}. "
+                "To restore the managed jobs, delete your lines with crontab -e and rerun this playbook."
             )
         user_jobs = self._user_jobs_inside + self._user_jobs_outside
         own = [job for job in user_jobs if self._identity.owns_job(job)]
@@ -111,7 +111,10 @@ class CrontabPlan:
             )
         for key in self._blocks:
             if key not in self._own_keys and self._identity.has_same_name(key):
-                yield f"The block {key} has jobs for the same name. If it is outdated, delete it with crontab -e."
+                yield (
+                    f"The block {key} contains jobs for a cluster with the same name. If it is outdated, delete "
+                    "it with crontab -e."
+                )
 
     def _choose_folder(self, lines: t.Sequence[str]) -> str:
         """Keep an existing script where it is, because lines that the user has copied refer to it."""

@@ -55,7 +55,7 @@ def warn_if_rare(playbook: str, managed_times: str, jobs: t.Iterable[CronJob], s
 
 
 def _describe_consequence(playbook: str, gap: int, site: SiteJobs) -> str:
-    target = f"target for data loss ({format_duration(site.target_data_loss)})"
+    target = f"RPO target ({format_duration(site.target_data_loss)})"
     # A backup already has some age when it is shipped, so an interval that equals the target is too long.
     reaches_target = gap >= site.target_data_loss
     if playbook == _SHIPPING:

@@ -29,7 +29,7 @@ from .site_jobs import SiteJobs, check_recipients
 _PACKAGES = {
     "crontab": "cron or cronie",
     "flock": "util-linux",
-    "sendmail": "a mail agent that reaches your mail server, such as postfix or msmtp-mta",
+    "sendmail": "a mail transfer agent that can reach your mail server, such as postfix or msmtp-mta",
 }
 _NOT_SCHEDULED = "No job was scheduled."
 
@@ -89,17 +89,22 @@ class Scheduler:
     def _check_controller(self) -> t.Iterator[Reason]:
         for program, package in _PACKAGES.items():
             if not account.find_program(program):
-                yield Reason("TOOL_MISSING", f"the controller has no {program}", f"install {package}")
+                yield Reason("TOOL_MISSING", f"{program} is not installed on the controller", f"install {package}")
         if any("\n" in word for word in (self._command.environment["HOME"], *self._command.options)):
-            yield Reason("CRONTAB_UNUSABLE", "a path has a line break, which a crontab cannot hold", "rename it")
+            yield Reason(
+                "CRONTAB_UNUSABLE", "a path contains a line break, which is not allowed in a crontab", "rename it"
+            )
 
     def _send_test_mail(self) -> None:
-        text = f"If a scheduled job for {self._site.name} fails, its summary reaches you in the same way as this mail."
+        text = (
+            f"If a scheduled job for {self._site.name} fails, you will receive its summary in the same way as "
+            "this mail."
+        )
         mail = f"{self._mailer.headers}\nSubject: {self._site.name}: test mail of schedule_jobs\n\n{text}\n"
         answer = account.run_program(self._mailer.argv, mail, like=self._command)
         if answer.code:
-            problem = f"{self._mailer.program} has refused the test mail: {answer.complaint}"
-            raise Refused(problem, "COMMAND_FAILED", "correct dsm_mail_to, or the settings of the mail agent")
+            problem = f"{self._mailer.program} rejected the test mail: {answer.complaint}"
+            raise Refused(problem, "COMMAND_FAILED", "correct dsm_mail_to or the mail transfer agent's settings")
 
     def _write_script(self, path: Path, script: str) -> None:
         """Replace the file as a whole, because a running job may still read it."""
@@ -109,25 +114,29 @@ class Scheduler:
             draft.write_bytes(os.fsencode(script))
             draft.replace(path)
         except OSError as error:
-            problem = f"the script of the jobs cannot be written to {path.parent}: {error.strerror}"
-            raise Refused(problem, "CRONTAB_UNUSABLE", "check the free space and the owner of that directory") from None
+            problem = f"cannot write the job script to {path.parent}: {error.strerror}"
+            raise Refused(problem, "CRONTAB_UNUSABLE", "check that directory's owner and free space") from None
         self.has_written = True
 
     def _describe_schedule(self, jobs: t.Mapping[str, str], is_check: bool, has_trial_failed: bool) -> list[str]:
         crontab = f"The crontab of {self._command.environment['USER']} {'would have' if is_check else 'has'}"
-        listed = f"these jobs for {self._site.name}, in the controller's time:" if jobs else "no job of this playbook."
+        listed = (
+            f"these jobs for {self._site.name} (in the controller's time zone):"
+            if jobs
+            else ("no jobs managed by this playbook.")
+        )
         lines = [f"{crontab} {listed}", *(f"  {job:<17} {times}" for job, times in jobs.items())]
         lines += [f"Not scheduled: {job} needs {what} in the inventory." for job, what in self._site.forbidden.items()]
         lines.append(self._site.heartbeat.value.format(store=self._site.hosts[0]))
-        trial = "failed, and you have accepted that" if has_trial_failed else "passed"
-        mail = "" if is_check else f" Check that its mail to {', '.join(self._site.recipients)} arrives."
-        return [*lines, f"The test in cron's environment has {trial}.{mail}"]
+        trial = "failed, but you overrode the failure" if has_trial_failed else "passed"
+        mail = "" if is_check else f" Check that the test mail to {', '.join(self._site.recipients)} arrives."
+        return [*lines, f"The test in cron's environment {trial}.{mail}"]
 
     def _list_cron_warnings(self) -> t.Iterator[str]:
         """Yield the reasons why cron may not start the jobs."""
         yield from list_expiry_warnings(self._command.environment["USER"], account.read_cron_clock().date())
         if account.is_cron_unseen():
-            yield "No process of cron was seen. No job starts unless the service cron or crond runs."
+            yield "No cron process was found. Jobs will not start unless the cron or crond service is running."
 
 
 def _read_script(path: Path) -> str:

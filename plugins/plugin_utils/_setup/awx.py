@@ -28,7 +28,7 @@ WEEKDAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 UNFINISHED = " (incomplete, do not launch)"
 COLLECTION_MISSING = Reason(
     "COLLECTION_MISSING",
-    "awx.awx is not installed, whose modules create what AWX needs",
+    "the awx.awx collection, which is required to configure AWX, is not installed",
     "run ansible-galaxy collection install awx.awx:24.6.1",
 )
 EDGES = ("success_nodes", "failure_nodes", "always_nodes")
@@ -96,13 +96,13 @@ def check_awx_settings(kit: Data, wish: Data, site: InventoryValues, environment
 def _check_required_settings(wish: Data, environment: t.Mapping[str, str]) -> list[Reason]:
     """Return a reason for each empty setting that has no default."""
     found = Reasons()
-    for name, what in (("CONTROLLER_HOST", "address of AWX"), ("CONTROLLER_OAUTH_TOKEN", "token of an administrator")):
+    for name, what in (("CONTROLLER_HOST", "AWX URL"), ("CONTROLLER_OAUTH_TOKEN", "token of an AWX administrator")):
         if not environment.get(name):
-            remedy = f"set it in the environment to the {what}"
+            remedy = f"set this environment variable to the {what}"
             found.add("ENVIRONMENT_MISSING", f"{name} is empty", remedy)
     for name, what in (
-        ("project_url", "the address of the Git repository with the wrappers and the inventory"),
-        ("image", "the address of the execution environment"),
+        ("project_url", "the URL of the Git repository that contains the wrapper playbooks and the inventory"),
+        ("image", "the address of the execution environment image"),
     ):
         if not to_text(wish.get(name)):
             found.add("VARIABLE_MISSING", f"dsm_awx_{name} is empty", f"set it to {what}")
@@ -113,17 +113,17 @@ def _check_inventory(site: InventoryValues) -> list[Reason]:
     """Return reasons unless the inventory has a store and exactly one DR node."""
     found = Reasons()
     if not site.store:
-        remedy = "run this with the inventory of the site (-i inventory)"
+        remedy = "rerun with the site's inventory (-i inventory)"
         found.add("STORE_MISSING", "the inventory has no backup store", remedy)
     if len(site.dr_nodes) != 1:
         listed = ", ".join(site.dr_nodes) or "none"
-        remedy = "name the one that failovers and rehearsals use in dsm_dr_host"
+        remedy = "set dsm_dr_host to the node to use for failovers and rehearsals"
         if not site.dr_nodes:
             remedy = (
-                "AWX stays as it is until there is one. Add a host to dsm_dr_nodes, then prepare it: "
+                "AWX cannot be updated without a DR node. Add a host to dsm_dr_nodes, then prepare it: "
                 f"{format_prepare_command()}"
             )
-        found.add("DR_HOST_UNCLEAR", f"one DR node is needed, the inventory has {listed}", remedy)
+        found.add("DR_HOST_UNCLEAR", f"exactly one DR node is required, but the inventory has {listed}", remedy)
     return found
 
 
@@ -147,7 +147,7 @@ def _check_host_key_settings(wish: Data, site: InventoryValues) -> list[Reason]:
     if site.with_ssh_args and "ansible_ssh_args" not in _read_own_variables(wish):
         found.add(
             "VARIABLE_INVALID",
-            f"{site.with_ssh_args[0]} has ansible_ssh_args, which jobs replace to check SSH host keys",
+            f"{site.with_ssh_args[0]} sets ansible_ssh_args, which AWX jobs override in order to check SSH host keys",
             "move these options to ansible_ssh_common_args, or set ansible_ssh_args in dsm_awx_variables as well",
         )
     return found
@@ -158,7 +158,7 @@ def _list_host_key_warnings(wish: Data, site: InventoryValues) -> list[str]:
     if _uses_team_host_keys(wish, site):
         unknown = [host for host in site.hosts if host not in site.with_key]
         reason = team_host_keys.explain_missing_host_keys(unknown)
-        return [f"Warning: {reason.message}. What to do: {reason.remedy}."] if unknown else []
+        return [f"Warning: {reason.message}. Fix: {reason.remedy}."] if unknown else []
     return [] if _read_own_variables(wish).get("ansible_host_key_checking") else [team_host_keys.UNCHECKED]
 
 
@@ -168,10 +168,14 @@ def _check_entry_names(kit: Data, wish: Data, kind: str) -> list[Reason]:
     choices = ", ".join(kit[kind])
     if not isinstance(given, t.Mapping):
         return [
-            Reason("VARIABLE_INVALID", f"dsm_awx_{kind} is no dictionary", f"write it as a dictionary of {choices}")
+            Reason(
+                "VARIABLE_INVALID",
+                f"dsm_awx_{kind} is not a dictionary",
+                f"use a dictionary with any of these keys: {choices}",
+            )
         ]
     return [
-        Reason("VARIABLE_INVALID", f"dsm_awx_{kind} has {name}, which does not exist", f"use one of {choices}")
+        Reason("VARIABLE_INVALID", f"dsm_awx_{kind} contains the unknown key {name}", f"use one of {choices}")
         for name in sorted(set(map(str, given)) - set(kit[kind]))
     ]
 
@@ -200,15 +204,13 @@ def _check_values(wish: Data) -> list[Reason]:
     found = Reasons()
     if not re.fullmatch(r"[A-Za-z0-9_+\-]+(/[A-Za-z0-9_+\-]+)*", _read_time_zone(wish)):
         remedy = "use a name such as Europe/Madrid"
-        found.add("VARIABLE_INVALID", f"dsm_awx_time_zone is {wish['time_zone']}", remedy)
+        found.add("VARIABLE_INVALID", f"dsm_awx_time_zone is not a valid time zone: {wish['time_zone']}", remedy)
     if _read_approval_timeout(wish) is None:
         unclear = durations.build_duration_refusal("dsm_awx_approval_timeout", wish["approval_timeout"])
         found.add("VARIABLE_INVALID", unclear.message, unclear.remedy)
     notification = wish.get("notification") or {}
     if notification and not (isinstance(notification, t.Mapping) and notification.get("type")):
-        remedy = (
-            "set it to the type and the fields that AWX has for it, such as {type: slack, channels: [...], token: ...}"
-        )
+        remedy = "specify the notification type and its AWX fields, such as {type: slack, channels: [...], token: ...}"
         found.add("VARIABLE_INVALID", "dsm_awx_notification has no type", remedy)
     return found
 
@@ -232,7 +234,11 @@ def _check_schedule_time(name: str, schedule: Data, unknown: t.Sequence[str]) ->
     # Schedules skip months that do not have the day, such as February without a 29th.
     if every == "month" and to_text(day) not in map(str, range(1, 29)):
         wrong.append("day must be a number from 1 to 28")
-    return [Reason("VARIABLE_INVALID", f"dsm_awx_schedules.{name} is no time", "; ".join(wrong))] if wrong else []
+    return (
+        [Reason("VARIABLE_INVALID", f"dsm_awx_schedules.{name} is not a valid schedule", "; ".join(wrong))]
+        if wrong
+        else []
+    )
 
 
 def _read_time_zone(wish: Data) -> str:
@@ -405,7 +411,8 @@ def _check_login_credential(kit: Data, wish: Data, credentials: t.Iterable[Data]
     return Reasons.of(
         "CREDENTIAL_MISSING",
         f'AWX has no credential "{name}", so no job could log in to a host',
-        "set dsm_awx_credentials.hosts to its username and ssh_key_data, or create it in AWX with the type Machine",
+        "set username and ssh_key_data in dsm_awx_credentials.hosts, or create a Machine credential with this name in "
+        "AWX",
     )
 
 

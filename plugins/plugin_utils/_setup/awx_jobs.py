@@ -53,14 +53,14 @@ def explain_unread_steps(nodes: Data) -> list[str]:
     if "results" in (nodes.get("json") or {}):
         return []
     if nodes.get("skipped"):
-        why = "this job has no credential for AWX"
+        why = "this job has no AWX credential"
     elif "certificate" in str(nodes.get("msg")).lower():
-        why = "this job does not trust the certificate of AWX"
+        why = "this job does not trust the AWX certificate"
     elif nodes.get("status", -1) > 0:
-        why = f"AWX responds to the credential of this job with HTTP {nodes['status']}"
+        why = f"AWX returned HTTP {nodes['status']} for this job's credential"
     else:
-        why = "AWX does not respond at the address in the credential of this job"
-    return [f"Who has approved is not known here, because {why} (docs/options/awx.md)."]
+        why = "AWX is not responding at the address in this job's credential"
+    return [f"Cannot determine who gave the approvals, because {why} (docs/options/awx.md)."]
 
 
 def explain_failed_import(result: Data, output: t.Sequence[Data]) -> str:

@@ -42,7 +42,7 @@ def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: 
 
     refusals = []
     for host, result in refused.items():
-        refusals += read_failure_reasons(result, host, "BACKUP_UNREADABLE", "check the file there")
+        refusals += read_failure_reasons(result, host, "BACKUP_UNREADABLE", "check the file on that host")
     reasons = Reasons(merge_host_reasons(refusals) + _check_configs_agree(read, path))
     some_host_has_it = bool(read or refused)
     if not some_host_has_it:
@@ -50,7 +50,8 @@ def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: 
             reasons.add(
                 "CONFIG_MISSING",
                 f"there is no {path} on {', '.join(without)}",
-                "set dsm_config_path to the file that the cluster was created with, or put it there on one node",
+                "set dsm_config_path to the file that the cluster was created with, or copy that file to this path on "
+                "one node",
             )
         reasons += merge_host_reasons(explain_unreachable_host(host, result) for host, result in silent.items())
     return [reason.as_dict() for reason in reasons]
@@ -84,8 +85,8 @@ def _check_configs_agree(read: t.Mapping[str, Result], path: str) -> list[Reason
     sections = sorted({key for key, _digest in set.union(*every) - set.intersection(*every)})
     return Reasons.of(
         "CONFIG_DIFFERS",
-        f"{path} is not the same on {' and on '.join(', '.join(hosts) for hosts in versions.values())}: see "
-        f"{', '.join(sections)}. An outdated file would apply outdated settings",
-        "replace the outdated files with the one that the cluster was last configured with, or delete them: one "
-        "file is enough",
+        f"{path} differs between {' and '.join(', '.join(hosts) for hosts in versions.values())} (sections: "
+        f"{', '.join(sections)}). Applying an outdated file would restore outdated settings",
+        "replace the outdated files with the file that the cluster was last configured with, or delete them (only one "
+        "node needs the file)",
     )

@@ -109,7 +109,8 @@ def plan_job_host_keys(
             )
         )
         told.append(
-            f"This job trusts the SSH host key that {host} shows first. To keep it, {team_host_keys.HOW_TO_GET_KEYS}."
+            f"This job trusts the first SSH host key that {host} presents. To keep the key, "
+            f"{team_host_keys.HOW_TO_GET_KEYS}."
         )
     return {"told": told, "learn": learn}
 

@@ -127,9 +127,9 @@ def list_confinement_notes(account: Known) -> list[str]:
     notes = []
     command = format_command("create_recovery_account")
     if account.get("after"):
-        notes.append(f"sshd lacks the rule for the recovery account. Add it: {command}")
+        notes.append(f"The sshd rule for the recovery account is missing. To add it, run: {command}")
     if account.get("has_ageing"):
         notes.append(
-            f"The recovery account's password is subject to ageing, and will expire. Remove the ageing: {command}"
+            f"The recovery account's password is subject to ageing and will expire. To disable ageing, run: {command}"
         )
     return [*notes, *account.get("risks", ())]

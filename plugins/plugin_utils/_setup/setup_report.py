@@ -188,7 +188,7 @@ def build_setup_report(
     if not soft:
         verdict = [] if hard else ["Nothing is wrong with the setup."]
     else:
-        verdict = ["Also found:" if hard else "Nothing blocks the setup, but look at these findings:"]
+        verdict = ["Also found:" if hard else "Nothing blocks the setup, but review these findings:"]
     return {"reasons": hard, "notes": notes + soft, "told": verdict + soft + notes}
 
 
@@ -214,8 +214,8 @@ def _check_preflight_ended(setup: _Setup) -> list[Reason]:
     unfinished = [host for host in begun if "__dsm_preflight_ended" not in setup.hostvars[host]]
     if not unfinished:
         return []
-    message = f"{', '.join(unfinished)}: the checks of the next playbooks have not ended"
-    return [Reason("NOT_READ", message, "repair what has failed there, and run this again")]
+    message = f"{', '.join(unfinished)}: the preflight checks for the next playbooks did not finish"
+    return [Reason("NOT_READ", message, "fix the failure on these hosts and rerun")]
 
 
 def _read_results(variables: Known) -> Known:
@@ -302,8 +302,13 @@ def _list_delivery_notes(setup: _Setup) -> list[str]:
     if "worked" in tried:
         return [*tried["worked"], *tried["untried"]]
     if "error_code" in tried:
-        return [f"The delivery to {recovery_places.BACKUP} is untried, because of {tried['error_code']}."]
-    return [f"The delivery to {recovery_places.BACKUP} is untried: it needs dsm_store_python, from prepare_dr_node."]
+        return [f"Delivery to {recovery_places.BACKUP} was not tested because of {tried['error_code']}."]
+    return [
+        (
+            f"Delivery to {recovery_places.BACKUP} was not tested: the test requires dsm_store_python, which "
+            "prepare_dr_node installs."
+        )
+    ]
 
 
 def _check_commands(setup: _Setup) -> list[Reason]:
@@ -466,7 +471,7 @@ def _forecast_store_space(setup: _Setup) -> tuple[list[str], list[Reason]]:
     assumptions = []
     if not counts and not sizes:
         counts = backup_size.GUIDELINE
-        assumptions.append("dsm_object_counts is not set: 100,000 security objects are assumed.")
+        assumptions.append("dsm_object_counts is not set, so the estimate assumes 100,000 security objects.")
     try:
         size = backup_size.estimate_backup_size(counts, sizes)
         kept = backup_size.count_retained_backups(
@@ -474,7 +479,7 @@ def _forecast_store_space(setup: _Setup) -> tuple[list[str], list[Reason]]:
         )
         history = sum(backup_size.read_history_counts(known).values())
     except ValueError as error:
-        return [f"The size of backups cannot be estimated: {error}."], []
+        return [f"Cannot estimate the backup size: {error}."], []
     lines, reasons = backup_size.forecast_store_space(
         size, kept, int(output_of_df[-1]), sum(sizes), setup.store_host, history
     )

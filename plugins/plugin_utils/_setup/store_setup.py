@@ -152,8 +152,8 @@ def _check_file_system(seen: Result) -> list[Reason]:
         return []
     return Reasons.of(
         "STORE_FILE_SYSTEM",
-        f"the file system of {failed['path']} ({failed['type'] or 'of an unknown type'}) cannot "
-        f"{failed['operation']}: {failed['error']}",
+        f"the file system at {failed['path']} ({failed['type'] or 'unknown type'}) cannot {failed['operation']}: "
+        f"{failed['error']}",
         "set dsm_store_path to a directory on a local file system, or on NFS with locking and without root_squash. "
         "SMB and mounted buckets do not work",
         hard=False,
@@ -182,7 +182,7 @@ def _read_host_keys(answer: Result) -> tuple[str, ...]:
 
 
 def _build_changed_key_reason(change: host_keys.HostKeyChange) -> Reason:
-    message = f"{change.message}, so the store pulls nothing from it"
+    message = f"{change.message}, so the store will not pull backups from it"
     return Reason("HOST_KEY_CHANGED", message, change.remedy, hard=False, about=change.shown[0])
 
 
@@ -196,9 +196,9 @@ def _check_own_key(seen: Result) -> list[Reason]:
         return []
     return Reasons.of(
         "KEY_UNREADABLE",
-        f"the SSH key of the store cannot be read: {why.strip()} (damaged, incomplete, or with a passphrase)",
-        "copy the complete key there again, with mode 0600 and without a passphrase, or move it away: the store "
-        "then creates a new one",
+        f"cannot read the store's SSH key: {why.strip()} (it is damaged, incomplete or protected by a passphrase)",
+        "copy the complete key to the store again, with mode 0600 and no passphrase, or move the key away so that the "
+        "store creates a new one",
     )
 
 
@@ -207,10 +207,10 @@ def _check_host_keys(seen: Result) -> list[Reason]:
     return [
         Reason(
             "HOST_KEY_MISSING",
-            f"{answer['__backup_store_source']['name']} has no public SSH host key in /etc/ssh, or in host_key_file "
-            "of its dsm_backup_source",
-            "set host_key_file there to the .pub file of a key that its sshd uses (sshd -T | grep hostkey), or "
-            "create the keys (ssh-keygen -A)",
+            f"{answer['__backup_store_source']['name']} has no public SSH host key in /etc/ssh or in the "
+            "host_key_file of its dsm_backup_source",
+            "set host_key_file to the .pub file of a key that the host's sshd uses (sshd -T | grep hostkey), or "
+            "generate host keys (ssh-keygen -A)",
         )
         for answer in seen["host_keys"]
         if "stdout" in answer and not _read_host_keys(answer)
@@ -281,13 +281,13 @@ def _check_drop_box(wish: Result, seen: Result) -> list[Reason]:
         found.add(
             "DROP_USER_BAD",
             f"{user} is not a valid account name",
-            "set dsm_drop_user to lower-case letters, digits, - and _, for example kmsops-drop",
+            "use only lower-case letters, digits, - and _ in dsm_drop_user, for example kmsops-drop",
         )
     if _read_drop_box_home(seen) not in ("", path):
         found.add(
             "DROP_USER_TAKEN",
-            f"{user} is an existing account of another user (its home is {_read_drop_box_home(seen)}), "
-            "so this role neither restricts nor removes it",
+            f"the account {user} already exists for another purpose (its home directory is "
+            f"{_read_drop_box_home(seen)}), so this role will not restrict or remove it",
             "choose a separate account for the drop box (dsm_drop_user)",
         )
     if not _DIRECTORY.fullmatch(path) or f"{path}/".startswith(f"{store}/") or f"{store}/".startswith(f"{path}/"):
@@ -310,13 +310,13 @@ def _check_drop_box(wish: Result, seen: Result) -> list[Reason]:
         found.add(
             "SSHD_INCLUDES_NOTHING",
             "/etc/ssh/sshd_config does not include /etc/ssh/sshd_config.d/*.conf, or cannot be read",
-            "put `Include /etc/ssh/sshd_config.d/*.conf` as its first line, as in Debian",
+            "add `Include /etc/ssh/sshd_config.d/*.conf` as the first line, as on Debian",
         )
     if _has_failed(seen["sshd"]):
         found.add(
             "SSHD_BROKEN",
-            f"sshd does not understand its configuration: {seen['sshd'].get('stderr') or 'no response'}",
-            "fix it first (/usr/sbin/sshd -t shows the problem); until then sshd would not restart",
+            f"the sshd configuration is invalid: {seen['sshd'].get('stderr') or 'no response'}",
+            "correct the configuration first (/usr/sbin/sshd -t shows the problem); sshd cannot restart until then",
         )
     return found
 
@@ -357,14 +357,14 @@ def _check_calendars(timers: t.Sequence[Result], analyses: t.Sequence[Result]) -
         found.add(
             "TIMER_BAD_TIME",
             f"systemd does not accept these times: {', '.join(bad_times)}",
-            "write times as in man systemd.time, in UTC and without a time zone, for example '*-*-* 02:30:00' "
-            "(check them with systemd-analyze calendar)",
+            "use the format described in man systemd.time, in UTC and without a time zone, for example '*-*-* "
+            "02:30:00' (check with systemd-analyze calendar)",
         )
     if past:
         found.add(
             "TIMER_BAD_TIME",
-            f"these times never come, so their jobs would never run: {', '.join(past)}",
-            "write a time that repeats, for example '*-*-* 02:30:00' (systemd-analyze calendar shows the next one)",
+            f"these times will never occur, so their jobs would never run: {', '.join(past)}",
+            "use a recurring time, for example '*-*-* 02:30:00' (systemd-analyze calendar shows the next occurrence)",
         )
     return found
 
@@ -381,7 +381,7 @@ def _check_jobs(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
         found.add(
             "TIMER_TWICE",
             "a job has two timers",
-            "use one entry for each job; it can have several times, for example '*-*-* 02,14:30:00'",
+            "use one entry per job; an entry can specify several times, for example '*-*-* 02,14:30:00'",
         )
     if is_second_store and "ship" in jobs:
         found.add(
@@ -398,7 +398,7 @@ def _check_jobs(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
     if is_second_store and would_lose_ship_timer:
         found.add(
             "FIRST_STORE",
-            "this host pulls backups itself (kmsops-store-ship.timer), so it is a first store and not a second one",
+            "this host pulls backups itself (kmsops-store-ship.timer), so it is a first store, not a second store",
             "to repair it from the other store, set dsm_replicate_state to repaired; to make it a second store, "
             "remove its timers first (ship_backups with an empty dsm_store_timers)",
         )
@@ -428,8 +428,8 @@ def _check_wheelhouse(wish: Result, seen: Result) -> list[Reason]:
     lists = " ".join(f"-r {shlex.quote(name)}" for name in wish["lists"])
     return Reasons.of(
         "WHEELHOUSE_EMPTY",
-        f"{directory} on the controller has no wheel of {' and '.join(lacking)}",
-        "fill it on a host with internet access: pip download --require-hashes --only-binary :all: -d "
-        f"{shlex.quote(directory)} {lists} (lists of role backup_store), on a host with the Python, the architecture "
-        "and the operating system of the store",
+        f"{directory} on the controller has no wheel for {' and '.join(lacking)}",
+        "download the wheels on a host that has internet access and the same Python version, architecture and "
+        "operating system as the store: pip download --require-hashes --only-binary :all: -d "
+        f"{shlex.quote(directory)} {lists} (the requirements files are in the backup_store role)",
     )

@@ -28,12 +28,12 @@ PATH_VARIABLE = "__dsm_known_hosts"
 _USUAL_ARGUMENTS = "-C -o ControlMaster=auto -o ControlPersist=60s"
 #: An address that a node has reported may be any text.
 _PATTERN = re.compile(r"[\w.:%\[\]-]+", re.ASCII)
-_OF_ANY_JOB = "so a job gives passwords, config.yaml and join tokens to any machine that responds"
+_OF_ANY_JOB = "so jobs will send passwords, config.yaml and join tokens to any machine that responds"
 HOW_TO_GET_KEYS = (
-    f"run discover where people run playbooks, push {FILE} of the inventory to Git, and run awx_setup "
-    "(docs/options/awx.md)"
+    f"run discover on the machine where you normally run playbooks, push the inventory's {FILE} to Git, and run "
+    "awx_setup (docs/options/awx.md)"
 )
-UNCHECKED = f"Warning: SSH host keys are not checked in AWX, {_OF_ANY_JOB}. What to do: {HOW_TO_GET_KEYS}."
+UNCHECKED = f"Warning: SSH host keys are not checked in AWX, {_OF_ANY_JOB}. Fix: {HOW_TO_GET_KEYS}."
 
 
 class UpdatedKnownHosts(t.NamedTuple):
@@ -51,7 +51,7 @@ def update_known_hosts(
     lines, changes = host_keys.merge_host_keys(existing.splitlines() or [_HEADER], usable, accepted)
     told = [_describe_changed_key(change, path, accepted) for change in changes]
     if unknown := [host.name for host in usable if not host_keys.is_known_host(lines, host.pattern)]:
-        told.append(f"{path} has no SSH host key of {', '.join(unknown)}. Jobs in AWX need them.")
+        told.append(f"{path} has no SSH host key for {', '.join(unknown)}. AWX jobs require these keys.")
     if lines == existing.splitlines():
         return UpdatedKnownHosts(existing, told)
     return UpdatedKnownHosts("" if lines == [_HEADER] else "\n".join(lines) + "\n", told)
@@ -61,7 +61,8 @@ def _describe_changed_key(change: host_keys.HostKeyChange, path: str, accepted: 
     tokens = [*accepted, f"{host_keys.CHANGED}:{change.shown[0]}"]
     replace = format_command("discover", dsm_accept=",".join(tokens))
     return (
-        f"HOST_KEY_CHANGED: {change.message}, which {path} keeps. What to do: {change.remedy}. To replace it: {replace}"
+        f"HOST_KEY_CHANGED: {change.message}. {path} keeps the old key. Fix: {change.remedy}. To replace the key: "
+        f"{replace}"
     )
 
 
@@ -83,8 +84,8 @@ def build_host_key_variables(path: str, own_arguments: str = "") -> dict[str, t.
 def describe_missing_key_file(path: str) -> str:
     """Return what a job says whose project lacks the keys."""
     return (
-        f"Warning: the project has no file {path}, so this job knows no host. What to do: push that file to Git, and "
-        "run awx_setup."
+        f"Warning: {path} is missing from the project, so this job has no trusted host keys. Fix: push that file to "
+        "Git and run awx_setup."
     )
 
 
@@ -117,6 +118,7 @@ def explain_missing_host_keys(hosts: t.Sequence[str]) -> Reason:
     """Return the reason against a set-up whose jobs would refuse these hosts."""
     return Reason(
         "UNKNOWN_HOST",
-        f"{FILE} of the inventory has no SSH host key of {', '.join(hosts)}, so jobs do not connect there",
-        "run discover while they respond, or add their lines yourself. Then push that file, and run awx_setup again",
+        f"the inventory's {FILE} has no SSH host key for {', '.join(hosts)}, so jobs will not connect to these hosts",
+        "run discover while the hosts are reachable, or add their keys manually. Then push the file and rerun "
+        "awx_setup",
     )

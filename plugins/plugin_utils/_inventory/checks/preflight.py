@@ -56,16 +56,18 @@ def _check_software(given: Result, python: Result) -> t.Iterator[Reason]:
         if not any(complaint.why in reason["message"] for reason in given["reasons"]):
             yield Reason("HOST_UNREACHABLE", complaint.why, complaint.remedy)
     elif python.get("rc") != 0:
-        remedy = f"install Python {needed} or newer there, or set ansible_python_interpreter"
+        remedy = f"install Python {needed} or newer on the host, or set ansible_python_interpreter"
         yield Reason("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)
     elif not version:
-        remedy = "check that Ansible's user gets a shell there, and that ansible_python_interpreter names a Python"
+        remedy = (
+            "check that the Ansible user has a shell on the host and that ansible_python_interpreter points to Python"
+        )
         yield Reason("PYTHON_MISSING", f"{given['python']} did not print its version", remedy)
     elif is_older(version, needed):
         remedy = f"set ansible_python_interpreter to Python {needed} or newer"
         only_ansible_needs_it = not is_older(version, given["python_minimum"])
         if only_ansible_needs_it:
-            remedy += ", or run this with an ansible-core before 2.20"
+            remedy += ", or use an ansible-core version older than 2.20"
         yield Reason("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
 
 
@@ -81,16 +83,16 @@ def _check_target_host(given: Result, host: str) -> t.Iterator[Reason]:
     allowed = parse_item_list(given["allowed_hosts"])
     confirming = build_offer("add", dsm_confirm=name)
     if given["confirm_required"] and not confirm:
-        why = f"this changes {name} irreversibly and was not confirmed"
+        why = f"this run changes {name} irreversibly and has not been confirmed"
         yield Reason("CONFIRM_MISSING", why, confirming.text, offers=(confirming,))
     elif given["confirm_required"] and confirm not in (name, normalise_name(name), host, normalise_name(host)):
         elsewhere = build_offer("also add", dsm_dr_host=confirm)
-        why = f"the confirmation names {confirm}, but this host is {name}{'' if name == host else f' ({host})'}"
+        why = f"the confirmation is for {confirm}, but this host is {name}{'' if name == host else f' ({host})'}"
         remedy = f"check the target; to continue here, {confirming.text}; for {confirm}, {elsewhere.text}"
         yield Reason("CONFIRM_OTHER_HOST", why, remedy, offers=(confirming, elsewhere))
     if allowed and host not in allowed:
-        why = f"{host} is not declared for this task (declared: {', '.join(allowed)})"
-        remedy = "if this is the right host, add it to the inventory group of the hosts that this task is for"
+        why = f"{host} is not listed for this task (listed: {', '.join(allowed)})"
+        remedy = "if this is the right host, add it to this task's inventory group"
         yield Reason("HOST_NOT_DECLARED", why, remedy)
 
 
@@ -99,7 +101,7 @@ def _check_dsm_setup(given: Result, config: Result) -> t.Iterator[Reason]:
     oldest = given["dsm_minimum"]
     path = given["config_path"]
     if version and is_older(version, oldest):
-        why = f"DSM {version} is older than {oldest}: it does not support disaster recovery"
+        why = f"DSM {version} is older than {oldest} and does not support disaster recovery"
         yield Reason("DSM_TOO_OLD", why, f"upgrade DSM to {oldest} or newer first")
     if path and not config.get("exists"):
         yield Reason("CONFIG_MISSING", f"{path} does not exist", given["config_remedy"])
@@ -120,16 +122,16 @@ def _list_site_warnings(given: Result, host: str) -> t.Iterator[str]:
     datacenters = {node["datacenter"] for node in nodes if node.get("datacenter")}
     for who, datacenter in ((host, given["datacenter"]), ("the store", given["store_datacenter"])):
         if datacenter in datacenters:
-            yield f"{who} is in {datacenter}, like production: one disaster would hit both"
+            yield f"{who} is in {datacenter}, the same data centre as production, so one disaster would affect both"
     if 0 < len(nodes) < ENOUGH:
-        yield f"production has fewer than three nodes ({len(nodes)}): it cannot survive the loss of any"
+        yield f"production has fewer than three nodes ({len(nodes)}), so it cannot survive a node failure"
     if nodes and not datacenters:
-        yield "no node has a data centre label: without quorum, reads stop too"
+        yield "the nodes have no data centre labels, so reads will also stop if quorum is lost"
     elif nodes and len(datacenters) < ENOUGH:
         named = " and ".join(sorted(datacenters))
-        yield f"production is only in {named}: it needs three data centres to survive the loss of one"
+        yield f"production runs only in {named}, but needs three data centres to survive the loss of one"
     if 0 <= int(given["standby"]) < ENOUGH:
         yield (
-            "a restored cluster needs three nodes to survive the loss of one, but DR and spare nodes "
-            f"add up to {given['standby']}. Add hosts to dsm_spare_nodes"
+            "a restored cluster needs three nodes to survive a node failure, but the number of DR and spare nodes is "
+            f"{given['standby']}. Add hosts to dsm_spare_nodes"
         )

@@ -29,12 +29,12 @@ from ..._shipping.ship_plan import read_source_location
 #: The variables that :func:`check_recovery_backup_settings` and :func:`check_recovery_destination` read
 VARIABLES = (BACKUP, AUDIT_BACKUP, SOURCES, "dsm_backup", "dsm_backup_exclude")
 _COMPLETE = (
-    f"complete {BACKUP} in the inventory, with schedule, destination and password: a restored cluster inherits none "
-    "of them (docs/inventory.md has an example)"
+    f"set the schedule, destination and password in {BACKUP} in the inventory, because a restored cluster does not "
+    "inherit them (see docs/inventory.md for an example)"
 )
 _OWN_PLACE = (
-    f"set {BACKUP} and {SOURCES} to a directory of their own, on a host that outlives production, such as the store "
-    "(docs/inventory.md has an example)"
+    f"point {BACKUP} and {SOURCES} to a separate directory on a host that would survive the loss of production, such "
+    "as the backup store (see docs/inventory.md for an example)"
 )
 
 
@@ -97,7 +97,7 @@ def check_recovery_backup_settings(given: Known, production: t.Iterable[Known] =
     if not given.get(name):
         return Reasons.of("TEMPLATE_MISSING", f"{BACKUP} is missing", _COMPLETE)
     if not _has_destination(given[name]):
-        return Reasons.of("BACKUP_NOT_CONFIGURED", f"{subject} names no destination", _COMPLETE)
+        return Reasons.of("BACKUP_NOT_CONFIGURED", f"{subject} specifies no destination", _COMPLETE)
     reasons = backup_config_rules.check_backup_blocks(blocks)
     if not backup_config_rules.list_codes_to_accept(given.get("dsm_backup_exclude"), production):
         reasons += backup_config_rules.check_audit_directory(blocks)
@@ -128,7 +128,9 @@ def _check_keys_and_types(name: str, value: t.Any) -> list[Reason]:
 def _check_buckets(recovery: t.Iterable[Known]) -> t.Iterator[Reason]:
     for bucket in (source["bucket"] for source in recovery if isinstance(source.get("bucket"), t.Mapping)):
         if wrong := "; ".join(bucket_settings.check_bucket_settings(bucket)):
-            yield Reason("BUCKET_INVALID", f"a bucket in {SOURCES}: {wrong}", "write it as in docs/options/buckets.md")
+            yield Reason(
+                "BUCKET_INVALID", f"a bucket in {SOURCES}: {wrong}", "use the format shown in docs/options/buckets.md"
+            )
 
 
 def _build_config_section(option: t.Any) -> dict[str, t.Any] | None:
@@ -151,7 +153,7 @@ def _reword_for_inventory(reason: Reason, subject: str) -> Reason:
             return replace(reason, message=f"{subject} lacks {keys} below scp", remedy=_COMPLETE)
         return replace(reason, message=f"{AUDIT_BACKUP} lacks {keys} below scp")
     remedy = reason.remedy.replace("dsm_audit_backup", "audit_backup").replace("audit_backup", AUDIT_BACKUP)
-    return replace(reason, message=f"{subject} cannot be used as it is: {reason.message}", remedy=remedy)
+    return replace(reason, message=f"{subject} cannot be used: {reason.message}", remedy=remedy)
 
 
 # -- what puts the backups at risk -------------------------------------------------------------------------------------
@@ -163,16 +165,19 @@ def check_recovery_destination(given: Known, places: DeliveryPlaces) -> list[Rea
     destination = read_scp_destination(given.get(BACKUP) or given.get("dsm_backup"))
     reasons = Reasons()
     if why := _describe_shared_destination(given, recovery, places):
-        reasons.add("DIRECTORY_REUSED", f"a restored cluster has no place of its own for backups: {why}", _OWN_PLACE)
+        reasons.add("DIRECTORY_REUSED", f"a restored cluster has no backup destination of its own: {why}", _OWN_PLACE)
     elif destination and _is_lost_with_production(destination, given, places):
         server = destination["server_ip"]
-        message = f"a restored cluster would deliver its backups to the delivery host of production: {server}"
+        message = f"a restored cluster would deliver its backups to production's delivery host, and {server}"
         remedy = f"{_OWN_PLACE}. If that host is in another region, set its dsm_datacenter"
-        reasons.add("SAME_DATACENTER", f"{message} may be lost with it", remedy)
+        reasons.add("SAME_DATACENTER", f"{message} may be lost along with production", remedy)
     if recovery and given.get(BACKUP) and not _is_covered(given[BACKUP], recovery, places):
         where = f"{destination['server_ip']}:{destination['path']}" if destination else "its bucket"
-        message = f"the store would not find the backups of a restored cluster: no entry of {SOURCES} covers {where}"
-        remedy = f"let a path in {SOURCES} match each backup there. A source without an address is on the store"
+        message = f"the store would not find a restored cluster's backups, because no entry in {SOURCES} covers {where}"
+        remedy = (
+            f"set a path in {SOURCES} that matches each backup in that location. A source without an address "
+            "refers to the store itself"
+        )
         reasons.add("SOURCE_MISSING", message, remedy)
     return [replace(reason, hard=False) for reason in reasons]
 
@@ -183,8 +188,9 @@ def list_second_store_notes(given: Known, store: DestinationHost) -> list[str]:
     if not server or store.is_called(server):
         return []
     note = (
-        f"This run uses the second store, but the recovery is to deliver its backups to {server}. If that host is "
-        f"lost, it makes none: point {BACKUP} and {SOURCES} to {store.called[0]}. Clients need not wait for that."
+        f"This run uses the second store, but the restored cluster will deliver its backups to {server}. If that host "
+        f"is lost, backups will fail: point {BACKUP} and {SOURCES} to {store.called[0]}. This does not need to delay "
+        "client redirection."
     )
     return [note]
 
@@ -193,14 +199,14 @@ def _describe_shared_destination(given: Known, recovery: t.Iterable[Known], plac
     """Return how it shows that both clusters would deliver to one place, or an empty text."""
     own, production = given.get(BACKUP), given.get("dsm_backup")
     if not own:
-        return f"{BACKUP} is not set, so it would deliver where production does"
+        return f"{BACKUP} is not set, so it would use production's destination"
     scp = read_scp_destination(own)
     is_read_as_production = bool(scp) and any(_covers(source, scp, places) for source in places.production)
     if is_read_as_production or _is_same_destination(own, production, places):
-        return f"{BACKUP} has the destination of production"
+        return f"{BACKUP} specifies the same destination as production"
     used = {read_source_location(source) for source in places.production}
     shared = [str(source["path"]) for source in recovery if read_source_location(source) in used]
-    return f"{SOURCES} has the source of production, {', '.join(shared)}" if shared else ""
+    return f"{SOURCES} includes production's source, {', '.join(shared)}" if shared else ""
 
 
 def _is_same_destination(first: t.Any, second: t.Any, places: DeliveryPlaces) -> bool:
@@ -282,6 +288,8 @@ def check_source_patterns(backup: t.Any, its_sources: t.Iterable[Known]) -> list
         else:
             is_whole = bool(scp) and [] in _list_pattern_remainders(scp["path"], path)
         if is_whole:
-            message = f"the source {path} names a directory, so everything in it would count as one backup"
-            reasons.add("BAD_SOURCE", message, "end its path with /*, so that each backup is a match", hard=False)
+            message = f"the source {path} is a directory, so its entire contents would count as one backup"
+            reasons.add(
+                "BAD_SOURCE", message, "end the path with /* so that each backup is matched separately", hard=False
+            )
     return reasons

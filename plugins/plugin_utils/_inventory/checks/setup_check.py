@@ -60,8 +60,10 @@ def _check_host_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterat
     files = [name for name in known if name.endswith(("_metrics", "_output")) and isinstance(known[name], str)]
     for path, several in group_by_key((known[name].strip(), name) for name in files).items():
         if path and len(several) > 1:
-            message = f"{' and '.join(several)} name the same file, {path}, and each job replaces what the other wrote"
-            yield Reason("FILE_SHARED", message, "give each of them a file of its own")
+            message = (
+                f"{' and '.join(several)} point to the same file, {path}, so the jobs overwrite each other's output"
+            )
+            yield Reason("FILE_SHARED", message, "use a separate file for each variable")
     for name, why in broken.items():
         yield unreadable_variables.build_unreadable_reason(name, why)
 
@@ -73,9 +75,9 @@ def check_spare_count(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> lis
         return []
     return Reasons.of(
         "TOO_FEW_SPARES",
-        f"dsm_dr_nodes and dsm_spare_nodes have {format_count(number, 'node')} together, but a restored cluster "
-        "needs three to survive the loss of one",
-        f"add {format_count(3 - number, 'empty node')} with the same DSM release to dsm_spare_nodes",
+        f"dsm_dr_nodes and dsm_spare_nodes contain only {format_count(number, 'node')} in total, but a restored "
+        "cluster needs three to survive a node failure",
+        f"add {format_count(3 - number, 'empty node')} with the same DSM version to dsm_spare_nodes",
         hard=False,
     )
 
@@ -91,7 +93,8 @@ def check_duplicate_hosts(identities: t.Mapping[str, t.Iterable[str]]) -> list[R
         Reason(
             "HOSTS_ALIKE",
             f"{' and '.join(hosts)} are both known as {spelling}",
-            "correct ansible_host, dsm_address, dsm_serial or dsm_node_name of one of them, or remove it",
+            "correct ansible_host, dsm_address, dsm_serial or dsm_node_name for one of these hosts, or remove that "
+            "host",
         )
         for spelling, hosts in found.items()
         if len(hosts) > 1
@@ -128,15 +131,15 @@ def check_host_results(host: str, seen: Known, config_path: str, needs_config: b
     if needs_config and not has_its_own_config and "stat" in config and not config["stat"]["exists"]:
         reasons.add(
             "CONFIG_MISSING",
-            f"{host}: {config_path} is missing, which rehearse and fail_over need",
+            f"{host}: {config_path} is missing, but rehearse and fail_over require it",
             f"copy it from production with {format_prepare_command(host)}",
             hard=False,
         )
     if "stat" in authority and not authority["stat"]["exists"]:
         reasons.add(
             "CA_MISSING",
-            f"{host}: the file that dsm_node_api_ca names is missing",
-            "copy it there, or remove dsm_node_api_ca: then the nodes get the contents of dsm_api_ca",
+            f"{host}: the file specified in dsm_node_api_ca is missing",
+            "copy the file to the host, or remove dsm_node_api_ca so that the nodes use the contents of dsm_api_ca",
         )
     return reasons + _check_membership(host, cluster)
 
@@ -146,7 +149,7 @@ def _check_membership(host: str, cluster: Known) -> list[Reason]:
     reasons = Reasons()
     failure = cluster.get("kubectl_failure")
     if failure and failure["quorum"]:
-        message = f"{host}: DSM works, but kubectl fails: {failure['message'].rstrip('.')}"
+        message = f"{host}: DSM is operational, but kubectl is failing: {failure['message'].rstrip('.')}"
         reasons.add("MEMBERSHIP_UNKNOWN", message, f"check dsm_kubeconfig. {failure['remedy'].rstrip('.')}")
     elif cluster.get("membership") == "unknown":
         reasons.add(
@@ -157,7 +160,7 @@ def _check_membership(host: str, cluster: Known) -> list[Reason]:
     elif cluster.get("membership") == "member" and not (cluster.get("cluster") or {}).get("nodes"):
         reasons.add(
             "MEMBERSHIP_UNKNOWN",
-            f"{host}: DSM responds there, and kubectl does not list its nodes",
+            f"{host}: DSM is responding, but kubectl does not list any nodes",
             "start its control plane, or correct dsm_kubeconfig",
         )
     answer = ((cluster.get("cluster") or {}).get("health") or {}).get("plain") or {}
@@ -165,8 +168,8 @@ def _check_membership(host: str, cluster: Known) -> list[Reason]:
         reasons.add(
             "API_CERTIFICATE",
             f"{host}: {str(answer.get('why')).rstrip('.')}",
-            "set dsm_api_ca to a file on the controller with the CA of the certificate of the API, and "
-            "dsm_service_name to a name in it",
+            "set dsm_api_ca to a file on the controller that contains the API certificate's CA, and set "
+            "dsm_service_name to a name in the API certificate",
         )
     return reasons
 
@@ -210,8 +213,8 @@ def check_dsm_release(host: str, version: str, production: str) -> list[Reason]:
     return Reasons.of(
         "VERSION",
         f"{host}: it runs DSM {version}, but production runs {production}, so it can neither join production nor "
-        "decrypt its new backups",
-        "install the release of production on it, and prepare it again if it is a DR node",
+        "decrypt new backups",
+        "install production's DSM version on the host; if it is a DR node, prepare it again",
     )
 
 
@@ -244,7 +247,7 @@ def check_production_cluster(shown: t.Iterable[Known]) -> list[Reason]:
     version = str(fullest.get("version") or "")
     if versions.is_unsupported_release(version):
         oldest = ".".join(map(str, versions.OLDEST))
-        message = f"production runs DSM {version}, and disaster recovery on other nodes needs {oldest} or newer"
+        message = f"production runs DSM {version}, but disaster recovery on other nodes requires {oldest} or newer"
         reasons.append(Reason("DSM_TOO_OLD", message, "upgrade DSM first"))
     return reasons
 
@@ -257,7 +260,7 @@ def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.
     """
     if "Software" not in modes:
         return []
-    without = "production runs without SGX, where a backup can only be decrypted with its Kubernetes secrets, and"
+    without = "production runs without SGX, so its Kubernetes secrets are required to decrypt a backup, but"
     reasons = Reasons()
     if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
         remedy = "encrypt them and set dsm_secrets_bundle (docs/options/without-sgx.md), then store them"
@@ -266,7 +269,7 @@ def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.
         )
         reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", remedy, hard=False)
     if steps and "{secrets}" not in str(steps):
-        remedy = "use {secrets} in dsm_restore_steps, where the vendor's procedure puts them back"
+        remedy = "use {secrets} in dsm_restore_steps, at the point where the vendor's procedure restores them"
         reasons.add("SECRETS_NOT_RESTORED", f"{without} no restore step uses them", remedy, hard=False)
     return reasons
 
@@ -276,8 +279,9 @@ def check_recovery_directories(store: str, looked: t.Iterable[Known]) -> list[Re
     return [
         Reason(
             "SOURCE_UNREADABLE",
-            f"{store}: {result['__setup_check_directory']} is missing, to which a restored cluster would deliver",
-            f"create it with the account that dsm_recovery_backup names: {format_command('create_recovery_account')}",
+            f"{store}: {result['__setup_check_directory']}, the backup destination for a restored cluster, is missing",
+            "create the directory and the account specified in dsm_recovery_backup: "
+            f"{format_command('create_recovery_account')}",
             hard=False,
         )
         for result in looked
@@ -312,10 +316,10 @@ def check_audit_log_separation(sources: t.Sequence[Known], given: Known, configs
         return []
     return Reasons.of(
         "AUDIT_LOG_IN_BACKUPS",
-        f"backups of the database and of the audit log are both delivered to {', '.join(dict.fromkeys(shared))}, so "
-        "that a recovery could restore one that has no keys",
-        "give the audit log a directory of its own (dsm_audit_backup, then configure_backup), or name its files in "
-        "dsm_backup_exclude",
+        f"database backups and audit log backups are both delivered to {', '.join(dict.fromkeys(shared))}, so a "
+        "failover could restore a backup that contains no keys",
+        "use a separate directory for the audit log (set dsm_audit_backup, then run configure_backup), or list its "
+        "files in dsm_backup_exclude",
     )
 
 
@@ -329,7 +333,9 @@ def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.It
     for bucket in (source["bucket"] for source in sources if source.get("bucket")):
         if not isinstance(bucket, t.Mapping):
             reasons.add(
-                "BUCKET_INVALID", "bucket of a source is no dictionary", "write it as in docs/options/buckets.md"
+                "BUCKET_INVALID",
+                "the bucket setting of a backup source is not a dictionary",
+                "use the format shown in docs/options/buckets.md",
             )
             continue
         name, wrong = (
@@ -339,9 +345,9 @@ def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.It
         its = credentials.get(bucket.get("name")) if isinstance(credentials, t.Mapping) and not wrong else None
         lacking = [] if bucket.get("credentials_file") else bucket_settings.list_missing_credentials(bucket, its)
         if wrong:
-            reasons.add("BUCKET_INVALID", f"bucket {name}: {wrong}", "write it as in docs/options/buckets.md")
+            reasons.add("BUCKET_INVALID", f"bucket {name}: {wrong}", "use the format shown in docs/options/buckets.md")
         elif lacking:
-            remedy = f"add credentials that can only read to dsm_bucket_credentials, below {bucket['name']}"
+            remedy = f"add read-only credentials to dsm_bucket_credentials, under {bucket['name']}"
             reasons.add("BUCKET_CREDENTIALS", f"bucket {name} has no {' and no '.join(lacking)}", remedy)
     return reasons or [reason for listing in listings for reason in _check_bucket_listing(listing)]
 
@@ -352,11 +358,16 @@ def _check_bucket_listing(listing: Known) -> t.Iterator[Reason]:
         # The first shipment installs the packages.
         yield Reason(code, _read_error_line(listing), str(listing.get("remedy")).rstrip("."), hard=code != "NO_RCLONE")
     elif listing.get("rc"):
-        what = f"the Python of the store has not listed a bucket: {_read_error_line(listing)}"
-        yield Reason("NO_RCLONE", what, f"this installs it: {format_command('ship_backups')}", hard=False)
+        what = f"the store's Python environment could not list a bucket: {_read_error_line(listing)}"
+        yield Reason(
+            "NO_RCLONE", what, f"to install the environment, run: {format_command('ship_backups')}", hard=False
+        )
     for note in listing.get("notes") or ():
         code, _colon, text = str(note).partition(": ")
-        usual = f"correct it in the bucket, exclude its name with dsm_backup_exclude, or let shipments accept {code}"
+        usual = (
+            f"correct the entry in the bucket, exclude it with dsm_backup_exclude, or override {code} when "
+            "shipping backups"
+        )
         yield Reason(code, text, merged_backups.REMEDY if code == "STRAY_FILE" else usual, hard=False)
 
 
@@ -364,7 +375,7 @@ def check_empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Know
     """Find sources of production in a bucket whose path matches nothing. Those of a recovery are empty until then."""
     places = {read_source_location(source) for source in production}
     listed = [at_source for listing in listings for at_source in listing.get("at_sources") or ()]
-    remedy = "check the path against the keys in the bucket, and whether the backup job of DSM has run"
+    remedy = "compare the path with the object keys in the bucket, and check that DSM's backup job has run"
     return [
         Reason("SOURCE_EMPTY", f"no backup was found at {one['place']}{one['path']}", remedy, hard=False)
         for one in listed
@@ -397,8 +408,9 @@ def check_execution_environment(given: Known) -> list[Reason]:
     listed = ", ".join(here)
     return Reasons.of(
         "CONTROL_HOST_MISSING",
-        f"localhost is an execution environment, which ends with the job, and these variables lead to it: {listed}",
-        "set dsm_control_host to a host that stays, for example the store",
+        "localhost is an execution environment, which is discarded after each job, but these variables point to it: "
+        f"{listed}",
+        "set dsm_control_host to a permanent host, such as the backup store",
         hard=False,
     )
 
@@ -417,8 +429,8 @@ def check_datacenters(production: t.Collection[str], standing_by: t.Mapping[str,
     ] + [
         Reason(
             "SAME_DATACENTER",
-            f"{', '.join(hosts)} and nodes of production are in the same data centre, {place}: one disaster would hit "
-            "all of them",
+            f"production is in the same data centre ({place}) as {', '.join(hosts)}, so one disaster would affect all "
+            "of them",
             "keep DR nodes, spare nodes and the store in another data centre, or correct dsm_datacenter",
             hard=False,
         )
@@ -464,25 +476,27 @@ def check_canary_app(api_key: bool, asked: Known) -> list[Reason]:
     :param asked: result of module ``canary`` in check mode
     """
     if not api_key:
-        message = "dsm_api_key is not set, which a rehearsal needs. Set it before the DR node is prepared"
+        message = "dsm_api_key is not set, but rehearsals require it. Set it before you prepare the DR node"
         return [Reason("API_KEY_MISSING", message, canary_app.HOW, hard=False)]
     if asked.get("error_code") in _NOT_REACHED:
         remedy = (
-            "check that DSM runs, and that its port is open to dsm_api_host, by default the controller. Behind a jump "
-            "host, set dsm_api_host to a host that reaches the nodes, such as the store"
+            "check that DSM is running and that its port is open to dsm_api_host (by default, the controller). If you "
+            "use a jump host, set dsm_api_host to a host that can reach the nodes, such as the backup store"
         )
-        return Reasons.of(asked["error_code"], f"the API was not reached: {_read_error_line(asked)}", remedy)
+        return Reasons.of(asked["error_code"], f"cannot reach the API: {_read_error_line(asked)}", remedy)
     if asked.get("failed") or asked.get("error_code"):
         code = str(asked.get("error_code") or "CANARY_NOT_WRITTEN")
         return Reasons.of(
             code,
-            f"the app of dsm_api_key: {_read_error_line(asked)}",
+            f"the app for dsm_api_key: {_read_error_line(asked)}",
             f"{asked.get('remedy') or ''} Or {canary_app.HOW}".strip(),
         )
     lacking = asked.get("lacking_permissions") or []
     if lacking:
         return Reasons.of(
-            "APP_PERMISSIONS", f"the app of dsm_api_key lacks {', '.join(lacking)} in its default group", canary_app.HOW
+            "APP_PERMISSIONS",
+            f"the app for dsm_api_key lacks {', '.join(lacking)} in its default group",
+            canary_app.HOW,
         )
     return []
 

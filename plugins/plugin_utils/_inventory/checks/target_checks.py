@@ -19,16 +19,17 @@ from ....module_utils._base.reasons import Reason, Reasons
 Groups = t.Mapping[str, t.Sequence[str]]
 
 _MEANING = {
-    "dsm_backup_source": "set dsm_backup.scp to where DSM delivers, or the variable to {path: /var/backups/dsm/*}",
-    "dsm_datacenter": "set it to the name of the data centre in which the host is",
-    "dsm_address": "set it to the address of the node in the cluster's network; it identifies the node when it is "
-    "wiped",
+    "dsm_backup_source": (
+        "set dsm_backup.scp to DSM's backup destination, or set the variable itself to {path: /var/backups/dsm/*}"
+    ),
+    "dsm_datacenter": "set it to the name of the host's data centre",
+    "dsm_address": "set it to the node's address on the cluster network, which identifies the node for a wipe",
 }
-_SCP_KEYS = {"username": "the account of DSM on the delivery host", "path": "the directory to which DSM delivers"}
+_SCP_KEYS = {"username": "DSM's account on the delivery host", "path": ("the directory that DSM delivers backups to")}
 _HOSTS = {
-    "dsm_nodes": "the nodes of production",
+    "dsm_nodes": "the production nodes",
     "dsm_dr_nodes": "your DR node",
-    "dsm_backup_sources": "the host that receives the backups of DSM",
+    "dsm_backup_sources": "the host that receives DSM's backups",
     "dsm_store": "your backup store",
 }
 _PLAIN_HOST = re.compile(r"^[A-Za-z0-9_.-]+\Z")
@@ -66,7 +67,9 @@ def check_inventory(
     is_plain_name = bool(_PLAIN_HOST.match(host))
     is_in_inventory = host in groups.get("all", ()) or host in groups
     if is_plain_name and not is_in_inventory:
-        found.add("HOST_UNKNOWN", f"the inventory has no host {host}", "write dsm_dr_host as the inventory spells it")
+        found.add(
+            "HOST_UNKNOWN", f"the inventory has no host {host}", "set dsm_dr_host to the host's exact inventory name"
+        )
     found += _check_group_overlap(groups, production, list(set_aside), identities or {})
 
     wanted = _expand_groups(groups, runs_on)
@@ -77,14 +80,14 @@ def check_inventory(
         found.add(
             "HOST_UNKNOWN",
             f"the inventory has no host {', '.join(unknown)}, so nothing would be done",
-            "write the name as the inventory has it, or add the host",
+            "use the exact inventory name, or add the host",
         )
     elif limit_excludes_all:
         found.add(
             "HOST_NOT_IN_LIMIT",
             f"--limit {limit} excludes {', '.join(sorted(wanted)[:5])}, so nothing would be done",
-            "if the limit is for other plays of yours, leave this playbook out with --skip-tags. Otherwise omit "
-            "--limit; name the DR node with -e dsm_dr_host=NAME",
+            "if the limit is meant for your other plays, exclude this playbook with --skip-tags. Otherwise, omit "
+            "--limit and select the DR node with -e dsm_dr_host=NAME",
         )
     patterns_match_nothing = matched is not None and set(matched).isdisjoint(in_play)
     is_unexplained = not found
@@ -92,7 +95,7 @@ def check_inventory(
         found.add(
             "HOST_UNKNOWN",
             f"no host matches {', '.join(runs_on)}, so nothing would be done",
-            "write the name as the inventory has it, or add the host",
+            "use the exact inventory name, or add the host",
         )
     return found + _check_required_variables(groups, variables or {}, hostvars or {})
 
@@ -127,8 +130,10 @@ def _check_empty_groups(groups: Groups, empty: t.Sequence[str]) -> list[Reason]:
         if any(group not in groups for group in empty):
             remedy += ". If your groups have other names, set variables such as dsm_store_group"
     else:
-        remedy = "add -i with your inventory, or write one: ansible-playbook -i NODE, kmsops.fortanix_dsm.discover"
-    message = f"the inventory has no host in {', '.join(empty)}, so nothing would be done there"
+        remedy = (
+            "specify your inventory with -i, or generate one: ansible-playbook -i NODE, kmsops.fortanix_dsm.discover"
+        )
+    message = f"the inventory has no host in {', '.join(empty)}, so the tasks for these hosts would be skipped"
     return Reasons.of("GROUP_EMPTY", message, remedy)
 
 
@@ -144,7 +149,7 @@ def _check_required_variables(
             found.add(
                 "VARIABLE_MISSING",
                 f"{', '.join(without)} {'has' if len(without) == 1 else 'have'} no {variable}",
-                _MEANING.get(variable, "see the README of the role for its meaning"),
+                _MEANING.get(variable, "see the role's README for a description of this variable"),
             )
     return found
 
@@ -216,9 +221,9 @@ def check_hosts_in_commands(
         if named and host not in named:
             found.add(
                 "COMMAND_NAMES_OTHER_HOST",
-                f"{variable} names {', '.join(named)}, but this run is for {host}",
-                f"write {{{{ inventory_hostname }}}} or {{{{ dsm_address }}}} in {variable} instead of the fixed "
-                "name; accept this if the command is right for this host, too",
+                f"{variable} refers to {', '.join(named)}, but this run is for {host}",
+                f"use {{{{ inventory_hostname }}}} or {{{{ dsm_address }}}} in {variable} instead of the fixed name. "
+                "If the command is also correct for this host, override this check",
                 hard=False,
             )
     return found

@@ -21,7 +21,7 @@ from ....module_utils._lifecycle.survey.workloads import Workloads
 Data = t.Mapping[str, t.Any]
 
 SCHEMA = 1
-EXPECTED, DIFFERS, UNKNOWN = "as expected", "differs", "cannot be known by reading"
+EXPECTED, DIFFERS, UNKNOWN = "as expected", "differs", "not verified"
 #: Signs that a ``config.yaml`` is that of DSM, in its keys and in its path
 _KEY_OF_DSM = re.compile(r"(?i)^(backup|auditBackup)$|sdkms|keepalived|attestation")
 _PATH_OF_DSM = re.compile(r"(?i)dsm|sdkms|fortanix|^/(root|home/[^/]+)/config\.ya?ml$")

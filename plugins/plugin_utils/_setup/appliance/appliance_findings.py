@@ -17,7 +17,7 @@ from ....module_utils._cluster.parsers import pod_roles
 from ....module_utils._lifecycle.survey import vendor_help
 from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, ApplianceAnswers, ApplianceFinding
 
-NO_MEMBER, NO_EMPTY_NODE = "no member of a cluster has answered", "no node without a cluster has answered"
+NO_MEMBER, NO_EMPTY_NODE = "no cluster member responded", "no empty node responded"
 _NODETOOL_KEYS = ("database_container", "nodetool", "nodetool_login")
 
 
@@ -62,7 +62,7 @@ def _check_state_paths(answers: ApplianceAnswers) -> ApplianceFinding:
     found = sorted({path for member in answers.members for path in member["data"]["etcd"]})
     if not found:
         return ApplianceFinding(
-            "state_paths", UNKNOWN, "the files of etcd were not found" if answers.members else NO_MEMBER
+            "state_paths", UNKNOWN, "the etcd files were not found" if answers.members else NO_MEMBER
         )
     if any(is_inside(path, paths) for path in found):
         return ApplianceFinding("state_paths", EXPECTED, f"etcd is in {', '.join(found)}")
@@ -75,7 +75,7 @@ def _check_database_path(answers: ApplianceAnswers) -> ApplianceFinding:
     pods = workloads.select_pods(DATABASE, answers.recognised) if workloads else []
     mounted = sorted({path for pod in pods for path in workloads.host_paths(pod)}) if workloads else []
     if not found:
-        seen = f"its commit log was not found; its pod uses {', '.join(mounted) or 'no directory of the node'}"
+        seen = f"the commit log was not found; the database pod uses {', '.join(mounted) or 'no directory on the node'}"
         return ApplianceFinding("database_path", UNKNOWN, seen if answers.members else NO_MEMBER)
     # What no pod uses may be a copy that somebody has made.
     used = [path for path in found if is_inside(path, mounted)] or found
@@ -96,13 +96,13 @@ def _check_pods(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
         )
         return
     namespaces = sorted({pod.namespace for pod in workloads.select_pods(DATABASE, found._replace(namespace=""))})
-    seen = f"pods like those of the database are in {' and '.join(namespaces) or 'no namespace'}"
+    seen = f"the database pods appear to be in {' and '.join(namespaces) or 'no namespace'}"
     yield _compare_setting(answers, "namespace", found.namespace, seen)
     for key, role, what in (("database_pods", DATABASE, "the database"), ("backend_label", BACKEND, "the back end")):
         pods = workloads.select_pods(role, found)
         if pods:
             yield _compare_setting(
-                answers, key, getattr(found, key), f"{what} seems to be pods named like {pods[0].name}"
+                answers, key, getattr(found, key), f"{what} appears to run in pods such as {pods[0].name}"
             )
         else:
             yield ApplianceFinding(
@@ -117,7 +117,9 @@ def _check_nodetool(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
         yield from (ApplianceFinding(key, UNKNOWN, seen) for key in _NODETOOL_KEYS)
     elif attempts[-1]["rc"] == 0:
         working = attempts[-1]
-        container = f"container {working['database_container']}" if working["database_container"] else "its default one"
+        container = (
+            f"container {working['database_container']}" if working["database_container"] else ("the default container")
+        )
         works = {
             "database_container": f"nodetool works in {container}",
             "nodetool": f"nodetool works as {' '.join(working['nodetool'])}",
@@ -125,9 +127,7 @@ def _check_nodetool(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
         }
         yield from (_compare_setting(answers, key, working[key], works[key]) for key in _NODETOOL_KEYS)
     elif "kubectl exec" in answers.member.get("timed_out", ()):
-        yield from (
-            ApplianceFinding(key, UNKNOWN, "a command in the database pod has timed out") for key in _NODETOOL_KEYS
-        )
+        yield from (ApplianceFinding(key, UNKNOWN, "a command in the database pod timed out") for key in _NODETOOL_KEYS)
     else:
         yield from _diagnose_nodetool(answers, attempts)
 
@@ -146,14 +146,16 @@ def _diagnose_nodetool(
         None,
     )
     if asked is None:
-        yield ApplianceFinding("nodetool", DIFFERS, f"it works in no container: {errors[0]}")
+        yield ApplianceFinding("nodetool", DIFFERS, f"nodetool does not work in any container: {errors[0]}")
         yield from (
             ApplianceFinding(key, UNKNOWN, "nodetool does not work") for key in ("database_container", "nodetool_login")
         )
         return
-    yield from (_compare_setting(answers, key, asked[key], "nodetool starts there") for key in _NODETOOL_KEYS[:2])
+    yield from (
+        _compare_setting(answers, key, asked[key], "nodetool starts with this setting") for key in _NODETOOL_KEYS[:2]
+    )
     yield ApplianceFinding(
-        "nodetool_login", DIFFERS, "nodetool needs a login that was not found; ask the vendor for it"
+        "nodetool_login", DIFFERS, "nodetool requires credentials, which were not found; ask the vendor for them"
     )
 
 
@@ -162,17 +164,19 @@ def _check_api_port(answers: ApplianceAnswers) -> ApplianceFinding:
     if not tried:
         return ApplianceFinding("api_port", UNKNOWN, NO_MEMBER)
     if any(f"port {port}" in answers.member.get("timed_out", ()) for port in tried):
-        return ApplianceFinding("api_port", UNKNOWN, "the request to the API has timed out")
+        return ApplianceFinding("api_port", UNKNOWN, "the API request timed out")
     if answers.api_port is None:
-        return ApplianceFinding("api_port", DIFFERS, f"no API answers on the ports {', '.join(tried)}")
-    return _compare_setting(answers, "api_port", answers.api_port, f"the API answers on port {answers.api_port}")
+        return ApplianceFinding(
+            "api_port", DIFFERS, f"the API is not responding on any of these ports: {', '.join(tried)}"
+        )
+    return _compare_setting(answers, "api_port", answers.api_port, f"the API responds on port {answers.api_port}")
 
 
 def _check_service_port(answers: ApplianceAnswers) -> ApplianceFinding:
     service = answers.member.get("service") or {}
     if not service.get("port"):
-        return ApplianceFinding("service_port", UNKNOWN, "the members do not reach the service name")
-    seen = f"{service['name']} answers on port {service['port']}"
+        return ApplianceFinding("service_port", UNKNOWN, "the members cannot reach the service name")
+    seen = f"{service['name']} responds on port {service['port']}"
     if service["port"] == (answers.settings.service_port or answers.api_port):
         return ApplianceFinding("service_port", EXPECTED, seen)
     return ApplianceFinding("service_port", DIFFERS, seen, service["port"])
@@ -185,13 +189,15 @@ def _check_command_arguments(answers: ApplianceAnswers, command: str) -> Applian
     key = f"{command}_args"
     text = answers.help(command)
     if not vendor_help.parse_usage(command, text):
-        return ApplianceFinding(key, UNKNOWN, "its help shows no usage" if answers.empty else NO_EMPTY_NODE)
+        return ApplianceFinding(
+            key, UNKNOWN, "the command's help text has no usage line" if answers.empty else NO_EMPTY_NODE
+        )
     given = getattr(answers.settings, key)
     lacking = vendor_help.list_missing_options(command, text, given)
     if not lacking:
-        return ApplianceFinding(key, EXPECTED, "its help requires nothing else")
+        return ApplianceFinding(key, EXPECTED, "the help text lists no other required options")
     words = [option.word for option in lacking]
-    seen = f"by its help, {command} needs {', '.join(map(str, lacking))}"
+    seen = f"according to its help text, {command} requires {', '.join(map(str, lacking))}"
     return ApplianceFinding(key, DIFFERS, seen, [*given, *words] if all(words) else None)
 
 
@@ -200,8 +206,8 @@ def _check_remove_dead_args(answers: ApplianceAnswers) -> ApplianceFinding:
     text = answers.help("remove")
     given = [*answers.settings.remove_args, *answers.settings.remove_dead_args]
     if not vendor_help.mentions_option(text, "--force"):
-        return ApplianceFinding(key, UNKNOWN, "no help mentions --force")
-    seen = "the help of remove mentions --force"
+        return ApplianceFinding(key, UNKNOWN, "no help text mentions --force")
+    seen = "the help text for remove mentions --force"
     if "--force" in given or answers.settings.remove_dead_args:
         return ApplianceFinding(key, EXPECTED, seen)
     return ApplianceFinding(key, DIFFERS, seen, ["--force"])
@@ -219,8 +225,8 @@ def _check_environment(answers: ApplianceAnswers) -> ApplianceFinding:
 def _check_umask(answers: ApplianceAnswers) -> ApplianceFinding:
     found = [int(node["umask"], 8) for node in answers.nodes if re.fullmatch(r"[0-7]{3,4}", node["umask"])]
     if not found:
-        return ApplianceFinding("umask", UNKNOWN, "no node has told it")
-    seen = f"under sudo it is {found[0]:04o}"
+        return ApplianceFinding("umask", UNKNOWN, "no node reported its umask")
+    seen = f"the umask under sudo is {found[0]:04o}"
     closed = int(answers.settings.umask, 8)
     closes_more = bool(closed & ~found[0])
     return (
@@ -235,9 +241,9 @@ def _check_working_directory(answers: ApplianceAnswers) -> ApplianceFinding:
     is_there = bool(answers.nodes) and all(node["vendor_programs"] for node in answers.nodes)
     if is_there and answers.settings.directory == ASSUMED.directory:
         return ApplianceFinding(
-            "directory", UNKNOWN, f"the vendor's articles work in {VENDOR_DIRECTORY}", VENDOR_DIRECTORY
+            "directory", UNKNOWN, f"the vendor's articles run the commands in {VENDOR_DIRECTORY}", VENDOR_DIRECTORY
         )
-    return ApplianceFinding("directory", UNKNOWN, "only running the commands shows it")
+    return ApplianceFinding("directory", UNKNOWN, "this can only be verified by running the commands")
 
 
 # -- the virtual address ----------------------------------------------------------------------------------------------
@@ -263,16 +269,16 @@ def _check_virtual_address(answers: ApplianceAnswers) -> t.Iterator[ApplianceFin
         )
     elif virtual and all_were_read:
         yield _compare_setting(
-            answers, "virtual_address", False, "config.yaml has the service address, and no member holds it"
+            answers, "virtual_address", False, "config.yaml contains the service address, but no member holds it"
         )
         virtual = frozenset()
     elif virtual:
         yield ApplianceFinding(
-            "virtual_address", UNKNOWN, "name all members, to see whether one holds the service address"
+            "virtual_address", UNKNOWN, "specify all members to find out whether one holds the service address"
         )
         virtual = virtual if answers.settings.virtual_address else frozenset()
     else:
-        yield ApplianceFinding("virtual_address", EXPECTED, "config.yaml has no virtual address that could be seen")
+        yield ApplianceFinding("virtual_address", EXPECTED, "no virtual address was found in config.yaml")
     yield _check_recovery_address(answers, virtual)
     yield _check_recovery_config(answers, virtual)
 
@@ -284,26 +290,30 @@ def _check_recovery_address(answers: ApplianceAnswers, virtual: frozenset[str]) 
     path = answers.config["path"]
     addresses = " and ".join(sorted(virtual))
     if settings.recovery_config_path and settings.recovery_address:
-        return ApplianceFinding(key, DIFFERS, "it has no effect beside recovery_config_path: remove one of them")
+        return ApplianceFinding(
+            key, DIFFERS, "this key has no effect when recovery_config_path is set: remove one of them"
+        )
     if settings.recovery_config_path:
         return ApplianceFinding(key, EXPECTED, f"{settings.recovery_config_path} is used instead")
     if len(virtual) > 1:
         return ApplianceFinding(
-            key, DIFFERS, f"{path} has {addresses}, which takes a file of your own (docs/reference/appliance.md)"
+            key,
+            DIFFERS,
+            f"{path} contains {addresses}, so you must provide your own file (docs/reference/appliance.md)",
         )
     if virtual and not settings.recovery_address:
-        seen = f"{path} would bring {addresses} to the DR node: set this to a free address at the DR site"
+        seen = f"{path} would assign {addresses} to the DR node: set this key to a free address at the DR site"
         return ApplianceFinding(key, DIFFERS, f"{seen} (docs/reference/appliance.md)")
     if not settings.recovery_address:
         return ApplianceFinding(key, EXPECTED, f"{path} has no virtual address to replace")
     if not virtual:
         return ApplianceFinding(
-            key, UNKNOWN, f"no virtual address was seen in {path}: name all members, or remove this key"
+            key, UNKNOWN, f"no virtual address was found in {path}: specify all members, or remove this key"
         )
     new = names.normalise_name(settings.recovery_address)
     if any(new in names.normalise_names(node["addresses"]) for node in answers.nodes) or new in virtual:
-        return ApplianceFinding(key, DIFFERS, f"{new} is in use: set this to a free address at the DR site")
-    return ApplianceFinding(key, EXPECTED, f"{new} takes the place of {addresses}")
+        return ApplianceFinding(key, DIFFERS, f"{new} is in use: set this key to a free address at the DR site")
+    return ApplianceFinding(key, EXPECTED, f"{new} replaces {addresses}")
 
 
 def _find_configs_on_empty_nodes(answers: ApplianceAnswers, path: str) -> dict[str, t.Any]:
@@ -321,21 +331,24 @@ def _check_recovery_config(answers: ApplianceAnswers, virtual: frozenset[str]) -
     key = "recovery_config_path"
     path = answers.settings.recovery_config_path
     if not path:
-        return ApplianceFinding(key, EXPECTED, "no file is made by hand")
+        return ApplianceFinding(key, EXPECTED, "no custom file is configured")
     files = _find_configs_on_empty_nodes(answers, path)
     if not files:
         verdict = DIFFERS if answers.empty else UNKNOWN
-        return ApplianceFinding(key, verdict, f"no node without a cluster has {path}: put it on the DR node")
+        return ApplianceFinding(key, verdict, f"{path} is not on any empty node: copy it to the DR node")
 
     taken = {host: virtual & names.normalise_names(config["addresses"]) for host, config in files.items()}
     would_take_an_address = [host for host, addresses in taken.items() if addresses]
     if would_take_an_address:
         hosts = ", ".join(would_take_an_address)
         addresses = ", ".join(sorted(frozenset().union(*taken.values())))
-        seen = f"{path} would bring {addresses} to {hosts}: write a file without it there (docs/reference/appliance.md)"
+        seen = (
+            f"{path} would assign {addresses} to {hosts}: provide a file without that address "
+            "(docs/reference/appliance.md)"
+        )
         return ApplianceFinding(key, DIFFERS, seen, path)
 
     empty_dr_nodes = [node["host"] for node in answers.empty if node["host"] in answers.content.get("dr_nodes", ())]
     if lacking := [host for host in empty_dr_nodes if host not in files]:
-        return ApplianceFinding(key, DIFFERS, f"{path} is missing on {', '.join(lacking)}: put it on each DR node")
-    return ApplianceFinding(key, EXPECTED, f"{path} brings no virtual address to {', '.join(files)}")
+        return ApplianceFinding(key, DIFFERS, f"{path} is missing on {', '.join(lacking)}: copy it to each DR node")
+    return ApplianceFinding(key, EXPECTED, f"{path} does not assign a virtual address to {', '.join(files)}")

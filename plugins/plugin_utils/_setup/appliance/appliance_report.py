@@ -14,9 +14,6 @@ from ..._inventory.discovery import format_yaml_scalar
 from . import appliance_findings, dr_node_test_findings, site_findings
 from .appliance_answers import DIFFERS, UNKNOWN, ApplianceAnswers, ApplianceFinding, Data
 
-#: Findings that are worth a line in the summary, although nothing differs
-_ALWAYS_SHOWN = ("backup_command", "new_cluster")
-
 
 def list_findings(content: Data) -> list[ApplianceFinding]:
     """Return what a file with answers shows, in the order of the guesses. Reading says something about each."""
@@ -25,7 +22,7 @@ def list_findings(content: Data) -> list[ApplianceFinding]:
         found = list(dr_node_test_findings.list_test_findings(answers))
     else:
         found = [
-            ApplianceFinding(guess.name, UNKNOWN, f"{guess.checked_by.replace('`', '')} shows it")
+            ApplianceFinding(guess.name, UNKNOWN, f"this is checked later by {guess.checked_by.replace('`', '')}")
             for guess in appliance_guesses.GUESSES
         ]
         for subject in (appliance_findings, site_findings):
@@ -70,7 +67,7 @@ def _format_setting_line(key: str, value: t.Any) -> str:
     """Return the line of a key. One with hidden parts is a comment, so that it cannot replace the real value."""
     if appliance_redaction.is_redacted(value):
         return (
-            f"  # {key}: {format_inline_yaml(value)}  # UNKNOWN: take what is hidden from your inventory, "
+            f"  # {key}: {format_inline_yaml(value)}  # UNKNOWN: copy the hidden values from your inventory, "
             "then uncomment"
         )
     return f"  {key}: {format_inline_yaml(value)}"
@@ -103,7 +100,7 @@ def format_settings_to_paste(content: Data, found: t.Sequence[ApplianceFinding])
     differs = any(finding.verdict == DIFFERS and finding.name in appliance_guesses.KEYS for finding in found)
     if differs or build_appliance_settings(content, found) != content["appliance"]:
         lines += format_settings_yaml(content, found)
-    return ["Paste this into group_vars/all/dsm.yml (discover writes it, too):", *lines] if lines else []
+    return ["Paste this into group_vars/all/dsm.yml (discover also writes it):", *lines] if lines else []
 
 
 def format_finding_details(found: t.Iterable[ApplianceFinding]) -> list[str]:
@@ -116,24 +113,21 @@ def format_findings_summary(content: Data, found: t.Sequence[ApplianceFinding]) 
     differing = [finding for finding in found if finding.verdict == DIFFERS]
     unknown = sum(finding.verdict == UNKNOWN for finding in found)
     hosts = ", ".join(content["hosts"])
-    lines = [f"All guesses that could be checked on {hosts} are as expected. {unknown} {UNKNOWN}."]
+    lines = [f"All assumptions that could be checked on {hosts} are correct. {unknown} could not be verified."]
     if differing:
-        lines = [f"The appliances differ in {len(differing)} of {len(found)} guesses (checked on {hosts})."]
+        lines = [f"The appliances differ from {len(differing)} of {len(found)} assumptions (checked on {hosts})."]
     lines += map(_describe_finding, differing)
-    lines += [
-        _describe_finding(finding)
-        for finding in found
-        if finding.name in _ALWAYS_SHOWN and not finding.seen.endswith("shows it")
-    ]
+    always_shown = "new_cluster" if "test" in content else "backup_command"
+    lines += [_describe_finding(finding) for finding in found if finding.name == always_shown]
     return lines + describe_gaps(content)
 
 
 def describe_gaps(content: Data) -> list[str]:
     """Return a line for each host that was not read, or on which attempts have timed out."""
-    lines = [f"{host} was not read: {why}" for host, why in content["unread"].items()]
+    lines = [f"Could not read {host}: {why}" for host, why in content["unread"].items()]
     for host, answers in content["hosts"].items():
         if attempts := ", ".join(answers.get("timed_out", ())):
-            lines.append(f"Timed out twice on {host}: {attempts}. Settings may be missing, so run this again.")
+            lines.append(f"Timed out twice on {host}: {attempts}. Settings may be missing; rerun this playbook.")
     return lines
 
 

@@ -26,16 +26,16 @@ def list_test_findings(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding
     for finding in (*appliance_findings.check_cluster_guesses(answers), *site_findings.check_cluster_guesses(answers)):
         needs_data = finding.name == "api_port" and not answers.settings.backend_starts_empty
         yield finding._replace(verdict=UNKNOWN) if needs_data and answers.api_port is None else finding
-    yield from (ApplianceFinding(key, EXPECTED, "create and reset have worked") for key in _TRIED)
+    yield from (ApplianceFinding(key, EXPECTED, "create and reset succeeded") for key in _TRIED)
     addresses = _check_taken_addresses(answers, test["after"])
     yield addresses
     if addresses.verdict == DIFFERS and not answers.settings.virtual_address:
-        yield ApplianceFinding("virtual_address", DIFFERS, "a node does take an address from config.yaml", True)
+        yield ApplianceFinding("virtual_address", DIFFERS, "a node does claim an address from config.yaml", True)
     yield _check_backend_start(answers)
     yield _check_new_cluster(answers, test)
     yield _check_empty_after_reset(test["after"])
     yield from _check_kept_copy(test.get("copy"))
-    yield from (ApplianceFinding(name, UNKNOWN, "it takes production to show that") for name in _UNTRIED)
+    yield from (ApplianceFinding(name, UNKNOWN, "this can only be verified with production") for name in _UNTRIED)
 
 
 def _check_taken_addresses(answers: ApplianceAnswers, after: Data) -> ApplianceFinding:
@@ -49,11 +49,11 @@ def _check_taken_addresses(answers: ApplianceAnswers, after: Data) -> ApplianceF
     taken = sorted(((held & answers.service_addresses) | of_production) - of_nodes)
     if taken:
         seen = (
-            f"the new cluster has taken {', '.join(taken)}: give it an address of the DR site "
+            f"the new cluster claimed {', '.join(taken)}: give it an address at the DR site "
             "(docs/reference/appliance.md)"
         )
         return ApplianceFinding(key, DIFFERS, seen)
-    seen = f"the cluster has added {', '.join(sorted(added)) or 'no address'}"
+    seen = f"the cluster added {', '.join(sorted(added)) or 'no address'}"
     return ApplianceFinding(key, EXPECTED, seen)
 
 
@@ -61,7 +61,7 @@ def _check_backend_start(answers: ApplianceAnswers) -> ApplianceFinding:
     pods = answers.workloads.select_pods(BACKEND, answers.recognised) if answers.workloads else []
     if any(pod.ready for pod in pods):
         return ApplianceFinding("backend_starts_empty", EXPECTED, "the back end became ready")
-    seen = "the back end was not ready"
+    seen = "the back end did not become ready"
     is_known = answers.settings.backend_starts_empty != ASSUMED.backend_starts_empty
     return (
         ApplianceFinding("backend_starts_empty", EXPECTED, seen)
@@ -73,24 +73,24 @@ def _check_backend_start(answers: ApplianceAnswers) -> ApplianceFinding:
 def _check_new_cluster(answers: ApplianceAnswers, test: Data) -> ApplianceFinding:
     health: Data = next((listener for listener in answers.member.get("ports", ()) if listener["is_api"]), {})
     shown = site_findings.read_certificate(answers.member.get("certificates", {}).get("", ()))
-    seen = f"the cluster was complete after {test['created_in']:.0f} s"
+    seen = f"the cluster was created in {test['created_in']:.0f} s"
     if not health:
-        return ApplianceFinding("new_cluster", UNKNOWN, f"{seen}, and its API did not answer")
+        return ApplianceFinding("new_cluster", UNKNOWN, f"{seen}, but its API did not respond")
     if test["started_in"] is not None:
-        seen += f", and DSM answered {test['started_in']:.0f} s later"
-    seen += f". Its certificate is from {shown.issuer}" if shown else ". Its certificate"
+        seen += f", and DSM responded {test['started_in']:.0f} s later"
+    seen += f". Its certificate (issued by {shown.issuer})" if shown else ". Its certificate"
     if health["failure"]:
-        return ApplianceFinding("new_cluster", EXPECTED, f"{seen} and is not trusted, which is enough until a restore")
-    return ApplianceFinding("new_cluster", EXPECTED, f"{seen} and is trusted, and its health is {health['status']}")
+        return ApplianceFinding("new_cluster", EXPECTED, f"{seen} is not trusted, which is acceptable until a restore")
+    return ApplianceFinding("new_cluster", EXPECTED, f"{seen} is trusted. The health check returned {health['status']}")
 
 
 def _check_empty_after_reset(after: Data) -> ApplianceFinding:
     left = [*after["state"], *after["data"]["database"], *after["data"]["etcd"]]
     if left:
         return ApplianceFinding(
-            "empty_node", DIFFERS, f"the reset has left {', '.join(left)}: check dsm_appliance.reset_args"
+            "empty_node", DIFFERS, f"the reset left {', '.join(left)} behind: check dsm_appliance.reset_args"
         )
-    return ApplianceFinding("empty_node", EXPECTED, "the reset has left no data")
+    return ApplianceFinding("empty_node", EXPECTED, "the reset left no data behind")
 
 
 def _check_kept_copy(tried: Data | None) -> t.Iterator[ApplianceFinding]:
@@ -101,16 +101,14 @@ def _check_kept_copy(tried: Data | None) -> t.Iterator[ApplianceFinding]:
         yield ApplianceFinding("kept_path", DIFFERS, tried["problem"].rstrip("."))
     elif tried["wrong"] == "kept_path":
         yield ApplianceFinding(
-            "kept_path", DIFFERS, "the reset has not spared a copy of the database: choose another directory"
+            "kept_path", DIFFERS, "the reset did not preserve the database copy: choose another directory"
         )
     else:
-        yield ApplianceFinding("kept_path", EXPECTED, "the reset has spared that directory")
+        yield ApplianceFinding("kept_path", EXPECTED, "the reset preserved this directory")
 
     if tried and tried["wrong"] == "reset_unlinks":
-        yield ApplianceFinding(
-            "reset_unlinks", DIFFERS, "the reset has changed files of the copy that were hard links", False
-        )
+        yield ApplianceFinding("reset_unlinks", DIFFERS, "the reset modified hard-linked files in the copy", False)
     elif tried and tried["linked"] and not tried["wrong"]:
-        yield ApplianceFinding("reset_unlinks", EXPECTED, "hard links have kept their content")
+        yield ApplianceFinding("reset_unlinks", EXPECTED, "hard-linked files kept their contents")
     else:
-        yield ApplianceFinding("reset_unlinks", UNKNOWN, "no hard link was tried")
+        yield ApplianceFinding("reset_unlinks", UNKNOWN, "hard links were not tested")

@@ -72,12 +72,12 @@ def _check_tool_output(answers: ApplianceAnswers) -> ApplianceFinding:
     problems = list(dict.fromkeys(problem for _host, _command, problem in results if problem))
     if problems:
         return ApplianceFinding(
-            "tool_output", DIFFERS, f"{' '.join(problems)} Please send the file with the answers back"
+            "tool_output", DIFFERS, f"{' '.join(problems)} Please send the answers file to the maintainers"
         )
     failures = [node["kubectl"]["nodes"]["stderr"].strip()[-200:] for node in answers.nodes if "kubectl" in node]
     if not results:
-        return ApplianceFinding("tool_output", UNKNOWN, f"kubectl fails: {failures[0]}" if failures else NO_MEMBER)
-    return ApplianceFinding("tool_output", EXPECTED, f"{len(results)} outputs were understood")
+        return ApplianceFinding("tool_output", UNKNOWN, f"kubectl failed: {failures[0]}" if failures else NO_MEMBER)
+    return ApplianceFinding("tool_output", EXPECTED, f"{len(results)} command outputs were parsed successfully")
 
 
 def _check_ring_addresses(answers: ApplianceAnswers) -> ApplianceFinding:
@@ -90,9 +90,11 @@ def _check_ring_addresses(answers: ApplianceAnswers) -> ApplianceFinding:
         if not member.in_kubernetes
     ]
     if strangers:
-        seen = f"the ring has {', '.join(strangers)}, which no node or pod has; check again when all pods are up"
+        seen = (
+            f"the ring includes {', '.join(strangers)}, with no matching node or pod; check again when all pods are up"
+        )
         return ApplianceFinding("ring_addresses", DIFFERS, seen)
-    return ApplianceFinding("ring_addresses", EXPECTED, "each node of the ring is a node of Kubernetes")
+    return ApplianceFinding("ring_addresses", EXPECTED, "every ring member is a Kubernetes node")
 
 
 def _check_python(answers: ApplianceAnswers) -> ApplianceFinding:
@@ -100,7 +102,7 @@ def _check_python(answers: ApplianceAnswers) -> ApplianceFinding:
     failed = [
         f"{host}: {why}" for host, why in unread if any(word in why.lower() for word in ("python", "sudo", "permi"))
     ]
-    failed += [f"{node['host']}: not root, so add --become" for node in answers.nodes if not node["root"]]
+    failed += [f"{node['host']}: not running as root, so add --become" for node in answers.nodes if not node["root"]]
     if failed:
         return ApplianceFinding("python", DIFFERS, "; ".join(failed))
     versions = sorted({str(node["python"]) for node in answers.nodes})
@@ -112,14 +114,21 @@ def _check_python(answers: ApplianceAnswers) -> ApplianceFinding:
 def _check_config_path(answers: ApplianceAnswers) -> ApplianceFinding:
     paths = answers.config_paths
     if not answers.nodes:
-        return ApplianceFinding("config_path", UNKNOWN, "no node has answered")
+        return ApplianceFinding("config_path", UNKNOWN, "no node responded")
     if paths == [answers.content["config_path"]]:
-        return ApplianceFinding("config_path", EXPECTED, f"it is {paths[0]}")
+        return ApplianceFinding("config_path", EXPECTED, f"the file is {paths[0]}")
     if len(paths) == 1:
-        return ApplianceFinding("config_path", DIFFERS, f"{paths[0]} looks like it", paths[0])
-    seen = f"it may be {' or '.join(paths)}" if paths else "these nodes do not have it, and other members may"
+        return ApplianceFinding("config_path", DIFFERS, f"the file appears to be {paths[0]}", paths[0])
+    seen = (
+        f"the file may be {' or '.join(paths)}"
+        if paths
+        else "the file is not on these nodes, but may be on other members"
+    )
     if not paths and answers.configs_of_users:
-        seen = f"it may be {' or '.join(answers.configs_of_users)}, which was not read, because a user can change it"
+        seen = (
+            f"the file may be {' or '.join(answers.configs_of_users)}, which was not read because an ordinary "
+            "user can modify it"
+        )
     return ApplianceFinding("config_path", DIFFERS, f"{seen}: set dsm_config_path")
 
 
@@ -128,7 +137,7 @@ def _check_empty_node(answers: ApplianceAnswers) -> ApplianceFinding:
     if others:
         files = [*others[0]["state"], *others[0]["data"]["database"], *others[0]["data"]["etcd"]]
         return ApplianceFinding(
-            "empty_node", DIFFERS, f"{others[0]['host']} shows no cluster, and has {', '.join(files)}"
+            "empty_node", DIFFERS, f"{others[0]['host']} reports no cluster, but still has {', '.join(files)}"
         )
     if not answers.empty:
         return ApplianceFinding("empty_node", UNKNOWN, NO_EMPTY_NODE)
@@ -142,9 +151,12 @@ def _check_certificate(answers: ApplianceAnswers) -> ApplianceFinding:
     if named is None:
         return ApplianceFinding("certificate", UNKNOWN, "no certificate was read")
     if not service or unnamed != named:
-        seen = f"without a server name, a node shows one for {', '.join(unnamed.names) if unnamed else 'nothing'}"
-        return ApplianceFinding("certificate", DIFFERS, f"{seen}: set dsm_service_name and dsm_api_ca yourself")
-    return ApplianceFinding("certificate", EXPECTED, f"it is for {', '.join(named.names)}, from {named.issuer}")
+        seen = (
+            "without a server name, a node presents a certificate for "
+            f"{', '.join(unnamed.names) if unnamed else 'no name'}"
+        )
+        return ApplianceFinding("certificate", DIFFERS, f"{seen}: set dsm_service_name and dsm_api_ca manually")
+    return ApplianceFinding("certificate", EXPECTED, f"issued for {', '.join(named.names)} by {named.issuer}")
 
 
 def _suggest_backup_command(answers: ApplianceAnswers) -> ApplianceFinding:
@@ -154,7 +166,7 @@ def _suggest_backup_command(answers: ApplianceAnswers) -> ApplianceFinding:
     ]
     job = min(jobs, key=lambda cron_job: "audit" in cron_job["name"].lower(), default=None)
     if job is None:
-        return ApplianceFinding("backup_command", UNKNOWN, "no CronJob looks like a backup; ask the vendor")
+        return ApplianceFinding("backup_command", UNKNOWN, "no CronJob looks like a backup job; ask the vendor")
     namespace = job.get("namespace", "default")
     command = shlex.join(["kubectl", "-n", namespace, "create", "job", "NAME", f"--from=cronjob/{job['name']}"])
     return ApplianceFinding("backup_command", UNKNOWN, f"a script for dsm_backup_now_argv could run {command}")
@@ -181,11 +193,14 @@ def _check_delivery_layout(answers: ApplianceAnswers) -> ApplianceFinding:
     listings = (host["deliveries"].get(path) for host in answers.hosts.values())
     entries: t.Sequence[t.Mapping[str, t.Any]] = next(filter(None, listings), ())
     if not entries:
-        return ApplianceFinding("delivery_layout", UNKNOWN, "no host has shown a delivery")
+        return ApplianceFinding("delivery_layout", UNKNOWN, "no delivered backups were found on any host")
     seen = f"{len(entries)} entries such as {entries[-1]['name']}"
     close = sum(later["time"] - earlier["time"] < _TOGETHER for earlier, later in zip(entries, entries[1:]))
     if close and 2 * close >= len(entries):
-        seen += " arrive in groups, and each would count as a backup: see layout in module backup_ship"
+        seen += (
+            " arrive in groups, but each would count as a separate backup: see the layout option of the "
+            "backup_ship module"
+        )
         return ApplianceFinding("delivery_layout", DIFFERS, seen)
     return ApplianceFinding("delivery_layout", EXPECTED, f"{seen}, each of which counts as one backup")
 
@@ -195,13 +210,15 @@ def _check_audit_backups(answers: ApplianceAnswers) -> ApplianceFinding:
         return ApplianceFinding("audit_backups", UNKNOWN, _NO_CONFIG)
     directory = backup_config_rules.find_shared_directory(answers.config["backups"])
     if not directory:
-        return ApplianceFinding("audit_backups", EXPECTED, "none are delivered among the backups of the database")
+        return ApplianceFinding("audit_backups", EXPECTED, "audit log backups are not mixed with database backups")
     if answers.content["backup_exclude"]:
         return ApplianceFinding(
-            "audit_backups", EXPECTED, f"they are in {directory}, too, and dsm_backup_exclude is set"
+            "audit_backups", EXPECTED, f"audit log backups are also in {directory}, but dsm_backup_exclude is set"
         )
     return ApplianceFinding(
-        "audit_backups", DIFFERS, f"they are in {directory}, too. {backup_config_rules.SEPARATE.rstrip('.')}"
+        "audit_backups",
+        DIFFERS,
+        f"audit log backups are also in {directory}. {backup_config_rules.SEPARATE.rstrip('.')}",
     )
 
 
@@ -217,7 +234,7 @@ def _check_store_file_system(answers: ApplianceAnswers) -> ApplianceFinding:
         kinds[host["host"]] = str(host["file_systems"].get(mount, "unknown"))
     seen = f"{path} is on {', '.join(f'{kind} ({host})' for host, kind in kinds.items())}"
     if not kinds:
-        return ApplianceFinding("store_file_system", UNKNOWN, "no host for the store has answered")
+        return ApplianceFinding("store_file_system", UNKNOWN, "no possible store host responded")
     if not names.normalise_names(kinds.values()).isdisjoint(("cifs", "smb3", "nfs")):
         return ApplianceFinding("store_file_system", DIFFERS, f"{seen}: choose another dsm_store_path")
     is_plain = all(kind != "unknown" and not kind.startswith(("fuse", "nfs")) for kind in kinds.values())
