@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The filters of earlier releases that playbooks of users may still call, answered by the planner.
+"""Implements the filters from earlier releases on top of the planner, because users' playbooks may still call them.
 
-``node_state`` returns what was observed together with its answer, and the other filters plan with that.
+``node_state`` includes its observations in its result, and the other filters plan from those observations.
 """
 
 from __future__ import annotations
@@ -120,7 +120,7 @@ def plan_recovery(
 
 
 def _list_candidate_backups(goal: Goal, site: Site, planned: Plan) -> list[str]:
-    """Return the ID of the backup that a plan restores. With ``tries``, also those that follow if it does not open."""
+    """Return the ID of the backup that a plan restores and, with ``tries``, the fallbacks if decryption fails."""
     first = next((step.backup for step in planned.steps if step.kind is RESTORE), None)
     tried = [backup for backup in site.backups if backup.number == first]
     while tried and goal.max_tries:
@@ -305,7 +305,7 @@ def check_recovery_abort(
 def list_restorable_backups(
     backups: t.Iterable[Result], node: str, wanted: str = "latest", accept: t.Any = ()
 ) -> list[Result]:
-    """Return the backups that a node can open, in the order in which to try them."""
+    """Return the backups that a node can decrypt, in the order in which to try them."""
     known = list(backups)
     records = [record for backup in reversed(known) for record in backup.get("sealed_for") or ()]
     sealed = next((record for record in records if record["node"] == node), {"platform_id": node, "version": ""})

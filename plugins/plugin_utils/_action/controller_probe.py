@@ -4,9 +4,9 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Runs ``health_info`` for the controller in a thread, while another host runs it as a module.
+"""Runs ``health_info`` in a controller thread while another host runs it as a module.
 
-The hosts of a loop take turns, and each would wait for the same silent endpoints.
+A loop visits its hosts one at a time, so each host would otherwise wait in turn for the same unreachable endpoints.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ Data = t.Dict[str, t.Any]
 
 
 def can_probe_in_thread(environment: t.Iterable[t.Any] | None) -> bool:
-    """Return whether a thread does what the module would.
+    """Return whether a thread would behave like the module.
 
-    It cannot have the ``environment`` of a task. On macOS, looking up a name can crash a forked process.
+    A thread cannot use a task's ``environment``. On macOS, a name lookup can crash a forked process.
     """
     return sys.platform == "linux" and not any(environment or ())
 

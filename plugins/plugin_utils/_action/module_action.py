@@ -4,10 +4,10 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Runs a module, and keeps its result for plans and safety checks, as its row in ``module_table.py`` says.
+"""Runs a module and caches its result for plans and safety checks, as specified in ``module_table.py``.
 
-A module gets the arguments of its task, with durations in seconds. Only two things are added, for every task alike: the
-observations of this run, and the contents of ``dsm_api_ca``. A task asks for anything else with the variables below.
+A module receives its task's arguments, with durations converted to seconds. Only this run's observations and the
+contents of ``dsm_api_ca`` are added automatically. A task requests anything else through the variables below.
 """
 
 from __future__ import annotations
@@ -136,7 +136,7 @@ class ModuleAction(ActionBase):
         return str(found.resolved_fqcn).rpartition(".")[2]
 
     def _fill_in_node_options(self, of_role: Data) -> None:
-        """Take the value of the role, else that of the node. ``module_defaults`` only replace our own defaults."""
+        """Fill in each node option from the role, or else the node. ``module_defaults`` replace only our defaults."""
         settings = Settings(self._vars, self._templar.template)
         for option, variable in self._handling.node_options.items():
             module_default = self._task.args.pop(option, None)
@@ -146,7 +146,7 @@ class ModuleAction(ActionBase):
                 self._task.args[option] = value
 
     def _note_vendor_time(self, result: Data, whole_call: float) -> None:
-        """Note how long a module has waited for DSM. One that has failed does not say, so all of its time counts."""
+        """Record the time spent waiting for DSM. A failed module does not report it, so the whole call counts."""
         if not self._handling.vendor_seconds or self._task.check_mode:
             return
         reported = result.get(self._handling.vendor_seconds) or 0.0
@@ -224,7 +224,7 @@ class ModuleAction(ActionBase):
         return result
 
     def _probe_endpoints(self, endpoints: list[Data]) -> Data:
-        """Return what these endpoints answer. The controller needs no module, and a silent host no second try."""
+        """Probe these endpoints, without a module call on the controller and without retrying an unreachable host."""
         needs_no_module = self._host == "localhost" and controller_probe.can_probe_in_thread(self._task.environment)
         arguments = {**self._task.args, "endpoints": endpoints}
         if needs_no_module and (answer := controller_probe.start_probe(arguments).result()):

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""The table of what the controller does around each module, besides running it."""
+"""Defines what the controller does before and after running each module."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ OWN_API = {**CLUSTER, "api_address": "dsm_address", "api_host": "dsm_service_nam
 
 
 class ModuleKind(enum.Enum):
-    """What a run of a module means for the observations of this run."""
+    """How running a module affects this run's cached observations."""
 
     #: Reports a state, which is kept. For such a module, a host that does not respond is a result, too.
     REPORTS = enum.auto()

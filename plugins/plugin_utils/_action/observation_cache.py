@@ -4,11 +4,12 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Keeps the states that hosts reported in this run on the controller (safety rule "evidence of this run").
+"""Caches the states that hosts report during this run on the controller (safety rule "evidence of this run").
 
-The action plugin stores them in the private temporary directory that Ansible creates for each run and deletes at its
-end. It passes recent ones on to module ``plan``, and to the modules that can destroy data.
-A killed run leaves that directory behind, so it must get no arguments of modules, and no other secrets.
+The action plugin stores them in the private temporary directory that Ansible creates for each run and deletes
+afterwards. It passes recent states to the ``plan`` module and to the modules that can destroy data.
+
+A killed run leaves the directory behind, so the cache must never hold module arguments or other secrets.
 """
 
 from __future__ import annotations
@@ -33,17 +34,17 @@ _OPTIONAL = ("release", "schedule", "create_config")
 
 
 def _expires_on_change(entry: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a result says nothing once a cluster has changed. A restore brings the app that was refused."""
+    """Return whether a cluster change invalidates a result. For example, a restore can bring back a missing app."""
     result = entry.get("result") or {}
     is_failed_write = entry["kind"] == "canary" and bool(result.get("wrote") and result.get("failed"))
     return is_failed_write or entry["kind"] == "cluster_copies"
 
 
 class ObservationWindow(t.NamedTuple):
-    """The times after which results count for a plan.
+    """The earliest times from which results are valid for a plan.
 
-    All plans on the way to one goal have the window of the first. Slow steps make nothing expire, and what an earlier
-    playbook of the same run has seen does not come back.
+    All plans for one goal share the first plan's window. Results therefore do not expire during slow steps, and results
+    from an earlier playbook in the same run stay excluded.
     """
 
     results: float = 0.0
@@ -108,7 +109,7 @@ class ObservationCache:
         self._write("silent", host, result=problem._asdict())
 
     def silence(self, host: str, max_age: float) -> AccessProblem | None:
-        """Return why a host could not be asked; None if that is over ``max_age`` seconds ago, or it has responded."""
+        """Return why a host was unreachable, or None if it has responded since or ``max_age`` has passed."""
         silent = self._read("silent", host)
         report = self._read("cluster_info", host)
         if silent is None or (report is not None and report["at"] >= silent["at"]):
@@ -135,7 +136,7 @@ class ObservationCache:
 
     @property
     def process_name(self) -> str:
-        """What tells this run from others. Ansible gives the directory of each run a random name."""
+        """An identifier for this run, derived from the random name of Ansible's temporary directory."""
         return hashlib.sha256(os.fsencode(self.directory)).hexdigest()[:16]
 
     def build_testimony(self) -> dict[str, t.Any]:

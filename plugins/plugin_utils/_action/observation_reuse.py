@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Decides whether an observation of this run answers a task, so that its module does not have to run."""
+"""Decides whether a task can reuse an earlier observation from this run instead of running its module."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def build_cache_key(arguments: t.Mapping[str, t.Any]) -> str:
 
 
 def build_report_cache_key(module: str, arguments: t.Mapping[str, t.Any]) -> str:
-    """Return the question that a module answers with its report. It is empty if no later task may reuse the report."""
+    """Return the cache key for a module's report, or "" if later tasks must not reuse the report."""
     if module == "cluster_info":
         return build_cache_key({"kubeconfig": variables.find_variable_default("dsm_kubeconfig"), **arguments})
     if module == "ledger" and (appends_event(arguments) or arguments.get("events", True) is False):
@@ -38,7 +38,7 @@ def build_report_cache_key(module: str, arguments: t.Mapping[str, t.Any]) -> str
 
 
 def build_backup_list_cache_key(arguments: t.Mapping[str, t.Any], log: t.Mapping[str, t.Any]) -> str:
-    """Return the question that a list of backups answers. Each new event in the log makes it another one."""
+    """Return the cache key for a backup list. The key changes with every new event in the log."""
     return build_cache_key({**arguments, "head": (log.get("head") or {}).get("hash")})
 
 

@@ -4,9 +4,9 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Keeps the state that a step has read back from its node, so that the next observation needs no call of its own.
+"""Caches the node state that a step reads back, so that the next observation can skip its module call.
 
-The task of that observation always runs. It calls its module as usual unless exactly its question was answered.
+The observation task always runs, and calls its module as usual unless the cached state matches its arguments.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ def build_read_back_options(settings: Settings, host: str) -> Data:
 
 
 def keep_node_state(cache: ObservationCache, host: str, state: Data, question: str) -> None:
-    """Keep what a step has read back, unless a secret of its module happens to be a part of it, and was masked."""
+    """Cache the state that a step read back, unless Ansible masked part of it as a secret."""
     text = json.dumps(state, default=str)
     if not any(mask in text for mask in _MASKS):
         cache.put("read_back", host, {"state": state}, question)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Adds arguments to the SSH command of a task, behind those of the user."""
+"""Appends arguments to a task's SSH command, after the user's own arguments."""
 
 from __future__ import annotations
 

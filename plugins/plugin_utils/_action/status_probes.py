@@ -4,9 +4,9 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Sends the health checks of the status so that no host waits twice for the same silent endpoint.
+"""Runs the status health checks without making a host wait twice for the same unreachable endpoint.
 
-No plan gets these results: they are about some of the endpoints, or from a host inside the cluster.
+The results are never passed to a plan, because they cover only some endpoints or come from inside the cluster.
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ _OBSERVED_SECONDS = 3
 def probe_unknown_endpoints(
     cache: ObservationCache, host: str, arguments: Data, max_age: float, probe: t.Callable[[list[Data]], Data]
 ) -> Data:
-    """Return a result of ``health_info``, for which a host is only asked what it has not told within ``max_age``.
+    """Return a ``health_info`` result, reusing the host's results from the last ``max_age`` seconds.
 
-    :param probe: runs the module with other endpoints
+    :param probe: runs the module with the given endpoints
     """
     if arguments.get("kubeconfig"):
         return _probe_from_member(cache, host, arguments, max_age, probe)
@@ -49,7 +49,7 @@ def probe_unknown_endpoints(
 def _probe_from_member(
     cache: ObservationCache, host: str, arguments: Data, max_age: float, probe: t.Callable[[list[Data]], Data]
 ) -> Data:
-    """A member also describes its cluster, so only its answer to the very same question is reused."""
+    """Probe from a member. Its result also describes its cluster, so it is reused only for identical arguments."""
     question = json.dumps({**arguments, "api_key": None}, sort_keys=True, default=str)
     if max_age and (known := cache.recall(_KIND, host, question, max_age)):
         return known

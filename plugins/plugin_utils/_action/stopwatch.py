@@ -4,9 +4,9 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Notes on the controller for how long a run has waited for DSM and for the site. All other time is our own.
+"""Records how long a run waits for DSM and for the site. The remaining time is the collection's own overhead.
 
-The notes are in the private temporary directory that Ansible creates for each run and deletes at its end.
+The records are kept in the private temporary directory that Ansible creates for each run and deletes afterwards.
 """
 
 from __future__ import annotations
@@ -25,18 +25,18 @@ Data = t.Dict[str, t.Any]
 
 
 class Stopwatch:
-    """The notes of all workers of an Ansible process. One that cannot be written or read is left out."""
+    """Timing records shared by all workers of an Ansible process. Read and write errors are ignored."""
 
     def __init__(self, path: str | None = None, clock: t.Callable[[], float] = time.time) -> None:
         self._path = path or os.path.join(C.DEFAULT_LOCAL_TMP, "kmsops_stopwatch")
         self._clock = clock
 
     def note_vendor(self, seconds: float) -> None:
-        """Note that the run has just waited so long for DSM."""
+        """Record time spent waiting for DSM."""
         self._write(vendor=seconds)
 
     def note_attempt(self, task: str) -> None:
-        """Note that a task looks whether the service name leads to a cluster. Until its last look, it has waited."""
+        """Record one poll of the service name. The time between a task's first and last poll counts as waiting."""
         self._write(task=task)
 
     def since(self, began: float, command_seconds: float) -> RunTime:

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Names the stores and delivery hosts whose backups a run has not seen. Pure."""
+"""Lists the stores and delivery hosts whose backups a run could not list. No side effects."""
 
 from __future__ import annotations
 

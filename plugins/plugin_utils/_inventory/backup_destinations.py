@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Reads from the inventory where production and a restored cluster deliver their backups."""
+"""Reads the backup destinations of production and of a restored cluster from the inventory."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ ByHost = t.Mapping[str, Known]
 
 
 class RecoveryBackupFindings(t.NamedTuple):
-    """What is wrong with the backup settings of a recovery."""
+    """Problems with a restored cluster's backup settings."""
 
     refused: t.Sequence[Reason] = ()  # a failover would stop at them
     risks: t.Sequence[Reason] = ()

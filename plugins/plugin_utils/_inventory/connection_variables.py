@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses the settings that save SSH round trips: the forks, and variables from what was tried on each host. Pure."""
+"""Proposes forks and per-host connection variables that reduce SSH round trips. No side effects."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _FEWEST_FORKS = 10
 
 
 def propose_forks(host_count: int) -> int:
-    """Return the forks with which Ansible asks all hosts at once, so that silent ones cost one time-out together."""
+    """Return enough forks to query all hosts in parallel, so that unreachable hosts time out together."""
     return max(host_count, _FEWEST_FORKS)
 
 

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Measures the longest interval that cron schedules leave without a run. Pure."""
+"""Measures the longest interval between runs of a set of cron schedules. No side effects."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _FIRST_DAY, _DAYS = date(2024, 1, 1), 9 * 365
 
 
 def measure_longest_gap(schedules: t.Sequence[CronSchedule]) -> int:
-    """Return the most seconds by the wall clock in which none of these schedules fires. ``@every`` is not allowed."""
+    """Return the longest wall-clock interval without a run, in seconds. ``@every`` schedules are not supported."""
     times_of: dict[tuple[CronSchedule, ...], list[int]] = {}
     gaps = []
     previous = None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Generates the inventory from the responses of the hosts, and updates it after production was replaced. Pure."""
+"""Generates the inventory from the hosts' responses, and updates it after production is replaced. No side effects."""
 
 from __future__ import annotations
 
@@ -120,7 +120,7 @@ class DiscoveredHost(t.NamedTuple):
 
     @property
     def production(self) -> Result:
-        """The cluster of the host, unless it is a trial, or a recovery to which clients were not redirected."""
+        """The host's cluster. Empty for a rehearsal, or for a restored cluster that is not yet serving clients."""
         marker = self.cluster.get("marker")
         living = self.cluster.get("membership") == "member" and (not marker or marker.get("opened"))
         return self.cluster.get("cluster") or {} if living else {}
@@ -257,14 +257,14 @@ def build_inventory(
 
 
 def _is_api_out_of_reach(seen: t.Iterable[DiscoveredHost]) -> bool:
-    """Whether the controller has tried APIs that answer on their own nodes, and has got no connection to any."""
+    """Return whether the controller failed to connect to every API that responds locally on its own node."""
     endpoints = [endpoint for host in seen for endpoint in host.route.get("endpoints") or ()]
     answers = [answer for endpoint in endpoints for answer in endpoint["answers"].values()]
     return bool(answers) and not any(answer["connected"] for answer in answers)
 
 
 def _format_api_host(found: DiscoveredInventory) -> list[str]:
-    """Return the line that lets the store send the requests, if the controller cannot."""
+    """Return the line that routes API requests through the store if the controller cannot reach the API."""
     if not found.needs_api_host:
         return []
     if store := next(iter(found.hosts["dsm_store"]), ""):
@@ -299,14 +299,14 @@ def _read_scp_server(backup: Result | None) -> str:
 
 
 def _is_set_and_unmasked(value: t.Any) -> bool:
-    """Whether a value of ``config.yaml`` is set, and has no hidden part, which must never be written back."""
+    """Return whether a ``config.yaml`` value is set and unmasked. Masked values must never be written back."""
     return bool(value) and backup_config_rules.HIDDEN not in str(value)
 
 
 def _split_members(
     nodes: t.Iterable[Result], seen: t.Sequence[DiscoveredHost]
 ) -> tuple[dict[str, Result], list[DiscoveredHost]]:
-    """Return the variables of each node of the cluster by its name, and the hosts that are none of these nodes."""
+    """Return each cluster node's variables by name, and the hosts that are not cluster nodes."""
     members = {}
     others = list(seen)
     for node in nodes:
@@ -345,7 +345,7 @@ def _sort_into_groups(
 
 
 def _guess_groups_by_order(others: t.Sequence[DiscoveredHost], backup: Result | None) -> dict[str, str]:
-    """Return the groups of hosts without DSM, if nothing but their order tells them apart."""
+    """Assign groups to hosts without DSM by their order, if nothing else distinguishes them."""
     plain = [
         host.name
         for host in others
@@ -453,14 +453,14 @@ def _format_login_variables(connection: Result) -> list[str]:
 
 
 def _add_review_comment(line: str) -> str:
-    """Return a line of ``dsm_appliance`` with a comment if a person has to look at it."""
+    """Add a CHECK comment to a ``dsm_appliance`` line that an operator must review."""
     if _ARGUMENTS.match(line):
         return f"{line}  # CHECK: from the vendor's help text; may accept a licence or skip a prompt"
     return line
 
 
 def list_appliance_todos(appliance: t.Sequence[str]) -> list[str]:
-    """Return what a person has to do about the lines that set ``dsm_appliance``."""
+    """Return the operator's to-do items for the generated ``dsm_appliance`` lines."""
     steps = []
     if arguments := [line.strip() for line in appliance if _ARGUMENTS.match(line)]:
         steps.append(
@@ -475,7 +475,7 @@ def list_appliance_todos(appliance: t.Sequence[str]) -> list[str]:
 
 
 def describe_unanswered(host: str, known: Result) -> list[str]:
-    """Return which questions a host has left open after it had responded. ``known``: its variables."""
+    """Return a message listing the queries that timed out on a reachable host. ``known`` holds its variables."""
     if (known.get("__dsm_appliance_read") or {}).get("unreachable"):
         return []
     subjects = [subject for name, subject in _QUESTIONS.items() if _is_unanswered(known.get(name) or {})]
@@ -613,7 +613,7 @@ def promote_recovery_variables(text: str, cluster: Result, successor: NewProduct
 
 
 def _remove_overridden_proposals(text: str) -> str:
-    """Remove what was proposed for a recovery if the same variable was added below it. Ansible reads the last one."""
+    """Remove the proposed recovery variables that are redefined further down, since Ansible uses the last value."""
     for name in _RECOVERY_VARIABLES:
         block = re.compile(rf"^{name}:.*\n?(?:[ -].*\n?)*", re.MULTILINE)
         overridden = len(block.findall(text)) - 1
@@ -652,7 +652,7 @@ def format_manual_changes(
 
 
 def _list_follow_up_notes(successor: NewProduction) -> list[str]:
-    """Return notes for the time after the inventory has the new production."""
+    """Return the reminders to show once the inventory lists the new production cluster."""
     lines = []
     if successor.former:
         lines.append(f"Do not start {', '.join(successor.former)}: the old cluster would run alongside production.")
@@ -671,7 +671,7 @@ def format_next_steps(
     host: str = "localhost",
     to_do: t.Sequence[str] = (),
 ) -> list[str]:
-    """Return which files were written, how much in them is unknown, what else is ``to_do``, and the next command."""
+    """Return the summary: the files written, the number of UNKNOWN lines, the ``to_do`` items and the next command."""
     unknown = {path: sum("UNKNOWN" in line for line in text.split("\n")[2:]) for path, text in texts.items()}
     lines = [f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."]
     lines += [
@@ -725,7 +725,7 @@ def _select_production_hosts(
 
 
 def _explain_unread_cluster(host: DiscoveredHost) -> Reason:
-    """Return why a host did not show its cluster."""
+    """Return the reason why a host did not report its cluster."""
     result = host.cluster
     if not result or host_access.diagnose_result(result):
         return explain_unreachable_host(host.name, result)
@@ -781,7 +781,7 @@ def _build_non_member_entry(other: DiscoveredHost) -> tuple[str, Result]:
 
 
 def _choose_own_address(host: DiscoveredHost) -> str:
-    """Return the IP address by which Ansible reaches a host if the host has it, else its first one, else ""."""
+    """Return Ansible's address for a host if the host owns it, otherwise its first IP address, otherwise ""."""
     addresses = list((host.cluster.get("host") or {}).get("addresses") or ())
     reached = names.parse_address(host.address)
     if reached in names.normalise_names(addresses) or not addresses:
@@ -896,7 +896,7 @@ def _find_top_of_chain(issuers: t.Sequence[bytes], subjects: t.Sequence[bytes]) 
 
 
 def _delivers_to_bucket(backup: Result | None) -> bool:
-    """Whether a backup section has another destination than SCP. The vendor's keys for buckets are not public."""
+    """Return whether a backup section uses a destination other than SCP. The vendor's bucket keys are not public."""
     return bool(backup) and "scp" not in (backup or {}) and any(key not in _SCHEDULE for key in backup or {})
 
 
@@ -919,7 +919,7 @@ def _format_backup_variable(backup: Result | None) -> list[str]:
 
 
 def _format_recovery_variables(found: DiscoveredInventory, set_already: t.Container[str]) -> list[str]:
-    """Return the YAML that lets a restored cluster deliver to the store, which outlives the site of production."""
+    """Return the YAML that makes a restored cluster deliver to the store, which survives the loss of production."""
     if any(name in set_already for name in _RECOVERY_VARIABLES):
         states = {name: "set already" if name in set_already else "UNKNOWN" for name in _RECOVERY_VARIABLES}
         return [f"# {name}: {state}" for name, state in states.items()]

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Changes the groups in the text of a ``hosts.yml``, and leaves everything else as the user wrote it."""
+"""Updates the groups in a ``hosts.yml`` file while preserving the rest of the user's text."""
 
 from __future__ import annotations
 
@@ -40,10 +40,10 @@ class HostsSection(t.NamedTuple):
 def replace_unedited_files(
     new: t.Mapping[str, str], there: t.Mapping[str, str], found: discovery.DiscoveredInventory
 ) -> dict[str, str]:
-    """Return the existing files, with the new text for those that were not edited.
+    """Return the existing files, substituting the new text for any file that the user has not edited.
 
-    They all stay if they are about another cluster, if this run knows fewer hosts than they do, or if they lack the
-    group that has the login: the new variables would leave the hosts without one.
+    No file is replaced if the files describe another cluster, if this run found fewer hosts than they list, or if they
+    lack the group that holds the login settings (the hosts would be left without a login).
     """
     hosts_text = next((text for path, text in there.items() if path.endswith(discovery.HOSTS_FILE)), "")
     if hosts_text and f"{discovery.SITE_GROUP}:" not in hosts_text:
@@ -129,7 +129,7 @@ def _update_file(
 
 
 def _is_overridden(written: t.Any, scp: t.Mapping[str, t.Any]) -> bool:
-    """Whether the recovery delivers elsewhere than ``dsm_recovery_backup`` of a file says, which discover proposes."""
+    """Return whether the effective destination ``scp`` differs from the ``dsm_recovery_backup`` written in the file."""
     written_scp = written.get("scp") if isinstance(written, dict) else None
     if not scp or not isinstance(written_scp, dict):
         return False

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Proposes settings that are safer than the released defaults: a target for data loss, a history, alarms. Pure."""
+"""Proposes an RPO target, a backup history and alerts that are safer than the defaults. No side effects."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _SHIPPING_SHARE = 1 / 12
 
 
 class _Proposal(t.NamedTuple):
-    """A setting for a new inventory. Unless it ``is_harmless``, people have to uncomment it."""
+    """A setting for a new inventory. It is written commented out unless ``is_harmless`` is true."""
 
     name: str
     value: str
@@ -55,16 +55,16 @@ def format_safe_settings(schedule: object, set_already: t.Container[str], servic
 
 
 def omit_unless_present(new: str, existing: str) -> str:
-    """Return a new file of variables, without these settings at its end unless the existing one has them.
+    """Return the new variables file, dropping the proposed settings unless the existing file already has them.
 
-    They could override another file of that inventory, and a shorter history would delete backups.
+    The settings could override another file in that inventory, and a shorter history would delete backups.
     """
     has_them = f"\n{HISTORY}: " in existing and f"# {TARGET}: set already" not in existing
     return new if has_them else new.partition(f"\n{_HEADING}")[0]
 
 
 def _propose_report_directory(service_name: str) -> _Proposal:
-    """Return a directory that any controller has room for, and in which no other cluster replaces a page."""
+    """Propose a per-cluster directory under the user's home, so that clusters do not overwrite each other's reports."""
     is_plain = re.fullmatch(r"\w[\w.-]*", service_name)
     directory = f"~/dsm-reports/{service_name}" if is_plain else "~/dsm-reports"
     return _Proposal("dsm_report_directory", directory, "for the HTML reports", is_harmless=True)
@@ -84,7 +84,7 @@ def _propose_target(schedule: object) -> _Proposal:
 
 
 def advise_on_target(schedule: object, given: t.Iterable[object]) -> list[str]:
-    """Return a line if the target for data loss does not fit the schedule. ``given``: its value on each host."""
+    """Return advice if the RPO target does not match the schedule. ``given`` holds the target's value on each host."""
     gap = _measure_longest_gap(schedule)
     if gap is None:
         return []
@@ -100,19 +100,19 @@ def advise_on_target(schedule: object, given: t.Iterable[object]) -> list[str]:
 
 
 def advise_on_history(variables_of_store: t.Container[str]) -> list[str]:
-    """Return a line if the store keeps no history. An empty value says that people want none."""
+    """Return advice if no backup history is configured. An empty value means that the operator has opted out."""
     if HISTORY in variables_of_store:
         return []
     return [f"To keep some backups when others expire, set {HISTORY}: {_HISTORY_COUNTS}"]
 
 
 def _choose_target_hours(gap: float) -> int:
-    """Return the target for backups that are so many seconds apart, and are shipped hourly."""
+    """Return the RPO target in hours for backups that are ``gap`` seconds apart and shipped hourly."""
     return math.ceil((gap + max(_HOUR, gap * _SHIPPING_SHARE)) / _HOUR)
 
 
 def _measure_longest_gap(schedule: object) -> float | None:
-    """Return the most seconds between two backups by the wall clock, or None if that is no schedule."""
+    """Return the longest wall-clock interval between two backups in seconds, or None if the schedule is invalid."""
     try:
         parsed = cron.parse_cron_schedule(str(schedule))
     except cron.CronError:

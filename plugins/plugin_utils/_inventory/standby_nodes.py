@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Collects variables of DR nodes, spare nodes and former production for module ``report_readiness``."""
+"""Collects the variables of DR, spare and former production nodes for the ``report_readiness`` module."""
 
 from __future__ import annotations
 

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Tells a run that is only about DSM from a ``site.yml`` that imports a playbook of the collection among others."""
+"""Detects whether a run contains only this collection's playbooks or also other plays, as a ``site.yml`` may."""
 
 from __future__ import annotations
 

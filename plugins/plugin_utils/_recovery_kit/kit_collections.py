@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Finds the collections on the controller that task files use, for a recovery kit."""
+"""Finds the installed collections that task files use, so that a recovery kit can include them."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _PACKAGE = re.compile(r"^[A-Za-z][\w.-]*", re.MULTILINE)
 
 
 def list_used_plugins(modules: t.Iterable[str], texts: t.Sequence[str]) -> list[str]:
-    """Return the full names of these modules, of what these texts name, and of the plugins that they stand for."""
+    """Return the fully qualified names of these modules, the plugins used in the texts, and their redirect targets."""
     short = [name for text in texts for name in _SHORT_NAME.findall(text)]
     found = [name if "." in name else f"ansible.builtin.{name}" for name in (*modules, *short)]
     found += [

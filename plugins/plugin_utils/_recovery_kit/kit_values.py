@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Reads variables for a recovery kit: as people wrote them, and for the files on the controller that they name."""
+"""Reads unevaluated variables for a recovery kit, and finds the controller files that they refer to."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ OPTION = re.compile(r"^--?[\w-]+=")
 
 
 def normalize_path(path: str) -> str:
-    """Return the absolute path of the same file without ``..``, which leads out of the target of a link."""
+    """Return an absolute path without ``..``, resolving any symbolic links that precede it."""
     before, up, after = os.path.expanduser(path).rpartition("/../")
     direct = os.path.abspath(f"{os.path.realpath(before + up)}/{after}" if up else after)
     return "/" + direct.lstrip("/")

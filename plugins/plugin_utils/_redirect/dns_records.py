@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides which records ``nsupdate.yml`` and ``route53.yml`` in ``roles/carry_out/tasks/redirect/`` write."""
+"""Plans the DNS changes for ``nsupdate.yml`` and ``route53.yml`` in ``roles/carry_out/tasks/redirect/``."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _REMEDIES = {
 
 
 class DnsRecords(t.TypedDict):
-    """What a name should have. With a problem, the rest means nothing."""
+    """The desired records for a name. If ``problem`` is set, the other fields are meaningless."""
 
     problem: str
     name: str  # with the dot at its end
@@ -87,12 +87,12 @@ def build_dns_records(step: Data) -> DnsRecords:
 
 
 def order_record_changes(found: t.Sequence[Data], records: DnsRecords) -> RecordChanges:
-    """Return when the other IP version goes. Each type takes an update of its own, and any of them may fail.
+    """Order the record changes. Each record type needs a separate update, and any update may fail.
 
-    It goes first, so that it never leads to the old cluster beside the new one. But it goes last if the name has no
-    other address, because resolvers remember that a name has none.
+    The unused IP version is removed first, so that it never points to the old cluster alongside the new one. If the
+    name has no other address, it is removed last, because resolvers cache negative answers.
 
-    :param found: the loop over the module ``nsupdate`` or ``route53`` that has asked for each type
+    :param found: the results of querying each type with the ``nsupdate`` or ``route53`` module
     """
     existing = set(_list_existing_types(found))
     kept = existing.intersection(records["present"])
@@ -174,7 +174,7 @@ def describe_nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
 
 
 def build_nsupdate_findings(trial: Data, step: Data) -> RedirectFindings:
-    """Return what a trial leaves open, from the answer of ``roles/carry_out/files/try_dns_update.py``."""
+    """Return a trial's warnings and untested items, from the output of ``roles/carry_out/files/try_dns_update.py``."""
     name, server = _read_record_name(step), step["settings"]["server"]
     untried = [f"that secondary DNS servers and other views pick up a change to {name} on {server}"]
     if trial["ttl"] is None:
@@ -267,7 +267,7 @@ def build_route53_findings(results: t.Sequence[Data], step: Data, listing: Data,
 
 
 def _warn_of_other_zones(zones: t.Sequence[Data], step: Data, steps: t.Any) -> list[str]:
-    """A private zone hides the public one of its name, and a zone hides those above it."""
+    """Warn about unchanged zones that may take precedence: private zones of the same name, and subzones."""
     name, own = _read_record_name(step), names.normalise_name(str(step["settings"]["zone"]))
     of_steps = [
         site_task_files.read_step_settings(one)
@@ -298,7 +298,7 @@ def describe_route53_failure(results: t.Sequence[Data], step: Data) -> str:
 
 
 def _check_record_types(existing: t.Collection[str], step: Data) -> str:
-    """A missing record is probably a wrong name, which a trial reports. A failover creates it, and checks the name."""
+    """Reject a CNAME. A trial also rejects a missing record as a likely typo, whereas a failover creates it."""
     if "CNAME" in existing:
         return f"{_read_record_name(step)} is a CNAME. Fix: set record to the name that it points to."
     if step["trial"] and not existing:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides which servers ``roles/carry_out/tasks/redirect/haproxy.yml`` enables and disables."""
+"""Plans which servers ``roles/carry_out/tasks/redirect/haproxy.yml`` enables and disables."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ class BackendServer(t.TypedDict):
 
 
 class SwitchPlan(t.TypedDict):
-    """What to change. With a problem, and in a trial, that is nothing."""
+    """The servers to change. Both lists are empty in a trial or if there is a problem."""
 
     problem: str
     findings: RedirectFindings
@@ -70,7 +70,7 @@ class HealthWait(t.TypedDict):
 
 
 class _ServerState(t.NamedTuple):
-    """What HAProxy says about a server. What it lacks is an empty text."""
+    """A server's state as reported by HAProxy. Missing values are empty strings."""
 
     backend: str
     name: str
@@ -296,7 +296,7 @@ def _describe_stuck_server(row: _ServerState, balancer: _Balancer) -> str:
 
 
 def has_checked_servers(answer: Data, balancer: str, enabled: Data, is_patient: bool = False) -> bool:
-    """Return whether a balancer has a verdict on each server that a loop has enabled there, or stays silent."""
+    """Return whether to stop waiting: every enabled server has a check result, or the balancer is not responding."""
     statistics = _parse_statistics(answer)
     if not statistics and answer.get("attempts", 0) >= _LOOKS_AT_SILENCE:
         return True
@@ -335,7 +335,7 @@ def describe_unswitched_servers(enabled: Data, health: Data, disabled: Data) -> 
 
 
 def _describe_useless_server(result: Data, health: Data) -> str:
-    """Return why a server that was to be enabled is not seen to work, or an empty text."""
+    """Explain why a newly enabled server is not known to be working, or return "" if it is working."""
     if problem := _describe_failed_switch(result, "enabled"):
         return problem
     server = result["__carry_out_server"]
@@ -361,7 +361,7 @@ def _read_loop_results(registered: Data) -> t.Sequence[Data]:
 
 
 def _describe_failed_switch(result: Data, state: t.Literal["disabled", "enabled"]) -> str:
-    """The module reports success when HAProxy refuses a command."""
+    """Describe a failed switch from the server's status, because the module succeeds even if HAProxy refuses."""
     server = result["__carry_out_server"]
     if result.get("unreachable"):
         return f"{server['balancer']} has become unreachable: {quote_task_error(result)}."
@@ -398,9 +398,9 @@ def select_withdrawn_servers(before: Data, after: Data, disabled: Data, step: Da
 
 
 def _has_to_yield(new: _ServerState, balancer: _Balancer, enabled: t.Container[str], step: Data) -> bool:
-    """Return whether a new server stands beside one that may lead to another cluster.
+    """Return whether a new server must be disabled because an enabled server may point to another cluster.
 
-    One that had clients before this step only yields to the nodes that leave: other servers may be of its own cluster.
+    A server that was already enabled yields only to departing nodes, since the other servers may be in its own cluster.
     """
     rivals = [row for row in balancer.disable if row.backend == new.backend]
     if new.is_enabled:
@@ -425,7 +425,7 @@ def _list_disabled_servers(disabled: Data) -> list[BackendServer]:
 
 
 def describe_withdrawal(withdrawn: Data) -> str:
-    """Return what the loop that disables new servers again has left, or an empty text."""
+    """Describe the outcome of disabling the new servers again, or return "" if there were none."""
 
     def name_servers(servers: t.Iterable[BackendServer]) -> str:
         return ", ".join(f"{server['backend']}/{server['name']} on {server['balancer']}" for server in servers)
@@ -514,7 +514,7 @@ def _warn_of_reload(balancers: t.Iterable[_Balancer]) -> list[str]:
 
 
 def _warn_of_old_processes(balancers: t.Iterable[_Balancer], step: Data) -> list[str]:
-    """The socket leads to the newest process only, which knows nothing of the others."""
+    """Warn about old HAProxy processes. The socket reaches only the newest process, which cannot see the others."""
 
     def destinations(balancer: _Balancer) -> list[str]:
         addresses = [row.address for row in balancer.disable if row.address and step["leaving"]]
@@ -533,7 +533,7 @@ def _warn_of_old_processes(balancers: t.Iterable[_Balancer], step: Data) -> list
 def _group_balancers(
     balancers: t.Iterable[_Balancer], find: t.Callable[[_Balancer], list[str]], separator: str = ", "
 ) -> list[tuple[str, str]]:
-    """Return each thing that is found, with the balancers that have it, so that equal ones share a warning."""
+    """Group the balancers by finding, so that balancers with the same finding share one warning."""
     hosts = collections.defaultdict(list)
     for balancer in balancers:
         if found := find(balancer):

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Lists the hosts that an isolated node must not reach, so that it can warn if ``dsm_isolation_allow`` has one."""
+"""Lists the hosts that an isolated node must not reach, so that it can warn if ``dsm_isolation_allow`` permits one."""
 
 from __future__ import annotations
 

@@ -6,8 +6,8 @@
 
 """Finds and reads the task files that isolate nodes and redirect clients.
 
-Ansible ends the whole run if it includes a file with an unknown module, and no ``rescue`` can say why. So each file is
-read before the first step.
+Including a file with an unknown module aborts the whole run, and ``rescue`` cannot catch the error. Each file is
+therefore checked before the first step.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ _SECRET_NAME = re.compile(r"secret|token|pass|pwd|auth|(^|_)key$", re.IGNORECASE
 
 
 class UnusableTaskFileError(Exception):
-    """A file is no list of tasks. The message quotes none of its text, which may have secrets."""
+    """A file is not a valid task list. The message never quotes the file, which may contain secrets."""
 
 
 class TaskFileContents(t.NamedTuple):
@@ -62,7 +62,7 @@ class TaskFileContents(t.NamedTuple):
 
 
 def find_task_file(name: t.Any, inventories: t.Iterable[str] = ()) -> str:
-    """Return the path of a ready file or of an own one."""
+    """Return the path of a bundled or user-supplied task file."""
     name = str(name).strip()
     return str(READY_FILES / f"{name}.yml") if name in site_task_files.READY else _find_own_file(name, inventories)
 
@@ -205,7 +205,7 @@ def _explain_missing_modules(variable: str, path: str, missing: t.Sequence[str])
 
 @functools.lru_cache(maxsize=None)
 def _is_known_module(module: str) -> bool:
-    """Raises :class:`AnsibleError` for a module that was removed."""
+    """Return whether Ansible can find a module. Raises :class:`AnsibleError` if the module has been removed."""
     return any(loader.find_plugin_with_context(module).resolved for loader in (module_loader, action_loader))
 
 
@@ -218,7 +218,7 @@ def _check_library(variable: str, name: str) -> list[Reason]:
 
 
 def _describe_installation(package: str) -> str:
-    """Say how a package gets into the Python that runs Ansible. The pip in PATH may belong to another one."""
+    """Explain how to install a package for Ansible's Python. The pip on PATH may belong to another Python."""
     environment = Path(sys.prefix)
     is_of_pipx = environment.match("pipx/venvs/*") or (environment / "pipx_metadata.json").exists()
     if is_of_pipx:
@@ -235,7 +235,7 @@ def check_redirect_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[dic
 
 
 def list_unrehearsed_steps(steps: t.Any, inventories: t.Sequence[str]) -> site_task_files.RedirectFindings:
-    """Return what a rehearsal cannot prove of the steps of a site. The ready files say that themselves."""
+    """Return the parts of a site's steps that a rehearsal cannot test. Bundled task files report their own."""
     claims = []
     for number, step in enumerate(site_task_files.list_steps(steps), 1):
         kind = site_task_files.classify_redirect_step(step)

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Runs the programs that scheduling needs, as the account on the controller. Nothing else in this folder starts one."""
+"""Runs external programs as the controller account. This is the only module in the folder that starts processes."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .job_command import SYSTEM_PATH, JobCommand
 
 
 class Answer(t.NamedTuple):
-    """How a program has ended."""
+    """A program's exit code and output."""
 
     code: int
     stdout: str = ""
@@ -29,7 +29,7 @@ class Answer(t.NamedTuple):
 
     @property
     def complaint(self) -> str:
-        """Its last words, on one line."""
+        """The end of the error output (or standard output) on one line, or the exit code if there is no output."""
         words = os.fsencode(self.stderr or self.stdout).decode(errors="replace").split()
         return " ".join(words)[-600:] or f"exit code {self.code}"
 
@@ -40,7 +40,7 @@ def find_program(name: str) -> str:
 
 
 def run_program(argv: t.Sequence[str], text: str = "", like: JobCommand | None = None, seconds: int = 60) -> Answer:
-    """Run a program without a terminal. With ``like``, it has nothing but the environment of that job."""
+    """Run a program without a terminal. With ``like``, use only that job's environment and working directory."""
     try:
         done = subprocess.run(
             argv,
@@ -60,7 +60,7 @@ def run_program(argv: t.Sequence[str], text: str = "", like: JobCommand | None =
 
 
 def read_crontab() -> str:
-    """Return the crontab. One that cannot be read must not pass for an empty one, or writing would delete its jobs."""
+    """Return the crontab. An unreadable crontab is an error: treating it as empty would delete its jobs."""
     answer = run_program([find_program("crontab"), "-l"])
     if answer.code and "no crontab for" not in answer.stderr:
         remedy = "allow this account to use cron (see /etc/cron.allow)"
@@ -77,13 +77,13 @@ def write_crontab(text: str) -> None:
 
 
 def is_cron_unseen() -> bool:
-    """Whether the list of processes can be read, and has no cron."""
+    """Return whether the process list is readable and contains no cron process."""
     pgrep = find_program("pgrep")
     return bool(pgrep) and run_program([pgrep, "-x", "cron|crond"]).code == 1
 
 
 def read_cron_clock() -> datetime:
-    """Return the time in the zone of the machine. ``TZ`` of a shell does not count for cron."""
+    """Return the current time in the system time zone, because cron ignores the shell's ``TZ``."""
     try:
         with open("/etc/localtime", "rb") as file:
             return datetime.now(ZoneInfo.from_file(file))

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Edits the block that a site has in a crontab, and finds the jobs that people have written beside it. Pure."""
+"""Edits a site's crontab block and finds the jobs that users have added around it. No side effects."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _GROUP_VARIABLE = re.compile(r"\b(dsm_\w+_group|dsm_cluster_id)\W+([\w.-]+)")
 
 
 class JobTarget(t.NamedTuple):
-    """What a command says about the cluster that it is for."""
+    """The parts of a command that identify its target cluster."""
 
     #: absolute paths; none if it leaves them to an ``ansible.cfg``
     inventories: frozenset[str]
@@ -131,7 +131,7 @@ def list_jobs(text: str, home: str, script_directory: str) -> list[CronJob]:
 
 
 def read_job_target(words: t.Sequence[str], environment: t.Mapping[str, str], directory: str) -> JobTarget:
-    """Return what a command is for, if it starts in this directory."""
+    """Return the target of a command that starts in this directory."""
     directory = posixpath.join(directory, *_list_values(words, "cd"))
 
     def locate(path: str) -> str:

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Updates the managed jobs in a crontab block, and keeps everything else that the user wrote there. Pure."""
+"""Updates the managed jobs in a crontab block while preserving the user's own lines. No side effects."""
 
 from __future__ import annotations
 

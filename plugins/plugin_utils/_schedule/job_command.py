@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Derives how a scheduled job starts Ansible from how this run was started: without prompts, secrets and waivers."""
+"""Derives the scheduled jobs' Ansible command from this run's command, without prompts, secrets or overrides."""
 
 from __future__ import annotations
 
@@ -129,7 +129,7 @@ def _find_ansible_playbook() -> str:
 
 
 def _build_environment(program: str) -> dict[str, str]:
-    """Return an environment that is the same from whichever terminal the playbook is run."""
+    """Return an environment that does not depend on the terminal from which the playbook is run."""
     home, user = Path.home(), getpass.getuser()
     search = [os.path.dirname(program), str(home / ".local" / "bin"), str(home / "bin"), *SYSTEM_PATH]
     environment = {name: value for name, value in os.environ.items() if _KEPT_SETTING.fullmatch(name)}

@@ -4,10 +4,10 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Chooses the times of the scheduled jobs from the schedule of the backups. Pure.
+"""Derives the times of the scheduled jobs from the backup schedule. No side effects.
 
-Only the minutes follow the backups. Shipping runs in every hour, so it also finds a backup that has taken long, and
-neither the controller's time zone nor daylight saving time can move it in front of the backup.
+Only the minutes depend on the backup schedule. Shipping runs every hour, so it also picks up slow backups, and neither
+the controller's time zone nor daylight saving time can move it ahead of the backup.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Keeps the symbolic links that the existing jobs follow, such as ``current``, if a rerun starts in the real path."""
+"""Preserves symbolic links in existing jobs, such as ``current``, when a rerun starts from the resolved path."""
 
 from __future__ import annotations
 

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Checks whether the user's own crontab lines can stand in for a managed job: they must work, and run often enough."""
+"""Checks that the user's own crontab lines work and run often enough to replace a managed job."""
 
 from __future__ import annotations
 

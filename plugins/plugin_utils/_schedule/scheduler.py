@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Schedules the jobs of a site: it tries what they need, and then writes their script and their lines."""
+"""Schedules a site's jobs: tests their prerequisites, then writes the job script and the crontab lines."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class Scheduler:
         self.has_written = False
 
     def schedule(self, is_check: bool, accept: t.Sequence[str]) -> dict[str, t.Any]:
-        """Return the result of the task. Raises :class:`Refused` if jobs would not run, or nobody would be told."""
+        """Return the task result. Raises :class:`Refused` if jobs would not run or failures would go unreported."""
         reasons = [
             *check_recipients(self._site.recipients),
             *self._check_controller(),
@@ -107,7 +107,7 @@ class Scheduler:
             raise Refused(problem, "COMMAND_FAILED", "correct dsm_mail_to or the mail transfer agent's settings")
 
     def _write_script(self, path: Path, script: str) -> None:
-        """Replace the file as a whole, because a running job may still read it."""
+        """Replace the script atomically, because a running job may still be reading it."""
         draft = path.with_suffix(".new")
         try:
             path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)

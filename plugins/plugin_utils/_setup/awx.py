@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans what playbook ``awx_setup`` creates in AWX, from its ``awx_kit.yml`` and the ``dsm_awx_*`` variables. Pure."""
+"""Plans the AWX objects for ``awx_setup`` from ``awx_kit.yml`` and the ``dsm_awx_*`` variables. No side effects."""
 
 from __future__ import annotations
 
@@ -128,7 +128,7 @@ def _check_inventory(site: InventoryValues) -> list[Reason]:
 
 
 def _uses_team_host_keys(wish: Data, site: InventoryValues) -> bool:
-    """Whether jobs get the keys of the team: it has any, and has not taken care of the check in its own way."""
+    """Return whether jobs use the team's host keys: keys exist and host key checking is not configured explicitly."""
     return bool(site.with_key) and "ansible_host_key_checking" not in _read_own_variables(wish)
 
 
@@ -154,7 +154,7 @@ def _check_host_key_settings(wish: Data, site: InventoryValues) -> list[Reason]:
 
 
 def _list_host_key_warnings(wish: Data, site: InventoryValues) -> list[str]:
-    """Return what jobs will not check, or not reach."""
+    """Return warnings about hosts that jobs will not verify or cannot connect to."""
     if _uses_team_host_keys(wish, site):
         unknown = [host for host in site.hosts if host not in site.with_key]
         reason = team_host_keys.explain_missing_host_keys(unknown)
@@ -181,7 +181,7 @@ def _check_entry_names(kit: Data, wish: Data, kind: str) -> list[Reason]:
 
 
 def _check_schedules(kit: Data, wish: Data) -> list[Reason]:
-    """Return a reason for each schedule that is no time after the user's changes."""
+    """Return a reason for each schedule that is invalid after applying the user's changes."""
     given = wish.get("schedules") or {}
     if not isinstance(given, t.Mapping):
         return []
@@ -393,7 +393,7 @@ def _choose_switches(credential: Data, given: t.Any) -> dict[str, t.Any]:
 
 
 def _plan_credential_repair(saved: Data, switches: Data) -> Data:
-    """Return all fields of a credential if a switch differs. AWX keeps a secret that is sent as it shows it."""
+    """Return all credential fields if a switch differs. AWX keeps a secret when its masked value is sent back."""
     wanted = {**saved, **switches}
     return {} if wanted == saved else wanted
 
@@ -456,9 +456,9 @@ def _build_project_path(wish: Data, beside_inventory: str) -> str:
 
 
 def _add_survey_choices(survey: Data, control_host: str, site: InventoryValues) -> dict[str, t.Any]:
-    """Return a survey that offers the hosts of the inventory as the control host, and the groups of its stores.
+    """Add the inventory's hosts and store groups to a survey as fixed choices.
 
-    They get the API key and the backups before any approval, so people cannot type others.
+    The chosen hosts receive the API key and the backups before any approval, so free-text answers are not allowed.
     """
     choices = {"dsm_control_host": [control_host, site.store, *site.hosts], "dsm_store_group": site.store_groups}
     offered = {name: {"choices": list(dict.fromkeys(values)), "default": values[0]} for name, values in choices.items()}

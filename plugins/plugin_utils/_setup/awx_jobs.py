@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Puts into words what the API of AWX says of its jobs: the steps of a workflow, and a failed import. Pure."""
+"""Formats job information from the AWX API: workflow steps and failed inventory imports. No side effects."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans the notification of the kit, its mails, and where it is sent. What the team has added stays. Pure."""
+"""Plans the kit's notification, its mails and its links, preserving the team's own additions. No side effects."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def plan_notification(kit: Data, given: Data, name: str, existing: Data) -> dict
 
 
 def _plan_mails(kit: Data, saved: Data) -> Data:
-    """Return the messages of the notification, or nothing if they are right."""
+    """Return the updated notification messages, or an empty mapping if they are already up to date."""
     messages = dict(saved)
     messages["error"] = _update_body(messages.get("error"), kit["failure_mail"])
     messages["success"] = _update_body(messages.get("success"), kit["success_mail"])
@@ -76,9 +76,10 @@ def _update_body(saved: Data | None, body: str) -> Data:
 
 
 def _format_questions(kit: Data) -> str:
-    """Return a template that prints the question of an approval.
+    """Return a template that prints an approval's question.
 
-    A mail gets neither its description nor its workflow, and two have the same name. The survey tells them apart.
+    AWX passes neither the approval's description nor its workflow to the mail, and two approvals share a name. The
+    template distinguishes them by a survey variable.
     """
     branches = []
     for workflow in kit["workflows"]:
@@ -127,7 +128,7 @@ class NotificationLinks:
         return [*others, self._own["name"]] if self._own and with_own else others
 
     def keep(self, endpoint: str, *names: str, event: str = "error") -> list[str]:
-        """Return the notifications as they are, for an event that the kit has nothing to say about."""
+        """Return the existing notifications unchanged, for an event that the kit does not manage."""
         return [str(number) for number in self._read(endpoint, names, event)]
 
     def lacks_own(self, endpoint: str, name: str, event: str = "error") -> bool:

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Compares the ``config.yaml`` of several nodes, and selects the one to apply to the cluster. Pure.
+"""Compares ``config.yaml`` across nodes and selects the file to apply to the cluster. No side effects.
 
-Not every node needs to have the file. It replaces the configuration of the cluster, so it must not be outdated.
+Not every node needs the file. Applying it replaces the cluster's configuration, so it must be up to date.
 """
 
 from __future__ import annotations

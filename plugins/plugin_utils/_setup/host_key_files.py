@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Passes variables and files of the controller to the code that decides about the team's SSH host keys."""
+"""Reads the variables and controller files that :mod:`team_host_keys` needs."""
 
 from __future__ import annotations
 

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Reads from the inventory what ``create_recovery_account`` needs, and words what it and ``check_setup`` have found."""
+"""Reads the recovery account's options from the inventory, and formats findings about the account."""
 
 from __future__ import annotations
 

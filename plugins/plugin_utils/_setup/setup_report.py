@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Combines all results of playbook ``check_setup`` into one report."""
+"""Combines the results of the ``check_setup`` playbook into one report."""
 
 from __future__ import annotations
 
@@ -143,7 +143,7 @@ class _Setup:
         return "" if isinstance(given, bool) else str(given or "")
 
     def clusters(self) -> list[Known]:
-        """Return the cluster as each node of production shows it. That of a silent node is empty."""
+        """Return the cluster as reported by each production node. The entry for an unreachable node is empty."""
         return [self.results[host]["cluster"].get("cluster") or {} for host in self.members["dsm_nodes"]]
 
 
@@ -193,7 +193,7 @@ def build_setup_report(
 
 
 def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
-    """Yield what the checks of the next playbooks have found."""
+    """Yield the refusals found by the preflight checks of the playbooks that run next."""
     nodes = [host for host in setup.members["dsm_nodes"] if "backup_config_look" in setup.hostvars[host]]
     configs = [setup.hostvars[host]["backup_config_look"] for host in nodes]
     path = str(setup.given.get("dsm_config_path") or find_variable_default("dsm_config_path"))
@@ -219,12 +219,12 @@ def _check_preflight_ended(setup: _Setup) -> list[Reason]:
 
 
 def _read_results(variables: Known) -> Known:
-    """Return the results of a host. That of a task that did not run is empty."""
+    """Return a host's registered results. A task that did not run has an empty result."""
     return {name: variables.get(f"__setup_check_{name}") or {} for name in _RESULTS}
 
 
 def _check_groups(setup: _Setup) -> list[Reason]:
-    """Return where the groups differ from the event log, wrong variables, and hosts that are alike or too few."""
+    """Report groups that contradict the event log, invalid variables, duplicate hosts and too few spare nodes."""
     node_groups = [setup.names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
     production = inventory_filters.find_current_production(
         setup.store["events"], setup.groups, setup.hostvars, node_groups, "refuse"
@@ -240,7 +240,7 @@ def _check_groups(setup: _Setup) -> list[Reason]:
 
 
 def _check_inventory_choices(setup: _Setup) -> list[Reason]:
-    """Return a warning for each choice for a single failover that was left in the inventory."""
+    """Return a warning for each one-off failover option that was left in the inventory."""
     reasons = []
     for host in setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes"):
         reasons += [choice.as_reason() for choice in choice_origins.list_inventory_choices(setup.hostvars, host)]
@@ -265,7 +265,7 @@ def _check_sources(setup: _Setup) -> list[Reason]:
 
 
 def _check_recovery_backups(setup: _Setup) -> list[Reason]:
-    """Return why a restored cluster would make no backups, or unsafe ones. That blocks nothing before a failover."""
+    """Return warnings if a restored cluster's backups would be missing or at risk."""
     host = next(iter(setup.members["dsm_dr_nodes"]), "")
     if not host or not setup.broken[host].keys().isdisjoint(recovery_destination.VARIABLES):
         return []
@@ -288,14 +288,14 @@ def _check_recovery_backups(setup: _Setup) -> list[Reason]:
 
 
 def _check_delivery_trial(setup: _Setup) -> list[Reason]:
-    """Return the tries of the destination that have failed. A module that could not run has other reasons."""
+    """Return the failed delivery tests as warnings. A module that could not run is reported elsewhere."""
     tried = setup.store["delivery"]
     failed = tried["reasons"] if "worked" in tried else ()
     return [replace(Reason.from_dict(reason), hard=False) for reason in failed]
 
 
 def _list_delivery_notes(setup: _Setup) -> list[str]:
-    """Return which tries of the destination have worked, and what is untried."""
+    """Return notes on which delivery tests passed and which were not run."""
     tried = setup.store["delivery"]
     if not tried or tried.get("skipped"):
         return []
@@ -364,7 +364,7 @@ def _check_hosts(setup: _Setup) -> list[Reason]:
 
 
 def _check_hostnames(setup: _Setup, nodes: t.Iterable[str]) -> list[Reason]:
-    """Return the nodes that have another name in the inventory. That only stops the first day on a DR node."""
+    """Report nodes whose hostname differs from the inventory. A mismatch blocks the setup only on a DR node."""
     found = []
     for host in nodes:
         hostname = (setup.results[host]["cluster"].get("host") or {}).get("name") or ""
@@ -388,7 +388,7 @@ def _resolve_service(setup: _Setup) -> list[ReportedEndpoint]:
 
 
 def _check_standby_nodes(setup: _Setup) -> list[Reason]:
-    """Return the DR and spare nodes with another release than production, and the DR nodes that open no backup."""
+    """Report standby nodes whose DSM version differs from production, and DR nodes that cannot decrypt any backup."""
     releases = (cluster.get("version") for cluster in setup.clusters())
     production_release = str(next(filter(None, releases), ""))
     site = build_site_from_store(setup.folded_log, setup.backups)

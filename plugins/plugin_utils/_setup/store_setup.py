@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides what role backup_store still has to do on a host, and what prevents it.
+"""Decides which ``backup_store`` steps a host still needs, and what blocks them. No side effects.
 
-Pure. It evaluates the results of the modules that checked the host, including failed ones.
+It evaluates the results of the modules that checked the host, including failed results.
 """
 
 from __future__ import annotations
@@ -161,10 +161,10 @@ def _check_file_system(seen: Result) -> list[Reason]:
 
 
 def _build_known_hosts(wish: Result, seen: Result) -> tuple[list[str], list[host_keys.HostKeyChange]]:
-    """Return the lines of ``known_hosts``, and the sources whose pinned keys stay although they show others.
+    """Return the ``known_hosts`` lines, and the sources that now present a key other than their pinned key.
 
-    Pinned keys also stay if their host does not respond or is no source any more: a failback pulls the last backup from
-    the delivery host of the former production.
+    Pinned keys are kept even if their host is unreachable or no longer a source, because a failback pulls the last
+    backup from the former production cluster's delivery host.
     """
     sources = []
     for answer in seen["host_keys"]:
@@ -237,7 +237,7 @@ def _lacks_access(wish: Result, seen: Result) -> bool:
 
 
 def _find_unconfined_keys(wish: Result, seen: Result) -> list[str]:
-    """Return the keys of other stores that can read all files of this host, and need only the store."""
+    """Return the keys of other stores that can read every file on this host but only need the store directory."""
     logins = [(source.get("name"), source.get("user")) for source in wish.get("deliveries", ())]
     serves_deliveries_as_root = (wish.get("name"), "root") in logins
     if serves_deliveries_as_root or not wish["authorize"]:

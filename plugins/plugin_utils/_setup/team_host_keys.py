@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The SSH host keys that a team keeps beside its inventory, and how jobs in AWX check hosts against them. Pure.
+"""Manages the SSH host keys stored with the inventory, and makes AWX jobs verify them. No side effects.
 
-ansible-runner switches the check off in the environment of each job. Only variables are stronger than that.
+ansible-runner disables host key checking in each job's environment, which only variables can override.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ UNCHECKED = f"Warning: SSH host keys are not checked in AWX, {_OF_ANY_JOB}. Fix:
 
 
 class UpdatedKnownHosts(t.NamedTuple):
-    """The text that :data:`FILE` should have, which is empty if no key is known, and what people should know."""
+    """The new contents of :data:`FILE` (empty if no keys are known), and the messages for the operator."""
 
     text: str
     told: list[str]
@@ -46,7 +46,7 @@ class UpdatedKnownHosts(t.NamedTuple):
 def update_known_hosts(
     existing: str, hosts: t.Sequence[host_keys.ReportedHostKeys], accepted: t.Sequence[str], path: str
 ) -> UpdatedKnownHosts:
-    """Return the file with the keys of new hosts. A host that shows no key, or another one, keeps its lines."""
+    """Add the keys of new hosts to the file. A host that presents no key or a changed key keeps its existing lines."""
     usable = [host for host in hosts if _PATTERN.fullmatch(host.pattern)]
     lines, changes = host_keys.merge_host_keys(existing.splitlines() or [_HEADER], usable, accepted)
     told = [_describe_changed_key(change, path, accepted) for change in changes]
@@ -82,7 +82,7 @@ def build_host_key_variables(path: str, own_arguments: str = "") -> dict[str, t.
 
 
 def describe_missing_key_file(path: str) -> str:
-    """Return what a job says whose project lacks the keys."""
+    """Return the warning for a job whose project lacks the host key file."""
     return (
         f"Warning: {path} is missing from the project, so this job has no trusted host keys. Fix: push that file to "
         "Git and run awx_setup."
@@ -90,7 +90,7 @@ def describe_missing_key_file(path: str) -> str:
 
 
 def select_accepted_hosts(accepted: t.Container[str], hosts: t.Iterable[str]) -> list[str]:
-    """Return the hosts for which a person accepts the key that they show to this job."""
+    """Return the hosts whose new key the operator has approved for this job."""
     return [host for host in hosts if f"{host_keys.CHANGED}:{host}" in accepted]
 
 
@@ -115,7 +115,7 @@ def build_key_fetch_argv(address: str, port: str, arguments: t.Iterable[str], fi
 
 
 def explain_missing_host_keys(hosts: t.Sequence[str]) -> Reason:
-    """Return the reason against a set-up whose jobs would refuse these hosts."""
+    """Return the reason to refuse a setup whose jobs could not connect to these hosts."""
     return Reason(
         "UNKNOWN_HOST",
         f"the inventory's {FILE} has no SSH host key for {', '.join(hosts)}, so jobs will not connect to these hosts",

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Reads and changes the configuration of installed quorum watchers."""
+"""Reads and updates the configuration of installed quorum watchers."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def list_watched_nodes(results: t.Iterable[Result]) -> dict[str, list[str]]:
 
 
 def replace_watched_nodes(content: str, nodes: Result) -> dict[str, t.Any]:
-    """Return a configuration with other ``endpoints`` and ``replaced`` nodes. They have the port of the former ones."""
+    """Return the configuration with new ``endpoints`` and ``replaced`` nodes, keeping the existing port."""
     config = _parse_config(content)
     port = {"port": config["endpoints"][0].get("port", 443)}
     return {**config, **{key: [{**port, **node} for node in nodes[key]] for key in ("endpoints", "replaced")}}

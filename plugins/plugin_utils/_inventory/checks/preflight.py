@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks what a run needs before its first step, such as a confirmation, and warns about the site. Pure."""
+"""Checks a run's preconditions, such as its confirmation, and warns about risks at the site. No side effects."""
 
 from __future__ import annotations
 

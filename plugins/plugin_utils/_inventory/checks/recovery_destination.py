@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks where a restored cluster would deliver its backups, and whether the store would find them. Pure."""
+"""Checks a restored cluster's backup destination, and whether the store would find the backups. No side effects."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class DestinationHost(t.NamedTuple):
         return any(names.may_be_same_node(server, name) for name in self.called)
 
     def may_be(self, server: str) -> bool:
-        """Whether a server may be this host. Nothing tells if one is only known by name, and the other by address."""
+        """Return whether a server could be this host. Only two IP addresses can prove that it is not."""
         is_comparable = bool(names.parse_address(server)) and any(map(names.parse_address, self.called))
         return self.is_called(server) or not is_comparable
 
@@ -134,19 +134,19 @@ def _check_buckets(recovery: t.Iterable[Known]) -> t.Iterator[Reason]:
 
 
 def _build_config_section(option: t.Any) -> dict[str, t.Any] | None:
-    """Return the section that an option makes in the ``config.yaml`` of a restored cluster, which has none."""
+    """Build the ``config.yaml`` section for a restored cluster, which has no existing section to merge with."""
     return backup_config_rules.build_desired_block(None, {"state": "present", **option}) if option else None
 
 
 def _has_destination(option: t.Any) -> bool:
-    """Whether a backup section delivers anywhere. The vendor's keys for buckets are not public, so any will do."""
+    """Return whether a backup section has a destination. The vendor's bucket keys are not public, so any counts."""
     if not option or option.get("state") == "absent":
         return False
     return any(option.get(key) for key in ("scp", "settings", "secret_settings"))
 
 
 def _reword_for_inventory(reason: Reason, subject: str) -> Reason:
-    """Return a reason against a section of ``config.yaml`` in the words of the inventory."""
+    """Rephrase a reason about a ``config.yaml`` section in terms of the inventory variables."""
     if reason.code == "SCP_INCOMPLETE":
         section, _lacks, keys = reason.message.partition(".scp lacks ")
         if section == "backup":
@@ -183,7 +183,7 @@ def check_recovery_destination(given: Known, places: DeliveryPlaces) -> list[Rea
 
 
 def list_second_store_notes(given: Known, store: DestinationHost) -> list[str]:
-    """Return what people should know who recover from the second store: backups may still go to the first one."""
+    """Return a note if a failover uses the second store but the backups would be delivered to another host."""
     server = read_scp_destination(given.get(BACKUP) or given.get("dsm_backup")).get("server_ip")
     if not server or store.is_called(server):
         return []
@@ -196,7 +196,7 @@ def list_second_store_notes(given: Known, store: DestinationHost) -> list[str]:
 
 
 def _describe_shared_destination(given: Known, recovery: t.Iterable[Known], places: DeliveryPlaces) -> str:
-    """Return how it shows that both clusters would deliver to one place, or an empty text."""
+    """Explain why both clusters would deliver to the same destination, or return "" if they would not."""
     own, production = given.get(BACKUP), given.get("dsm_backup")
     if not own:
         return f"{BACKUP} is not set, so it would use production's destination"
@@ -222,7 +222,7 @@ def _is_same_destination(first: t.Any, second: t.Any, places: DeliveryPlaces) ->
 
 
 def _is_lost_with_production(destination: Known, given: Known, places: DeliveryPlaces) -> bool:
-    """Whether a destination is on the host that production delivers to, and nothing says that it is elsewhere."""
+    """Return whether a destination is on production's delivery host and that host is not known to be out of region."""
     machine = places.machine(destination["server_ip"])
     pulled_from = [str(source["address"]) for source in places.production if source.get("address")]
     if machine is places.store or machine.is_away or not pulled_from:
@@ -232,7 +232,7 @@ def _is_lost_with_production(destination: Known, given: Known, places: DeliveryP
 
 
 def _is_covered(backup: t.Any, recovery: t.Sequence[Known], places: DeliveryPlaces) -> bool:
-    """Whether a source finds what is delivered to a destination. Which bucket one names is the vendor's secret."""
+    """Return whether any source covers the destination. Any bucket source counts for a bucket destination."""
     if scp := read_scp_destination(backup):
         return any(_covers(source, scp, places) for source in recovery)
     goes_to_a_bucket = isinstance(backup, t.Mapping) and _has_destination(backup) and not backup.get("scp")
@@ -240,7 +240,7 @@ def _is_covered(backup: t.Any, recovery: t.Sequence[Known], places: DeliveryPlac
 
 
 def _covers(source: Known, scp: Known, places: DeliveryPlaces) -> bool:
-    """Whether a source takes the entries of the directory that DSM delivers to as backups."""
+    """Return whether a source treats each entry in DSM's delivery directory as a backup."""
     if source.get("bucket") or not _may_be_on_server(source, scp["server_ip"], places):
         return False
     return any(_names_backups(below) for below in _list_pattern_remainders(scp["path"], str(source.get("path"))))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds setup problems in the variables of the inventory and in the results of the hosts. Pure."""
+"""Finds setup problems in the inventory variables and the hosts' results. No side effects."""
 
 from __future__ import annotations
 
@@ -102,7 +102,7 @@ def check_duplicate_hosts(identities: t.Mapping[str, t.Iterable[str]]) -> list[R
 
 
 def explain_unreachable_host(host: str, result: Known) -> Reason:
-    """Return why no command runs on a host."""
+    """Return the reason why commands cannot be run on a host."""
     said = str(result.get("msg") or result.get("stderr") or "no response")
     problem = host_access.diagnose_result(result) or host_access.diagnose_connection(said)
     return Reason(
@@ -180,10 +180,10 @@ def check_create_configs(
     reports: t.Mapping[str, Known],
     service: t.Sequence[ReportedEndpoint],
 ) -> list[Reason]:
-    """Return what a plan would refuse in the file from which a DR node creates its cluster.
+    """Return the reasons why a plan would refuse the configuration file that a DR node creates its cluster from.
 
-    :param reports: results of ``cluster_info`` by host
-    :param service: where the service name leads
+    :param reports: ``cluster_info`` results by host
+    :param service: the endpoints that the service name resolves to
     """
     answers = t.cast(t.Mapping[str, NodeReport], {host: one for host, one in reports.items() if "membership" in one})
     known = NodeIdentities(nodes, answers, EventLog(None))
@@ -219,7 +219,7 @@ def check_dsm_release(host: str, version: str, production: str) -> list[Reason]:
 
 
 def check_backup_decryptable(node: Node, site: Site) -> list[Reason]:
-    """Check that a prepared DR node can still open a backup with its current hardware and DSM release."""
+    """Check that a prepared DR node can still decrypt a backup with its current hardware and DSM version."""
     newest = next(list_skipped_backups(site, node, 0), None)
     if choose_best_backup(site, node) or not newest:
         return []
@@ -372,7 +372,7 @@ def _check_bucket_listing(listing: Known) -> t.Iterator[Reason]:
 
 
 def check_empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Known]) -> list[Reason]:
-    """Find sources of production in a bucket whose path matches nothing. Those of a recovery are empty until then."""
+    """Find production bucket sources whose path matches nothing. Recovery sources are empty until a failover."""
     places = {read_source_location(source) for source in production}
     listed = [at_source for listing in listings for at_source in listing.get("at_sources") or ()]
     remedy = "compare the path with the object keys in the bucket, and check that DSM's backup job has run"
@@ -439,7 +439,7 @@ def check_datacenters(production: t.Collection[str], standing_by: t.Mapping[str,
 
 
 class ForeseenRefusal(t.NamedTuple):
-    """A reason for which a playbook would stop on a host, as its own checks give it."""
+    """A reason why a playbook would stop on a host, as reported by that playbook's own checks."""
 
     playbook: str
     host: str

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks the inventory before any host is changed.
+"""Checks the inventory before any host is changed. No side effects.
 
-Pure. Ansible skips a play that matches no host, and the job succeeds although nothing was done. A command of the
-operator that contains a fixed host name acts on that host, even if the playbook runs for another one.
+Ansible skips a play that matches no hosts, so the job would succeed without doing anything. An operator's command that
+contains a fixed host name acts on that host, even when the playbook targets another host.
 """
 
 from __future__ import annotations
@@ -155,7 +155,7 @@ def _check_required_variables(
 
 
 def check_scp_destination(backup: t.Any) -> Reason | None:
-    """Return why ``dsm_backup.scp`` does not tell the store where to pull from. None if it does, or is not used."""
+    """Return a reason if ``dsm_backup.scp`` is set but does not specify where the store should pull from."""
     if not isinstance(backup, t.Mapping) or "scp" not in backup:
         return None
     scp = backup["scp"] if isinstance(backup["scp"], t.Mapping) else {}
@@ -172,7 +172,7 @@ def check_scp_destination(backup: t.Any) -> Reason | None:
 def _check_group_overlap(
     groups: Groups, production: str, set_aside: t.Sequence[str], identities: t.Mapping[str, t.Iterable[str]]
 ) -> list[Reason]:
-    """Return a reason if a node of production is also in one of the groups that are set aside."""
+    """Return a reason if a production node is also in one of the ``set_aside`` groups."""
     both = _list_overlapping_hosts(groups, production, set_aside, identities)
     if not both:
         return []

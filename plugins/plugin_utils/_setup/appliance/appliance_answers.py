@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds and reads the file with what ``appliance_info`` has found on each host. Pure."""
+"""Builds and reads the answers file, which holds each host's ``appliance_info`` results. No side effects."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _PARSERS: dict[str, t.Callable[[str], t.Any]] = {
 
 
 class ApplianceFinding(t.NamedTuple):
-    """What was ``seen`` about a guess. ``value`` is what its setting should be, if that is known."""
+    """The observation (``seen``) for one assumption. ``value`` is the correct setting, if known."""
 
     name: str
     verdict: str
@@ -77,7 +77,7 @@ def check_tool_outputs(hosts: t.Mapping[str, Data]) -> list[tuple[str, str, str]
 
 
 def collect_tool_outputs(answers: Data) -> dict[str, str]:
-    """Return what the commands of a host printed that have succeeded, and that have a parser."""
+    """Return the output of each command that succeeded on a host and has a parser."""
     commands = {f"kubectl get {kind}": output for kind, output in answers.get("kubectl", {}).items()}
     if answers.get("attempts"):
         commands["nodetool status"] = answers["attempts"][-1]

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Turns the results of ``appliance_info`` into what ``check_appliance``, ``test_dr_node`` and ``discover`` show."""
+"""Builds the ``check_appliance``, ``test_dr_node`` and ``discover`` reports from ``appliance_info`` results."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _KNOWN = ("dsm_appliance", "dsm_config_path", "dsm_store_path", "dsm_service_add
 
 
 def build_appliance_report(hostvars: t.Mapping[str, Data], hosts: t.Iterable[str]) -> t.Any:
-    """Return the report about hosts that were only read."""
+    """Return the report for a read-only check."""
     answers: dict[str, t.Any] = {}
     unread: dict[str, t.Any] = {}
     known: dict[str, t.Any] = {}
@@ -60,7 +60,7 @@ def build_test_report(inspected: t.Sequence[Data], host: str, variables: Data, c
 
 
 def _build_report(content: Data, known: Data) -> t.Any:
-    """Texts from hosts are marked, so that Ansible never evaluates them."""
+    """Build the report, marking text from hosts as unsafe so that Ansible never evaluates it."""
     found, answers = appliance_report.list_findings(content), appliance_answers.ApplianceAnswers(content)
     differs = any(finding.verdict == appliance_answers.DIFFERS for finding in found)
     return host_variables.protect_from_templating(

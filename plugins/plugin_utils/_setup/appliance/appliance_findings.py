@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Compares the keys of ``dsm_appliance`` with the answers of the hosts. Pure."""
+"""Compares the ``dsm_appliance`` keys with the hosts' answers. No side effects."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _NODETOOL_KEYS = ("database_container", "nodetool", "nodetool_login")
 
 
 def check_cluster_guesses(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
-    """Yield the findings that any running cluster shows, also an empty one."""
+    """Yield the findings that can be checked on any running cluster, even an empty one."""
     yield _check_state_paths(answers)
     yield _check_database_path(answers)
     yield from _check_pods(answers)
@@ -135,7 +135,7 @@ def _check_nodetool(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
 def _diagnose_nodetool(
     answers: ApplianceAnswers, attempts: t.Sequence[t.Mapping[str, t.Any]]
 ) -> t.Iterator[ApplianceFinding]:
-    """An attempt that was asked for a login has found the right container and the right program."""
+    """Explain why nodetool failed. An attempt that required a login used the right container and program."""
     errors = [" ".join(f"{attempt['stderr']} {attempt['stdout']}".split())[:200] for attempt in attempts]
     asked = next(
         (
@@ -237,7 +237,7 @@ def _check_umask(answers: ApplianceAnswers) -> ApplianceFinding:
 
 
 def _check_working_directory(answers: ApplianceAnswers) -> ApplianceFinding:
-    """Nothing shows that a command needs its directory, but it does no harm to start where the vendor does."""
+    """Propose the vendor's working directory. It is not known to be required, but using it is harmless."""
     is_there = bool(answers.nodes) and all(node["vendor_programs"] for node in answers.nodes)
     if is_there and answers.settings.directory == ASSUMED.directory:
         return ApplianceFinding(
@@ -327,7 +327,7 @@ def _find_configs_on_empty_nodes(answers: ApplianceAnswers, path: str) -> dict[s
 
 
 def _check_recovery_config(answers: ApplianceAnswers, virtual: frozenset[str]) -> ApplianceFinding:
-    """Return whether each DR node has the file that people make, without a virtual address of production."""
+    """Check that each DR node has the operator's own file, and that it contains no production virtual address."""
     key = "recovery_config_path"
     path = answers.settings.recovery_config_path
     if not path:

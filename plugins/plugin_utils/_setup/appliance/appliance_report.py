@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The reports of ``check_appliance`` and ``test_dr_node``, and the settings to paste. Pure."""
+"""Formats the ``check_appliance`` and ``test_dr_node`` reports and the settings to paste. No side effects."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .appliance_answers import DIFFERS, UNKNOWN, ApplianceAnswers, ApplianceFind
 
 
 def list_findings(content: Data) -> list[ApplianceFinding]:
-    """Return what a file with answers shows, in the order of the guesses. Reading says something about each."""
+    """Return the findings for an answers file, in table order. A read-only check reports on every assumption."""
     answers = ApplianceAnswers(content)
     if "test" in content:
         found = list(dr_node_test_findings.list_test_findings(answers))
@@ -32,7 +32,7 @@ def list_findings(content: Data) -> list[ApplianceFinding]:
 
 
 def _sanitize_finding(finding: ApplianceFinding) -> ApplianceFinding:
-    """Return a finding on one line, and without a value that its key would refuse. Both come from another host."""
+    """Remove control characters and invalid values from a finding, because its contents come from another host."""
     is_refused = finding.name in appliance_guesses.KEYS and appliance.check_appliance_keys(
         {finding.name: finding.value}
     )
@@ -104,12 +104,12 @@ def format_settings_to_paste(content: Data, found: t.Sequence[ApplianceFinding])
 
 
 def format_finding_details(found: t.Iterable[ApplianceFinding]) -> list[str]:
-    """Return one line for each guess."""
+    """Return one line for each assumption."""
     return [_describe_finding(finding) for finding in found]
 
 
 def format_findings_summary(content: Data, found: t.Sequence[ApplianceFinding]) -> list[str]:
-    """Return the verdict, and a line for each guess that differs."""
+    """Return the verdict, followed by a line for each assumption that does not hold."""
     differing = [finding for finding in found if finding.verdict == DIFFERS]
     unknown = sum(finding.verdict == UNKNOWN for finding in found)
     hosts = ", ".join(content["hosts"])

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks the assumptions about the appliance against the cluster that ``test_dr_node`` creates and wipes. Pure."""
+"""Checks the appliance assumptions against the temporary cluster that ``test_dr_node`` creates. No side effects."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _UNTRIED = ("join_args", "remove_args", "remove_dead_args", "other_subnet", "lab
 
 
 def list_test_findings(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
-    """Yield the findings. The ``test`` of the answers has the host ``after`` its reset, and times in seconds."""
+    """Yield the findings. The ``test`` entry holds the host's state ``after`` the reset, and timings in seconds."""
     test = answers.content["test"]
     for finding in (*appliance_findings.check_cluster_guesses(answers), *site_findings.check_cluster_guesses(answers)):
         needs_data = finding.name == "api_port" and not answers.settings.backend_starts_empty

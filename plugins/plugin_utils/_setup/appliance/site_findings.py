@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks the assumptions about a site that ``dsm_appliance`` has no key for against what hosts report. Pure."""
+"""Checks the site assumptions that have no ``dsm_appliance`` key against the hosts' reports. No side effects."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _NO_CONFIG = "production's config.yaml was not read"
 
 
 def check_cluster_guesses(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
-    """Yield the findings that any running cluster shows, also an empty one."""
+    """Yield the findings that can be checked on any running cluster, even an empty one."""
     yield _check_tool_output(answers)
     yield _check_ring_addresses(answers)
 
