@@ -194,7 +194,7 @@ def _build_messages(run: ObservedRun, planned: Plan, choice_warnings: t.Sequence
         "lines": plan_wording.format_plan(planned, run.site),
         "answer": answer,
         "standing": list(summary.standing),
-        "summary": summary._asdict() if is_followed else {},
+        "summary": summary.as_result() if is_followed else {},
     }
 
 
