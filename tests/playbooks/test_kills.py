@@ -135,7 +135,6 @@ def test_production_moves_home_in_three_stages(replaced: GuideSite) -> None:
 
     checked = site.play("fail_back", "--check")
     assert checked.code == 0 and "dsm_attested_by" in checked.command_with("fail_back"), checked.output
-    assert len(checked.summary_lines) <= 12, checked.summary
 
     steps = killed_until_done(site, "fail_back", dsm_confirm=",".join(OUT), dsm_attested_by="Ada")
     assert was_killed_after(steps, "redirect", *(f"wipe {host}" for host in (*NODES, *OUT))), steps

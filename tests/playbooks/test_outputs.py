@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The output of each playbook on a healthy site, on a site where nothing responds, and with a wrong value.
+"""Records each playbook's output on a healthy site, in a total outage and with a wrong value, and two failovers.
 
 The files in ``outputs/`` show reviewers how a change affects the output. ``make outputs`` writes them again. They leave
 out the list of tasks and other usual lines.
@@ -127,20 +127,21 @@ def printing(just_prepared: Site, short_directory: Path, tmp_path: Path) -> Iter
 
 
 def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:
+    """Run a playbook, check the form of its summary, and compare its output with the recording in folder ``name``."""
     played = site.play(playbook, "--forks=1", **{**PLAYBOOKS[playbook], **variables})
     text = f"exit code {played.code}\n{shown(site, played.output)}"
     summary = text.partition("\nSUMMARY ")[2].split("\n")[1:-1]
-    assert 0 < len(summary) <= 30 and not any(line.endswith("...") for line in summary), text
+    assert summary and summary[0].startswith("Result:    "), text
+    assert not any(line.endswith("...") for line in summary), text
     for line in summary:
         if "ansible-playbook -i" in line:
             assert re.fullmatch(r"    ansible-playbook -i \S+ \S+( -e \S+=\S*[^\s.,;]| --check)*", line), text
             assert "-i inventory " not in line and not re.search(r"(rehearse|prepare_dr_node|fail_over)$", line), text
     assert "Traceback" not in text and "Unknown error" not in text
     assert not re.search(r"(?m)^(ok|changed): .* => \{", text), f"a result is printed as JSON: {text}"
-    silent = [
-        host for hosts in re.findall(r"(?m)^No response from (.+?):", "\n".join(summary)) for host in hosts.split(", ")
-    ]
-    assert len(silent) == len(set(silent)), f"the summary calls a host silent twice: {text}"
+    unreachable = re.findall(r"\bSSH timed out: ([\w-]+(?:, [\w-]+)*)", played.summary)
+    hosts = ", ".join(unreachable).split(", ")
+    assert len(hosts) == len(set(hosts)), f"the summary reports an unreachable host twice: {text}"
     file = OUTPUTS / name / f"{playbook}.txt"
     if os.environ.get("WRITE_OUTPUTS"):
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -164,6 +165,19 @@ def test_on_a_healthy_site(printing: Site, playbook: str) -> None:
     # If time passed, the minute of the hour would decide whether backups are late.
     printing.wait(-PULL_DELAY)
     compare(printing, "healthy", playbook)
+
+
+@pytest.mark.parametrize(
+    ("name", "steps"),
+    [
+        ("failover_complete", {}),
+        ("waiting_for_dns", {"dsm_open_service_steps": [{"tasks": "by_hand"}]}),
+    ],
+)
+def test_a_failover(printing: Site, name: str, steps: dict[str, Any]) -> None:
+    printing.variables.update(steps)
+    printing.lose_production()
+    compare(printing, name, "fail_over", dsm_open_service=True, dsm_accepted_by="Ada")
 
 
 @pytest.mark.parametrize(

@@ -37,7 +37,7 @@ class DsmError(Exception):
     #: Whether the module has changed files before it failed. Its commands are counted anyway.
     changed = False
     #: The remedy if neither the error nor its reasons have one.
-    default_remedy = "Fix the problem shown in the details, then run the task again."
+    default_remedy = "Correct the problem shown in the details, then rerun the task."
 
     def __init__(
         self, message: str, code: str = "", remedy: str = "", reasons: t.Sequence[Reason] = (), **details: t.Any
@@ -78,7 +78,7 @@ class CommandFailed(DsmError):
     """A command could not be started, or ended with an exit code that is not zero."""
 
     default_code = "COMMAND_FAILED"
-    default_remedy = "Fix the problem shown in the command output, then run the task again."
+    default_remedy = "Correct the problem shown in the command output, then rerun the task."
 
 
 class TimedOut(DsmError):
@@ -86,7 +86,7 @@ class TimedOut(DsmError):
 
     default_code = "TIMED_OUT"
     default_remedy = (
-        "See last_state for what is missing. Run the task again to continue. Completed steps are not repeated."
+        "Check last_state to see what is missing, then rerun the task. Completed steps will not be repeated."
     )
 
 
@@ -100,7 +100,7 @@ class Unreadable(DsmError):
     """Output or a file cannot be parsed. It must never be treated as empty or good."""
 
     default_code = "UNREADABLE"
-    default_remedy = "Check it manually on that host. Output that cannot be parsed is never used to decide anything."
+    default_remedy = "Check it manually on that host. No decision is ever based on output that cannot be parsed."
 
 
 def refuse_unless_accepted(

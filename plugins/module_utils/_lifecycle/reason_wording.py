@@ -43,9 +43,9 @@ def format_reasons(reasons: t.Iterable[Given], accepted: Codes = (), condensed: 
     soft = list(dict.fromkeys(reason.code for reason in found if not reason.hard))
     if len(soft) == 1:
         last = max(number for number, reason in enumerate(found) if not reason.hard)
-        lines[last] += f" To accept it: {acceptance.text}."
+        lines[last] += f" To override it: {acceptance.text}."
     else:
-        lines.append(f"To accept {', '.join(soft[:-1])} and {soft[-1]}: {acceptance.text}.")
+        lines.append(f"To override {', '.join(soft[:-1])} and {soft[-1]}: {acceptance.text}.")
     return lines
 
 
@@ -74,8 +74,8 @@ def _replace_codes_with_tokens(reasons: t.Iterable[Given]) -> list[Reason]:
 
 
 def _format_remedy(text: str) -> str:
-    """Return a remedy as a sentence. A question such as "Did you mean dsm_keep?" needs no introduction."""
-    return text if text.startswith("Did you mean ") else f"Fix: {text.rstrip('.')}."
+    """Return a fix as a labelled sentence or question."""
+    return f"Fix: {text}" if text.endswith("?") else f"Fix: {text.rstrip('.')}."
 
 
 def format_expansion_shortfall(
@@ -101,8 +101,12 @@ def format_expansion_shortfall(
     if not problems:
         return []
     heading = [f"The restored cluster has {size} of {target} nodes."] if size else []
-    meanwhile = ["Until it has more, losing one stops it. Clients need not wait for that."] if size else []
-    another = ["Any other empty node will do, too: add it to dsm_spare_nodes, and run this again."] if size else []
+    meanwhile = (
+        ["Until it has more, one node failure will stop it. Clients do not need to wait for more nodes."]
+        if size
+        else []
+    )
+    another = ["To use another empty node instead, add it to dsm_spare_nodes and rerun."] if size else []
     return [*heading, *dict.fromkeys(problems), *another, *meanwhile]
 
 

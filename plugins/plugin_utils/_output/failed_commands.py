@@ -34,7 +34,7 @@ def describe_step_failure(result: Data, task: Data) -> str:
     said = str(result.get("msg", task.get("name", "")))
     is_foreign = "error_code" not in result
     if is_foreign and task.get("no_log"):
-        return f"The task '{task.get('name')}' has failed: {quote_output(said)}"
+        return f"The task '{task.get('name')}' failed: {quote_output(said)}"
     return " Fix: ".join(filter(None, (said, result.get("remedy"))))
 
 
@@ -60,7 +60,7 @@ def _describe_failed_step(step: Data, end: Data) -> str:
         # Only the module itself names the command, so it has answered.
         how = "did not run"
     else:
-        how = "gave no result, and may have run"
+        how = "returned no result, but may have run"
     printed = f"{end.get('stdout') or ''} {end.get('stderr') or ''}".strip()
     said = printed or ("no output" if has_run else str(end.get("msg")))
     # A colour in the middle of a secret would keep it from being found.

@@ -132,9 +132,9 @@ def describe_omitted_options(start: RunInvocation) -> str:
     # Ansible splits a value at its blanks, so an unknown name may be a piece of a secret.
     named = [name for name in hidden if name in variables.BY_NAME or name.startswith("ansible_")]
     if not named:
-        return "Add your other -e options again, which commands omit because they may be secret."
+        return "Add your other -e options again. The commands omit them because they may be secret."
     listed = ", ".join(named + ["others"] * (named != hidden))
-    return f"Add these -e options again, which commands omit because they may be secret: {listed}."
+    return f"Add these -e options again. The commands omit them because they may be secret: {listed}."
 
 
 def format_pasteable_command(start: RunInvocation, command: AnsibleCommand) -> str:

@@ -92,6 +92,6 @@ def format_rehearse_command(host: str = HOST) -> str:
 
 #: What helps if backups are late
 CHECK_BACKUP_JOB = (
-    "Check the backup job of DSM, and its password and free space on the delivery host. Then start a backup: "
+    "Check DSM's backup job, its password and the free space on the delivery host. Then start a backup: "
     + format_command("ship_backups", dsm_backup_now="true")
 )
