@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Makes one list of all sources that the inventory knows, in which each directory stands once. Pure."""
+"""Merges all backup sources in the inventory into one list without duplicate directories. No side effects."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ def merge_sources(
     store: str,
     is_outdated: bool = False,
 ) -> list[dict[str, t.Any]]:
-    """Return each source once. Its key ``named_for`` lists the kinds of clusters for which the inventory names it.
+    """Return each source once, with the kinds of cluster that it is configured for in ``named_for``.
 
-    :param store: the name of the store in the inventory
-    :param is_outdated: whether the inventory still has the production that was replaced
+    :param store: the store's inventory name
+    :param is_outdated: whether the inventory still lists the former production cluster
     """
     given = [(FORMER if is_outdated and recovery else PRODUCTION, production), (RECOVERY, recovery), (FORMER, former)]
     merged: list[dict[str, t.Any]] = []
@@ -40,14 +40,14 @@ def merge_sources(
                 continue
             same["named_for"] = sorted({*same["named_for"], kind})
             if _is_local(source):
-                # The store needs no login for a directory of its own.
+                # The store does not need to log in to read its own directory.
                 for key in ("name", "address", "port", "user"):
                     same.pop(key, None)
     return merged
 
 
 def select_sources_in_use(merged: t.Sequence[Result], folded: FoldedLog | None = None) -> list[dict[str, t.Any]]:
-    """Return the sources of production, and those for a recovery once there is one, as the inventory has them."""
+    """Return production's sources in inventory format, plus the recovery sources once a restored cluster exists."""
     kinds = {PRODUCTION, RECOVERY} if list_recoveries(EventLog(folded)) else {PRODUCTION}
     in_use = [source for source in merged if kinds.intersection(source["named_for"])]
     return [{key: value for key, value in source.items() if key != "named_for"} for source in in_use]
@@ -63,14 +63,14 @@ def _is_same_directory(one: Result, other: Result, store: str) -> bool:
 
 
 def _list_host_names(source: Result, store: str) -> set[str]:
-    """Return what the host of a source is called. Its name in the inventory may be reused for another machine."""
+    """Return the names that identify a source's host. Its inventory name may have been reused for another machine."""
     names = {normalise_name(read_source_location(source)[0])}
     is_on_store = bool(store) and source.get("name") == store and not source.get("bucket")
     return {*names, ""} if is_on_store else names
 
 
 def _describe_files(source: Result) -> tuple[str, str, str]:
-    """Return what tells two sources on one host apart."""
+    """Return the port, path and layout, which distinguish two sources on the same host."""
     return (
         str(source.get("port", 22)),
         posixpath.normpath(read_source_location(source)[1]),

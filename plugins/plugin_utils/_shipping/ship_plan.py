@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Filters of role ``backup_ship``: the cluster, the sources, the files to hash there, and the report. Pure.
+"""Filters for the ``backup_ship`` role: cluster, sources, files to hash and final report. No side effects.
 
-Several hosts may share an address, so one is named ``[address]:port`` if its port is not 22, as in ``known_hosts``.
+Several hosts may share an address. As in ``known_hosts``, a host is named ``[address]:port`` unless its port is 22.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ import typing as t
 from ...module_utils._base.host_access import diagnose_result
 from ...module_utils._base.names import format_known_hosts_name, normalise_names
 from ...module_utils._base.output import tables
+from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
@@ -26,41 +27,42 @@ from ...module_utils._ship.screening.backup_owners import SourceOwnership, build
 from ...module_utils._store.backups.suspects import IN_DOUBT
 
 Result = t.Mapping[str, t.Any]
-#: Notes of a shipment that begin with these codes are repeated in its summary.
-_IN_SUMMARY = ("SOURCE_SKIPPED", "SOURCE_EMPTY", "FORMER_PRODUCTION_DELIVERS", "SUSPECT", "CLOCK_SKEW", "PARTS_MISSING")
+#: Shipment notes with these codes appear in the summary, as notes or as warnings.
+_NOTE_CODES = ("SOURCE_SKIPPED", "SOURCE_EMPTY")
+_WARNING_CODES = ("FORMER_PRODUCTION_DELIVERS", "SUSPECT", "CLOCK_SKEW", "PARTS_MISSING")
 _CAUSES_IN_THE_CLUSTER = (BackupCause.PRODUCTION_DOWN, BackupCause.NOT_ENABLED, BackupCause.NOT_CONFIGURED)
 _OPENS = {
     "golden": "can decrypt it (taken while it was a member)",
     "proved": "has decrypted it",
-    "presumed": "should decrypt it (not tried yet)",
+    "presumed": "should decrypt it (not tested yet)",
     "impossible": "cannot decrypt it",
 }
 
 
 def has_unknown_releases(folded: FoldedLog) -> bool:
-    """Return whether the event log has backups that were shipped without a look at production, as by a timer."""
+    """Return whether any recorded backup lacks a DSM version, as happens when a timer ships it."""
     return any(not backup.get("version") for backup in EventLog(folded).backups.values())
 
 
 def build_cluster_options(
     folded: FoldedLog, seen: Result | None = None, only: FoldedLog | None = None, endpoints: t.Iterable[Result] = ()
 ) -> dict[str, t.Any]:
-    """Return the cluster whose backups are shipped, and the nodes that can open them.
+    """Return the cluster whose backups are shipped, and the nodes that can decrypt them.
 
-    :param folded: the state of the cluster according to the event log
-    :param seen: the cluster as a healthy member shows it; empty when no member was asked or responded
-    :param only: the state of the only cluster in the store, which is meant if it has one of the nodes ``endpoints``
-    :returns: ``cluster`` and ``sealed_for``, options of ``backup_ship``, and ``reasons`` why a run must query members
+    :param folded: the cluster's state according to the event log
+    :param seen: the cluster as a healthy member reports it; empty if no member was queried or responded
+    :param only: the state of the store's only cluster, which is used if one of ``endpoints`` is its member
+    :returns: the ``backup_ship`` options ``cluster`` and ``sealed_for``, and ``reasons`` why members must be queried
     """
     seen = seen or {}
     if not folded and only and _knows_any_endpoint(EventLog(only), endpoints):
         folded = only
-    # The newest generation may be a recovery that is not accepted yet, which has no backups of its own.
+    # The newest generation may be an unapproved restored cluster, which has no backups of its own.
     log = EventLog(folded)
     return {
         "cluster": {
             "fingerprint": seen.get("fingerprint", log.production) or "",
-            # The cluster may have been upgraded since the event log has heard of it.
+            # The cluster may have been upgraded since the event log recorded its version.
             "version": seen.get("version") or "",
             "uid": seen.get("uid") or "",
             "generation": seen.get("generation") or log.generation(log.production).get("generation") or 1,
@@ -72,7 +74,7 @@ def build_cluster_options(
 
 
 def find_former_production(folded: FoldedLog) -> dict[str, t.Any]:
-    """Return the production that was replaced last, if any, for ``seen`` of :func:`build_cluster_options`."""
+    """Return the most recently replaced production cluster, if any, as ``seen`` for :func:`build_cluster_options`."""
     log = EventLog(folded)
     retired = [record for record in log.generations if log.is_retired(record["fingerprint"])]
     if not retired:
@@ -84,11 +86,11 @@ def find_former_production(folded: FoldedLog) -> dict[str, t.Any]:
 
 
 def find_rival_cluster(folded: FoldedLog, on_the_host: str) -> str:
-    """Return the cluster whose waiting deliveries may be newer than the recovery on a host.
+    """Return the cluster whose unshipped backups may be newer than the restored cluster on a host.
 
-    That is production, or the one before it if the host has production itself. A member that was wiped since has not.
+    This is production, or its predecessor if the host itself runs production. A wiped member does not run production.
 
-    :param on_the_host: the fingerprint of the cluster that the host has reported
+    :param on_the_host: the cluster fingerprint that the host reported
     """
     log = EventLog(folded)
     is_production = on_the_host == log.production
@@ -97,7 +99,7 @@ def find_rival_cluster(folded: FoldedLog, on_the_host: str) -> str:
 
 
 def _knows_any_endpoint(log: EventLog, endpoints: t.Iterable[Result]) -> bool:
-    """Return whether the event log knows a member by the name or the address of one of the endpoints."""
+    """Return whether an endpoint's name or address matches a member in the event log."""
     names: list[str] = []
     for endpoint in endpoints:
         names += [str(endpoint[key]) for key in ("name", "address") if endpoint.get(key)]
@@ -107,7 +109,7 @@ def _knows_any_endpoint(log: EventLog, endpoints: t.Iterable[Result]) -> bool:
 
 
 def _build_sealed_for(joins: t.Mapping[str, JoinRecord], seen: Result) -> list[dict[str, t.Any]]:
-    """Return the option ``sealed_for`` of ``backup_ship``: each DR node that has joined the cluster."""
+    """Return the ``sealed_for`` option of ``backup_ship``, with an entry for each DR node that has joined."""
     members = {node["name"] for node in seen.get("nodes") or ()}
     return [
         {
@@ -122,9 +124,9 @@ def _build_sealed_for(joins: t.Mapping[str, JoinRecord], seen: Result) -> list[d
 
 
 def _find_sealed_release(join: JoinRecord, seen: Result, member: bool) -> str:
-    """Return the DSM release for which the node's copy of the master key is sealed.
+    """Return the DSM version for which the node's copy of the master key is sealed.
 
-    It is "" if a member may have been upgraded since it joined, because it then has another copy.
+    Return "" if a member may have been upgraded since it joined, because an upgrade creates a new copy.
     """
     sealed = str(join.get("version") or "")
     now = seen.get("version")
@@ -132,15 +134,15 @@ def _find_sealed_release(join: JoinRecord, seen: Result, member: bool) -> str:
 
 
 def _check_shipping_without_members(log: EventLog) -> list[Reason]:
-    """Return the reasons why a run must query the members: the event log does not show who is a member when a snapshot
-    starts.
-    """
+    """Return the reasons why the event log cannot show who the members are, so that a run must query them."""
     found = Reasons()
     if not log.newest:
-        what = "no run that queries the members has shipped to this store yet, so the cluster of the backups is unknown"
+        what = "the backups' cluster is unknown, because no run that queries the members has shipped to this store yet"
         found.add("CLUSTER_UNKNOWN", what, "run ship_backups once from a controller")
     if moving := ", ".join(sorted(set(log.joins) - set(log.removals))):
-        what = f"{moving} joined the cluster and did not leave yet, so only a run that queries the members may ship"
+        what = (
+            f"{moving} joined the cluster and has not left yet, so only a run that queries the members may ship backups"
+        )
         found.add("MEMBERSHIP_CHANGING", what, "let prepare_dr_node finish, or run ship_backups from a controller")
     return found
 
@@ -156,20 +158,19 @@ def select_cluster_sources(
     accept: t.Container[str] = (),
     former: t.Iterable[Result] = (),
 ) -> dict[str, t.Any]:
-    """The sources of the cluster with ``fingerprint`` (by default production), without those of other clusters.
+    """Return the sources of the cluster with ``fingerprint`` (by default, production).
 
-    Sources from :mod:`known_sources` all stay, because the module files each of their deliveries under its cluster.
+    Sources from :mod:`known_sources` are all kept, because the module assigns each of their deliveries to its cluster.
 
-    :param given: sources as the inventory has them; one without an address is a directory of the store itself
+    :param given: sources in inventory format; a source without an address is a directory on the store
     :param hosts: the hosts that Ansible manages
-    :param login: options that every source at an address has in common
-    :param hashes: SHA-256 of files, by host and path
-    :param skews: seconds by which clocks are ahead, by host
-    :param folded: the state of the cluster according to the event log
-    :param former: sources of a replaced production, which are skipped unless they are ``given`` as well
-    :returns: ``options`` of ``backup_ship`` and those that are ``skipped``, ``places`` for people, ``managed``: sources
-        on hosts that can be asked for hashes, each host once; those that the cluster has ``used`` before; ``reasons``
-        if no source is left
+    :param login: options shared by all remote sources
+    :param hashes: SHA-256 hashes, by host and path
+    :param skews: seconds by which each host's clock is ahead
+    :param folded: the cluster's state according to the event log
+    :param former: sources of a former production cluster, which are skipped unless they are also in ``given``
+    :returns: ``options`` and ``skipped`` sources for ``backup_ship``; ``places`` for display; ``managed``, one source
+        for each host that can compute hashes; sources the cluster has ``used``; and ``reasons`` if no source is left
     """
     log = EventLog(folded)
     fingerprint = fingerprint or log.production or ""
@@ -212,7 +213,7 @@ def select_cluster_sources(
 
 
 def _build_measured_options(host: str, hashes: Result | None, skews: Result | None) -> dict[str, t.Any]:
-    """Return the options ``hashes`` and ``clock_skew`` of a source, as far as its host has reported them."""
+    """Return a source's ``hashes`` and ``clock_skew`` options, if its host has reported them."""
     measured = {}
     if hashes and host in hashes:
         measured["hashes"] = hashes[host]
@@ -222,7 +223,7 @@ def _build_measured_options(host: str, hashes: Result | None, skews: Result | No
 
 
 def read_source_location(source: Result) -> tuple[str, str]:
-    """Return the host or bucket of a source as manifests name it, and its path."""
+    """Return a source's host or bucket, as written in manifests, and its path."""
     if isinstance(source.get("bucket"), t.Mapping):
         return bucket_settings.format_bucket_address(source["bucket"]), bucket_settings.normalize_bucket_path(
             str(source.get("path"))
@@ -231,7 +232,7 @@ def read_source_location(source: Result) -> tuple[str, str]:
 
 
 def _build_source_option(source: Result, login: Result) -> dict[str, t.Any]:
-    """Return a source of the inventory as an item of the option ``sources``."""
+    """Convert an inventory source to an item of the ``sources`` option."""
     option = {"path": source["path"], "layout": source.get("layout", "single")}
     if "address" in source:
         option.update(login, host=source["address"], port=_read_port(source), user=source.get("user"))
@@ -252,8 +253,7 @@ def _format_host(source: Result) -> str:
 
 
 def _read_port(source: Result) -> int:
-    """Return the port of a source; 0 if it is not a number, so that the module refuses it with the name of the
-    option."""
+    """Return a source's port. An invalid port becomes 0, so that the module rejects it and reports the option."""
     port = str(source.get("port", 22)).strip()
     return int(port) if port.isdecimal() else 0
 
@@ -261,14 +261,14 @@ def _read_port(source: Result) -> int:
 def plan_source_hashes(
     look: Result, given: t.Sequence[Result], managed: t.Sequence[Result], answers: t.Sequence[Result] | None = None
 ) -> dict[str, t.Any]:
-    """The files to hash at the delivery hosts, and the hashes that these hosts returned.
+    """Return the files to hash on the delivery hosts, and the hashes that those hosts have returned.
 
-    :param look: result of ``backup_ship`` in check mode, also of a failed run
-    :param given: sources as the inventory has them
-    :param managed: as :func:`select_cluster_sources` returns them
-    :param answers: results of ``source_hash``, each with the managed source that was asked
-    :returns: ``files`` to hash by host, their ``newest`` time, ``hosts`` that have some, ``found`` hashes by host and
-        path, keys of ``complete`` backups, and ``reasons``: hosts that did not return all hashes, which stops nothing
+    :param look: the result of ``backup_ship`` in check mode, even if it failed
+    :param given: sources in inventory format
+    :param managed: as returned by :func:`select_cluster_sources`
+    :param answers: results of ``source_hash``, each with the source that was queried
+    :returns: ``files`` to hash by host, their ``newest`` time, the ``hosts`` with files, the hashes ``found`` by host
+        and path, the keys of ``complete`` backups, and non-fatal ``reasons`` for hosts that did not return all hashes
     """
     backups = _read_results(look).get("backups", ())
     found = {}
@@ -293,7 +293,7 @@ def plan_source_hashes(
         left = answer.get("unhashed")
         if "hashes" not in answer:
             problem = diagnose_result(answer)
-            what = "is unreachable" if problem and problem.is_silence else "hashed nothing"
+            what = "is unreachable" if problem and problem.is_silence else "did not hash any files"
             why = problem.why if problem and not problem.is_silence else answer.get("msg")
             reasons.append(_build_no_hash_reason(source, what, why))
             continue
@@ -311,14 +311,14 @@ def _build_no_hash_reason(source: Result, what: str, why: t.Any) -> Result:
     lines = str(why or "").strip().splitlines() or ["no reason was given"]
     return Reason(
         "NO_SOURCE_HASH",
-        f"{source['name']} {what} ({lines[0]}). Without hashes from there, only size and time show that the "
-        "transferred files are those that were delivered",
+        f"{source['name']} {what} ({lines[0]}). Without its hashes, the transferred files can be compared with the "
+        "delivered files only by size and time",
         "make sure that Ansible can reach that host and read the delivered files, or set dsm_source_hashes: false",
     ).as_dict()
 
 
 def _read_results(result: Result) -> Result:
-    """Return the results of ``backup_ship``. After a failure, they are its ``details``."""
+    """Return the results of ``backup_ship``, which are in ``details`` after a failure."""
     return result.get("details") or result
 
 
@@ -338,21 +338,26 @@ def explain_shipment_failure(result: Result, missing_backups: Result | None = No
 def build_shipment_report(
     result: Result, node: str = "", requested_at: str = "", release: str = "", _nodes: Result | None = None
 ) -> dict[str, t.Any]:
-    """Return the summary of a result of ``backup_ship``, also of a failed run.
+    """Summarise a result of ``backup_ship``, even if it failed.
 
-    :param requested_at: the start of the snapshot that the run has waited for
-    :param release: the DSM release that the cluster runs now, if a member has told it
-    :param _nodes: private; ``platform_id`` and ``version`` of each node that has responded to this run
-    :returns: the ``cluster_id``, ids that were ``published`` now, ids that are ``golden`` for the node, the id of the
-        ``requested`` backup, or of one that is ``in_doubt`` instead, and ``lines`` for people
+    :param requested_at: the start time of the snapshot that the run waited for
+    :param release: the cluster's current DSM version, if a member has reported it
+    :param _nodes: private; the ``platform_id`` and ``version`` of each node that responded to this run
+    :returns: the ``cluster_id``, the newly ``published`` IDs, the IDs that are ``golden`` for the node, the ID of the
+        ``requested`` backup (under ``in_doubt`` if its origin is uncertain), ``lines`` of text, and a private ``_summary``
     """
     returns = _read_results(result)
     backups = returns.get("backups", ())
     new = [backup for backup in backups if not backup["already"]]
     moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
-    lines = [f"New among the delivered backups: {len(new)} of {len(backups)}{moved}"]
-    lines += _format_backup_lines(new, release, _nodes or {})
-    lines += [note for note in returns.get("notes", ()) if note.startswith(_IN_SUMMARY)]
+    outcome = f"New backups: {len(new)} of {len(backups)} delivered{moved}."
+    notes = [note for note in returns.get("notes", ()) if note.startswith((*_NOTE_CODES, *_WARNING_CODES))]
+    fields = SummaryFields(
+        result=[outcome],
+        backups=list(_format_backup_lines(new, release, _nodes or {})),
+        warning=[note for note in notes if note.startswith(_WARNING_CODES)],
+        note=[note for note in notes if note.startswith(_NOTE_CODES)],
+    )
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
     return {
@@ -360,12 +365,13 @@ def build_shipment_report(
         "cluster_id": returns.get("cluster_id") or "",
         "published": [backup["id"] for backup in new if backup["published"]],
         "golden": [name for name, kind in kinds.items() if kind in ("golden", "proved")],
-        "lines": lines,
+        "lines": [outcome, *fields.backups, *notes],
+        "_summary": fields.as_result(),
     }
 
 
 def _find_requested_backup(new: t.Sequence[Result], requested_at: str) -> dict[str, str]:
-    """Return the ID of the backup that a run has waited for, under ``in_doubt`` if another cluster may have made it."""
+    """Return the ID of the backup that the run waited for, under ``in_doubt`` if another cluster may have made it."""
     found = {"requested": "", "in_doubt": ""}
     for backup in new:
         if requested_at and backup.get("snapshot_started") == requested_at:
@@ -375,17 +381,20 @@ def _find_requested_backup(new: t.Sequence[Result], requested_at: str) -> dict[s
 
 
 def _format_backup_lines(backups: t.Sequence[Result], release: str, nodes: Result) -> t.Iterator[str]:
-    """Yield a line for each new backup. Of many in a row with the same state, the last one stands for the others."""
+    """Yield one line for each new backup. A long run of backups in the same state is shortened to its last backup."""
     for state, group in itertools.groupby(backups, key=lambda backup: _describe_backup_state(backup, release, nodes)):
         alike = list(group)
         lines = [f"{backup['id']}, {backup['bytes']} bytes, {state}" for backup in alike]
         if len(alike) > tables.FEW:
-            lines = [lines[-1], f"The same holds for the {len(alike) - 1} backups before it, from {alike[0]['id']} on."]
+            lines = [
+                lines[-1],
+                f"The same applies to the previous {len(alike) - 1} backups, starting with {alike[0]['id']}.",
+            ]
         yield from lines
 
 
 def _describe_backup_state(backup: Result, release: str, nodes: Result) -> str:
-    """Return whether a new backup is stored, and which nodes can open it."""
+    """Return whether a new backup is stored, and which nodes can decrypt it."""
     state = "stored" if backup["published"] else "to be stored"
     suspect = ", but suspect" if backup.get("suspect") else ""
     parts = [f"{state}{suspect}"]
@@ -396,7 +405,7 @@ def _describe_backup_state(backup: Result, release: str, nodes: Result) -> str:
 
 
 def _describe_changed_node(backup: Result, pair: Result, now: Result) -> str:
-    """Return why a node no longer opens a backup, although the records of the store expect that."""
+    """Return why a node can no longer decrypt a backup, although the store's records say that it should."""
     sealed = next((copy for copy in backup.get("sealed_for") or () if copy["node"] == pair["node"]), None)
     if not sealed or not now or pair["kind"] == "impossible":
         return ""
@@ -404,16 +413,19 @@ def _describe_changed_node(backup: Result, pair: Result, now: Result) -> str:
     if serials_are_known and now["platform_id"] != sealed["platform_id"]:
         return "cannot decrypt it: its hardware has changed since it was prepared"
     if versions.releases_differ(sealed["version"], now["version"]):
-        return f"cannot decrypt it: it was prepared with DSM {sealed['version']}, and runs {now['version']}"
+        return f"cannot decrypt it: it was prepared with DSM {sealed['version']}, but now runs {now['version']}"
     return ""
 
 
 def _describe_decryption(backup: Result, pair: Result, release: str) -> str:
-    """Return whether a node opens a backup. Around an upgrade, and for a timer, nothing tells which release made it."""
+    """Return whether a node can decrypt a backup.
+
+    A backup's DSM version is unknown if it was taken around an upgrade or shipped by a timer.
+    """
     sealed_releases = {copy["node"]: copy["version"] for copy in backup.get("sealed_for") or ()}
     sealed = sealed_releases.get(pair["node"])
     if pair["kind"] != "presumed" or backup.get("version") or not sealed:
         return _OPENS[pair["kind"]]
     if versions.releases_differ(sealed, release):
-        return f"cannot decrypt it unless it is from before the change from DSM {sealed} to {release}"
-    return f"should decrypt it if DSM {sealed} made it (not tried yet)"
+        return f"cannot decrypt it unless it was taken before the change from DSM {sealed} to {release}"
+    return f"should decrypt it if it was made by DSM {sealed} (not tested yet)"

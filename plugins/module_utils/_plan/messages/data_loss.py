@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Says which backup is restored, why newer ones are not, and how much data is lost. Pure."""
+"""Reports which backup is restored, why newer backups are skipped, and how much data is lost. No side effects."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from .loss_wording import describe_unread_places
 
 
 def build_loss_record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict[str, t.Any]:
-    """Return what the event log keeps about the backups that a restore passes over."""
+    """Return the event log's record of the newer backups that a restore skips."""
     newer = list(list_skipped_backups(site, node, chosen.number, choice))
     return {
         "passed_over": [{"id": other.backup.name, "code": other.code, "why": other.why} for other in newer],
@@ -38,11 +38,11 @@ def build_loss_record(site: Site, node: Node, chosen: Backup, choice: BackupChoi
 
 
 def format_restore_notes(site: Site, node: Node, number: int | None, choice: BackupChoice) -> t.Iterator[str]:
-    """Yield sentences about the backup of a restore, and what it loses."""
+    """Yield notes on the selected backup and on the data that restoring it will lose."""
     chosen = site.find_numbered_backup(number)
     if not chosen:
         return
-    verb = "Selected" if should_decrypt(chosen, node) else "Can only try"
+    verb = "Selected" if should_decrypt(chosen, node) else "Decryption may fail. Trying"
     yield f"{verb} backup {chosen.name or chosen.number}{_format_time_taken(chosen)}."
     newer = list(list_skipped_backups(site, node, number, choice))
     yield from _explain_skipped_backups(chosen, newer)
@@ -50,45 +50,47 @@ def format_restore_notes(site: Site, node: Node, number: int | None, choice: Bac
     yield from _describe_maybe_newer_backup(chosen, choice, site)
     if newer:
         until_the_newest = f"{_format_time_lost(chosen, newer)} up to the newest backup"
-        yield f"What was written after {chosen.name} is lost: {until_the_newest}, and all since."
+        yield f"Everything written after {chosen.name} will be lost: {until_the_newest}, plus any later writes."
     if delivery := find_newer_delivery(chosen, choice, site):
         later = format_time_between(chosen, delivery)
-        yield f"Not shipped yet: a backup waits at the delivery host that is {later} newer than {chosen.name}."
+        yield f"A backup on the delivery host is {later} newer than {chosen.name}, but has not been shipped yet."
     if site.unread and not newer and not site.production_with_quorum():
         yield f"{describe_unread_places(site)}."
     if stray := _find_later_foreign_backup(chosen, choice, site):
         yield (
-            f"Backup {stray.name} was taken later, and counts as one of a former production. If both clusters "
-            "delivered to one directory, that may be wrong: dsm_backup_id restores a backup by its ID."
+            f"Backup {stray.name} was taken later, but is attributed to a former production cluster. This may be "
+            "wrong if both clusters delivered to the same directory. To restore a specific backup, set dsm_backup_id."
         )
 
 
 def _explain_skipped_backups(chosen: Backup, newer: t.Sequence[SkippedBackup]) -> t.Iterator[str]:
-    """Yield why newer backups are not restored. Those with the same reason share a sentence."""
+    """Yield the reasons for skipping newer backups, with one sentence for each reason."""
     ruled_out = [other for other in newer if not other.is_untried]
     for code in dict.fromkeys(other.code for other in ruled_out):
         alike = [other for other in ruled_out if other.code == code]
         is_of_another = all(other.backup.cluster != chosen.cluster for other in alike)
-        which = "Backups of a later production" if is_of_another else "Newer backups"
+        which = "Backups from a later production cluster" if is_of_another else "Newer backups"
         yield f"{which} are skipped ({code}): {_name_skipped_backups(alike)}, because {alike[0].why}."
     if untried := [other for other in newer if other.is_untried]:
         yield (
-            f"Newer backups are not tried ({untried[0].code}): {_name_skipped_backups(untried)}, "
-            f"because {untried[0].why}. If the "
-            "master key was rotated, set dsm_master_key_rotated_at: those from before should decrypt. To try one "
-            "anyway, name it with dsm_backup_id."
+            f"Newer backups will not be tried ({untried[0].code}): {_name_skipped_backups(untried)}, because "
+            f"{untried[0].why}. If the master key was rotated, set dsm_master_key_rotated_at; backups from before the "
+            "rotation should decrypt. To try a backup anyway, specify it with dsm_backup_id."
         )
 
 
 def _describe_maybe_good_backups(newer: t.Sequence[SkippedBackup], choice: BackupChoice) -> t.Iterator[str]:
-    """Yield the backups that are passed over for the last good time, although they may be from before it.
+    """Yield notes on backups that are skipped as too late, but may predate the last good time.
 
-    The first one after that time is always named, because its snapshot began before its files were written.
+    The first backup after that time is always listed, because its snapshot began before its files were written.
     """
     if not choice.before_time:
         return
     if not choice.too_late:
-        yield f"No backup in the store is from after {choice.before_time}. Check that time if data was damaged earlier."
+        yield (
+            f"The store has no backup from after {choice.before_time}. If the data was damaged earlier, correct "
+            "that time."
+        )
     last_good = parse_utc_time(choice.before_time)
     too_late = [other.backup for other in reversed(newer) if other.code == "NOT_ASKED" and not other.backup.is_damaged]
     for backup in too_late:
@@ -101,7 +103,7 @@ def _describe_maybe_good_backups(newer: t.Sequence[SkippedBackup], choice: Backu
 
 
 def _describe_maybe_newer_backup(chosen: Backup, choice: BackupChoice, site: Site) -> t.Iterator[str]:
-    """Yield the backup that counts as older than the newest one, although a wrong clock may be the cause."""
+    """Yield a note on a backup that is ranked as older than the selected one, possibly because a clock was wrong."""
     if choice.is_given or not chosen.taken:
         return
     own = [backup for backup in site.backups if backup.cluster == chosen.cluster]
@@ -110,21 +112,20 @@ def _describe_maybe_newer_backup(chosen: Backup, choice: BackupChoice, site: Sit
         has_later_start = backup.taken is not None and backup.taken.earliest > chosen.taken.earliest
         if (has_later_start or backup.number == last_arrival) and not backup.suspect and not backup.is_damaged:
             yield (
-                f"Backup {backup.name}{_format_time_taken(backup)}, counts as older. "
-                "If the clock of the delivery host was wrong, "
-                f"it may be newer. To restore it instead, add -e dsm_backup_id={backup.name}"
+                f"Backup {backup.name}{_format_time_taken(backup)}, is treated as older, but may be newer if the "
+                f"delivery host's clock was wrong. To restore it instead, add -e dsm_backup_id={backup.name}"
             )
             return
 
 
 def _name_skipped_backups(skipped: t.Sequence[SkippedBackup]) -> str:
     first, *others = skipped
-    name = first.backup.name or "the last one that this run takes"
+    name = first.backup.name or "the last backup that this run takes"
     return f"{name} and {len(others)} more" if others else name
 
 
 def _find_later_foreign_backup(chosen: Backup, choice: BackupChoice, site: Site) -> Backup | None:
-    """Return the last backup that was taken after the chosen one, and does not count because of its cluster."""
+    """Return the newest backup that postdates the selected one, but is ignored because another cluster made it."""
     counting = (chosen.cluster, site.production().cluster)
     for backup in reversed(site.backups):
         if backup.number == chosen.number:
@@ -135,33 +136,33 @@ def _find_later_foreign_backup(chosen: Backup, choice: BackupChoice, site: Site)
 
 
 def describe_restored_backup(goal: Goal, recovery: Cluster, site: Site) -> t.Iterator[str]:
-    """Yield which backup a recovery has that was on the host before this run, or that the store does not know it."""
+    """Yield notes on the backup that an earlier run restored on the host, or a note that the store does not know it."""
     backup = site.find_backup_with(recovery.restored)
     if backup and not goal.start_over and not goal.choice.tried:
-        chosen = ", which a person chose" if recovery.backup_was_chosen else ""
-        yield f"{goal.host} has backup {backup.name}{_format_time_taken(backup)}{chosen}."
+        chosen = ", which an operator chose" if recovery.backup_was_chosen else ""
+        yield f"{goal.host} was restored from backup {backup.name}{_format_time_taken(backup)}{chosen}."
         newer = [other for other in list_newer_backups(recovery, site) if other.name]
-        # If the gate has a question, that says the same.
+        # A refusal by the client gate already reports this.
         if newer and recovery.backup_was_chosen and not find_data_loss(goal, goal.host, recovery, site):
             later = format_time_between(backup, newer[-1])
-            yield f"The store has {newer[-1].name}, which is {later} newer. Clients would lack that."
+            yield f"The store has {newer[-1].name}, which is {later} newer. Clients will not see the writes in between."
     if not backup and site.backups and not decrypts_no_backup(site.nodes[goal.host], site):
         yield (
-            f"This store does not know the backup that {goal.host} has, so it may have a newer one. To restore that "
-            f"instead, add -e dsm_start_over=true {ATTESTED}."
+            f"The backup restored on {goal.host} is not in this store, so the store may hold a newer backup. To "
+            f"restore from this store instead, add -e dsm_start_over=true {ATTESTED}."
         )
 
 
 def describe_preparation_interval(site: Site, host: str) -> t.Iterator[str]:
-    """Yield how often a host has to be prepared again, if it only opens golden backups."""
+    """Yield how often a host must be prepared again if it can decrypt only golden backups."""
     node = site.nodes.get(host)
     failed = find_golden_only_evidence(site, node) if node else None
     if node and failed:
         yield (
-            f"{node.name} can only decrypt golden backups, which were taken while it was a member: the master key in "
-            f"{failed.name} could not be decrypted. A recovery loses all data written since the last preparation, so "
-            f"prepare it every {site.prepare_every_days} days. If that key was rotated, one preparation is enough, and "
-            "the next rehearsal of a scheduled backup shows that."
+            f"{node.name} can only decrypt golden backups, which were taken while it was a member. It could not "
+            f"decrypt the master key in {failed.name}. A recovery will lose all data written since the last "
+            f"preparation, so prepare it every {site.prepare_every_days} days. If the master key was rotated, one "
+            "preparation is enough; the next rehearsal of a scheduled backup will confirm this."
         )
 
 
@@ -170,7 +171,7 @@ def _format_time_taken(backup: Backup) -> str:
 
 
 def _format_time_lost(chosen: Backup, newer: t.Sequence[SkippedBackup]) -> str:
-    """Return the time between a backup and the newest one."""
+    """Return the time between the selected backup and the newest skipped backup."""
     return format_time_between(chosen, next((other.backup for other in newer if other.backup.taken), newer[0].backup))
 
 
@@ -178,7 +179,7 @@ def format_time_between(older: Backup, newer: Backup) -> str:
     """Return the time between two backups, to the minute."""
     if not older.taken or not newer.taken:
         return "an unknown time"
-    # Each time is a range, and backups of a later production count as newer whenever they were taken.
+    # Each time is a range. Backups from a later production cluster count as newer regardless of their time.
     if older.taken.earliest > newer.taken.latest and older.cluster == newer.cluster:
         return "an unknown time, because a clock was wrong"
     if older.taken.is_newer_than(newer.taken):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Gives steps the released form that playbooks of users read in results: ``do``, ``on`` and ``what``. Pure."""
+"""Converts steps to the released result format, with the keys ``do``, ``on`` and ``what``. No side effects."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import typing as t
 
 from ..plan_types import Step, join_names
 
-#: The value of ``do`` for the steps that have another name in the code
+#: The value of ``do`` for steps that have a different name in the code
 _DO = {
     "await_quorum": "wait",
     "await_start": "await",
@@ -32,7 +32,7 @@ def name_legacy_step(step: Step) -> str:
 
 
 def build_legacy_step(step: Step) -> dict[str, t.Any]:
-    """Return a step with its ``name``, and with ``do``, ``on`` and ``what``."""
+    """Return a step's ``name`` together with the released keys ``do``, ``on`` and ``what``."""
     on = step.subject or join_names(step.nodes)
     what: str | int = step.cluster or step.datacenter or step.purpose or step.source or join_names(step.nodes)
     if step.kind.name in ("restore", "verify", "prune", "accept"):

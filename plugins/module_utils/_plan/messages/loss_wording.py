@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Puts the questions of the gate into words: what a recovery has, and what clients would lack. Pure."""
+"""Describes the client gate's findings: which data was restored, and which data clients would lose. No side effects."""
 
 from __future__ import annotations
 
@@ -24,15 +24,15 @@ from ..site import Backup, Cluster, Node, Site
 
 
 def describe_loss(host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> str:
-    """Return all that a person has to know to answer the gate."""
-    verb = "would get" if recovery.restore_is_planned else "has got"
-    data = f"backup {loss.restored.name}" if loss.restored.name else "data of an unknown time"
+    """Return the facts that an operator needs in order to accept or reject a data loss."""
+    verb = "would be restored from" if recovery.restore_is_planned else "was restored from"
+    data = f"backup {loss.restored.name}" if loss.restored.name else "a backup of unknown age"
     sentences = [f"{host} {verb} {data}"]
     if recovery.chosen:
         node = site.nodes[recovery.restored_on or host]
         sentences.append(describe_choice(recovery.chosen, node.requested_by, node.requested_at))
     if loss.age and loss.restored.name:
-        sentences.append(f"That backup {describe_age(loss.restored, loss.age, site)}")
+        sentences.append(f"The backup {describe_age(loss.restored, loss.age, site)}")
         sentences += _explain_disaster_time(loss.restored, loss.age, site)
     sentences += [reason.message for name, reason in site.unreadable if name in SETTINGS]
     if loss.newer:
@@ -43,41 +43,43 @@ def describe_loss(host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site
 
 
 def _explain_disaster_time(restored: Backup, age: DataAge, site: Site) -> list[str]:
-    """Return where the time of the disaster comes from, or why it does not count, if the command does not show that."""
+    """Explain a disaster time that does not come from this command, or why the given time is ignored."""
     if site.disaster_at is None:
         earlier = recall_limits(("disaster_at",), restored, site)
         times = dict.fromkeys(map(format_utc_time, earlier))
-        return [f"An earlier command or the inventory had dsm_disaster_at={time}" for time in times]
+        return [f"An earlier command or the inventory specified dsm_disaster_at={time}" for time in times]
     if age.until is None and not math.isinf(age.seconds):
-        return ["dsm_disaster_at does not count, because it is in the future, or production made that backup later"]
+        return [
+            "dsm_disaster_at is ignored, because it is in the future or production made this backup after that time"
+        ]
     return []
 
 
 def describe_restart(host: str, recovery: Cluster, newer: Backup, site: Site) -> str:
-    """Return why a backup of a recovery has older data than its time shows."""
+    """Explain why a restored cluster's own backup holds older data than its timestamp suggests."""
     origin = site.find_origin_backup(recovery)
-    began_with = f"backup {origin.name}" if origin.name else "data of an unknown time"
+    began_with = f"backup {origin.name}" if origin.name else "a backup of unknown age"
     sentences = [
-        f"this would restore a backup of the recovery on {host} itself, which began with {began_with}",
+        f"this would restore a backup of the restored cluster on {host}, which was itself restored from {began_with}",
         _describe_newest(newer, site.nodes[host], site),
-        f"Against that, the recovery lacks {format_gap(measure_backup_gap(origin, newer))}",
+        f"Compared with that backup, the restored cluster is missing {format_gap(measure_backup_gap(origin, newer))}",
     ]
     return ". ".join(sentences)
 
 
 def describe_unread_places(site: Site) -> str:
-    return f"This run cannot read {' or '.join(site.unread)}, which may have newer backups"
+    return f"This run cannot read {' or '.join(site.unread)}, which may hold newer backups"
 
 
 def describe_choice(chosen: str, person: str, time: str) -> str:
-    """Return who has chosen a backup and when, as far as that is noted."""
-    return f"The choice of {chosen} was made by {person or 'an earlier run'}{f' at {time}' if time else ''}"
+    """Return who chose a backup and when, as far as the node has recorded this."""
+    return f"The restore point {chosen} was chosen by {person or 'an earlier run'}{f' at {time}' if time else ''}"
 
 
 def describe_age(backup: Backup, age: DataAge, site: Site) -> str:
-    """Return the rest of a sentence about a backup: its age, and the target."""
+    """Return a predicate that gives a backup's age and the target, such as "is 3 hours old (target: 2 hours)"."""
     if math.isinf(age.seconds):
-        return "has an unknown age, because its time is missing or a clock is wrong"
+        return "is of unknown age, because its timestamp is missing or a clock is wrong"
     if age.until is None:
         return f"is {format_age(age.seconds)} old {_format_target(backup, site)}"
     when = "the disaster" if age.until == site.disaster_at else format_utc_time(age.until)
@@ -89,12 +91,15 @@ def format_gap(seconds: float) -> str:
 
 
 def is_of_unapproved_recovery(backup: Backup, site: Site) -> bool:
-    """Return whether a backup is the last one of a recovery that never became production."""
+    """Return whether this is the last backup of a restored cluster that never became production."""
     return backup.is_last and all(accepted.cluster != backup.cluster for accepted in site.accepted())
 
 
 def _describe_newer_data(restored: Backup, newer: NewerData, node: Node, site: Site) -> list[str]:
-    """Return what is lost. The time of a backup only tells that if its cluster is known to have had clients."""
+    """Describe the data that would be lost.
+
+    A backup's timestamp measures the loss only if its cluster is known to have served clients.
+    """
     sentences = []
     doubtful = [backup for backup in newer.lost if is_of_unapproved_recovery(backup, site)]
     if certain := [backup for backup in newer.lost if backup not in doubtful]:
@@ -102,25 +107,25 @@ def _describe_newer_data(restored: Backup, newer: NewerData, node: Node, site: S
         gap = format_gap(measure_backup_gap(restored, newest))
         sentences += [_describe_newest(newest, node, site), f"This loses {gap} {_format_target(restored, site)}"]
     if doubtful:
-        where = f"The store has {doubtful[-1].name}," if doubtful[-1].name else "This run takes"
+        where = f"The store has {doubtful[-1].name}," if doubtful[-1].name else "This run will take"
         sentences += [
-            f"{where} the last backup of a recovery that never became production",
-            "No run could see whether clients wrote there. If they did, that is lost",
+            f"{where} the last backup of a restored cluster that never became production",
+            "It is unknown whether clients wrote to that cluster. If they did, their writes will be lost",
         ]
     return sentences
 
 
 def _describe_newest(backup: Backup, node: Node, site: Site) -> str:
-    """Return where the newest data is, and what is known against it."""
+    """Return where the newest backup is, and any known problem with it."""
     taken = backup.taken_text or "an unknown time"
     if backup in (site.unshipped or ()) and backup.can_be_fetched:
-        return f"A backup of {taken} waits at the delivery host"
+        return f"A backup from {taken} is waiting on the delivery host"
     if backup in site.in_other_store:
         return f"The other store has {backup.name}"
     if backup not in site.backups:
-        return f"A backup of {taken} was seen earlier, and is broken or out of reach"
+        return f"A backup from {taken} was seen earlier, but is broken or unreachable"
     if not backup.name:
-        return "This run takes a last backup, which is newer"
+        return "This run will take a last backup, which will be newer"
     if obstacle := find_restore_obstacle(backup, node):
         return f"The store has {backup.name}, but {obstacle.why}"
     return f"The store has {backup.name}{', which is suspect' if backup.suspect else ''}"
@@ -130,5 +135,5 @@ def _format_target(restored: Backup, site: Site) -> str:
     if "dsm_target_data_loss" in dict(site.unreadable):
         return "(target: unknown)"
     allowed = read_allowed_loss(restored, site)
-    source = ", from -e dsm_target_data_loss of an earlier command" if allowed < site.literal_target else ""
+    source = ", set by -e dsm_target_data_loss in an earlier command" if allowed < site.literal_target else ""
     return f"(target: {format_age(allowed)}{source})"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Writes the notes and warnings of a plan: what people should know besides its steps and refusals. Pure."""
+"""Builds the notes and warnings that accompany a plan's steps and refusals. No side effects."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _SAVE_FORMER = Remedy(RemedyAction.SAVE_FORMER).text
 
 def describe_silent_hosts(site: Site) -> list[str]:
     silent = sorted(site.silent.difference(site.inaccessible))
-    return [f"No response from {', '.join(silent)}: nothing changes there."] if silent else []
+    return [f"No response from {', '.join(silent)}. Unreachable hosts will not be changed."] if silent else []
 
 
 def list_site_notes(goal: Goal, site: Site) -> list[str]:
@@ -37,11 +37,11 @@ def list_site_notes(goal: Goal, site: Site) -> list[str]:
     notes = describe_silent_hosts(site)
     store_is_new = site.store_access is not None and site.store_access.kind == "new store"
     if site.store is None and goal.kind != "test_node" and not store_is_new:
-        notes.append(f"The store {site.store_absence}. It may have newer backups.")
+        notes.append(f"The store {site.store_absence}. It may hold newer backups.")
     lacks_python = any(reason.code in ("NO_PARAMIKO", "STORE_NOT_READY") for reason in site.delivery_problems)
     if lacks_python and goal.traits.restores and not goal.done:
-        notes.append("The Python environment of the store does not work. The copy of a backup builds a new one first.")
-    # Until its keys are checked, a rehearsal may still prove another scheduled backup.
+        notes.append("The store's Python environment is broken. It will be rebuilt before a backup is copied.")
+    # Until the keys are checked, a rehearsal may still succeed with another scheduled backup.
     if goal.kind == "prepare" or (goal.kind == "rehearse" and goal.did(CHECK_KEYS)):
         notes += data_loss.describe_preparation_interval(site, goal.host)
     if goal.kind == "move" and not site.move:
@@ -50,25 +50,25 @@ def list_site_notes(goal: Goal, site: Site) -> list[str]:
     if goal.traits.is_failover and recovery and recovery.stage is Stage.RESTORED:
         notes += data_loss.describe_restored_backup(goal, recovery, site)
         if not recovery.keys_proved and goal.did(CHECK_KEYS, since=(RESTORE,)):
-            notes.append(f"The keys on {goal.host} are not proved: the check of the canary has failed.")
+            notes.append(f"The keys on {goal.host} are not verified, because the canary check failed.")
     return notes
 
 
 def _announce_missing_labels(goal: Goal, site: Site) -> list[str]:
-    """Return what people need after a move whose nodes should have labels, and join a cluster without any."""
+    """Return a note if the new nodes of a move need data centre labels, but will join an unlabelled cluster."""
     production = site.production_with_quorum()
     wants_labels = all(host in site.nodes and site.nodes[host].inventory.datacenter for host in goal.hosts)
     if not production or any(production.datacenters) or not wants_labels or not find_move_sides(goal, site).leaving:
         return []
     note = (
-        "Production has no data centre labels, so the new nodes get none. To be READY after the move, you need "
-        "label_datacenters, and for that the vendor's steps in dsm_relabel_steps."
+        "Production has no data centre labels, so the new nodes will not be labelled. To be READY after the move, you "
+        "must run label_datacenters, which requires the vendor's steps in dsm_relabel_steps."
     )
     return [note]
 
 
 def list_step_notes(goal: Goal, step: Step, site: Site) -> list[str]:
-    """Return the notes about a step, on the site as it is before that step."""
+    """Return the notes for a step, given the state of the site before that step."""
     if step.kind is RESTORE:
         return list(data_loss.format_restore_notes(site, site.nodes[step.host], step.backup, goal.choice))
     if step.kind is CREATE:
@@ -81,29 +81,39 @@ def list_step_notes(goal: Goal, step: Step, site: Site) -> list[str]:
 
 
 def _announce_early_redirection(goal: Goal, step: Step, site: Site) -> list[str]:
-    """Return the note for people who have changed DNS before the restore. The host checks that itself."""
+    """Return a note if DNS was changed before the restore. The check itself runs on the host."""
     is_led_there = site.nodes[step.host].name in site.service and not site.service_is_assumed
     if not is_led_there or not goal.traits.is_failover or goal.accepts("SERVICE_LEADS_HERE"):
         return []
-    return [f"The service name points to {step.host} already. The run asks about that before it creates a cluster."]
+    return [
+        (
+            f"The service name already points to {step.host}. The run will stop for confirmation before it creates a "
+            "cluster."
+        )
+    ]
 
 
 def list_join_notes(steps: t.Iterable[Step]) -> list[str]:
-    """Return what people have to do while these steps run."""
+    """Return the approvals that an administrator must give while these steps run."""
     hosts = [step.host for step in steps if step.kind in (JOIN, JOIN_AS_GUEST)]
-    return [f"With Secure Node Join, a system administrator has to approve {host} while it joins." for host in hosts]
+    return [f"With Secure Node Join, a system administrator must approve {host} during the join." for host in hosts]
 
 
 def _describe_missing_last_backup(reset: Step, site: Site) -> list[str]:
-    """Return the note for a host of a former production. If it has an earlier last backup, the refusal says so."""
+    """Return a note if a former production cluster has no last backup. The refusal reports an outdated one."""
     former = site.cluster_on(reset.host)
     if former and has_last_backup(former, site):
         return []
-    return [f"The former production has no last backup yet. Keep its other nodes until it has: {_SAVE_FORMER}"]
+    return [
+        (
+            "The former production cluster has no last backup yet. Do not wipe its other nodes until you have taken "
+            f"one: {_SAVE_FORMER}"
+        )
+    ]
 
 
 def choose_plan_warning(goal: Goal, planned: Plan, site: Site) -> str:
-    """Return the one thing that people should read first, or ""."""
+    """Return the plan's most important warning, or ""."""
     if two_clusters := _warn_of_living_production(goal, site) or _warn_of_two_clusters(goal, site):
         return f"{two_clusters} {_warn_of_waived_backups(goal, site)}".strip()
     if planned.refusals:
@@ -116,54 +126,57 @@ def choose_plan_warning(goal: Goal, planned: Plan, site: Site) -> str:
 
 
 def warn_of_future_choice(goal: Goal, site: Site) -> str:
-    """Return the warning about a last good time that has yet to come. People may have typed their local time."""
+    """Return a warning if the last good time is in the future, for example because it was given in local time."""
     time = goal.choice.before_time
     if not goal.traits.is_failover or not time or site.now is None or parse_utc_time(time) <= site.now:
         return ""
     return (
-        f"THAT TIME IS IN THE FUTURE: before:{time} leaves no backup out, so deleted or corrupted data stays so. "
-        "Give the last good time in UTC before you switch production off."
+        f"THAT TIME IS IN THE FUTURE: before:{time} does not exclude any backup, so it will not bring back deleted or "
+        "corrupted data. Specify the last good time in UTC before you power off production."
     )
 
 
 def announce_refusal(refusal: Refusal) -> str:
-    """Return the warning of a run that restores although it will keep clients out."""
-    return f"THIS RUN RESTORES, AND THEN STOPS FOR {refusal.code}: {refusal.why}."
+    """Return the warning for a run that will restore the backup, but will not admit clients."""
+    return f"THIS RUN WILL RESTORE, THEN STOP WITH {refusal.code}: {refusal.why}."
 
 
 def warn_before_first_backup(goal: Goal, planned: Plan) -> str:
-    """Return what a run says first if it fails while it enables the backups of a cluster that clients use already."""
+    """Return the error to show if the run fails while enabling backups on a cluster that is serving clients."""
     is_next = bool(planned.steps) and planned.steps[0].kind is ENABLE_BACKUPS
     if goal.kind != "open" or not is_next or planned.refusals:
         return ""
     return (
-        f"CLIENTS ARE SERVED WITHOUT A BACKUP: they reach {goal.host}, whose first backup is not in the store. "
-        "If the destination is lost, change dsm_recovery_backup and dsm_recovery_sources. "
-        f"Repair what has failed, then: {Remedy(RemedyAction.OPEN, goal.host).text}"
+        f"CLIENTS ARE SERVED WITHOUT A BACKUP: they are using {goal.host}, but its first backup is not in the store. "
+        "If the backup destination is lost, change dsm_recovery_backup and dsm_recovery_sources. Fix the failure, "
+        f"then run: {Remedy(RemedyAction.OPEN, goal.host).text}"
     )
 
 
 def warn_of_accepted_wipes(planned: Plan) -> list[str]:
-    """Return the warning that accepting the refusals of a plan leads to a wipe."""
+    """Return a warning if overriding the plan's refusals would wipe hosts."""
     against_wipes = [refusal for refusal in planned.refusals if refusal.wipes and not refusal.is_hard]
     refused = [refusal.step.host for refusal in against_wipes if refusal.step]
-    # A reason about a whole cluster is given once, for the first of its hosts.
+    # A refusal that concerns a whole cluster is reported only for its first host.
     hosts = dict.fromkeys([*refused, *(step.host for step in planned.steps if step.kind is RESET)])
-    return [f"If you accept or confirm what follows, this run wipes {', '.join(hosts)}."] if refused else []
+    return [f"If you override or confirm the errors, this run will wipe {', '.join(hosts)}."] if refused else []
 
 
 def _warn_of_living_production(goal: Goal, site: Site) -> str:
-    """Return the warning for people who begin a recovery while production responds."""
+    """Return a warning if a failover is starting while production still responds."""
     cluster = site.cluster_on(goal.host)
     if not goal.traits.is_failover or (cluster and site.is_production(cluster)):
         return ""
     production = site.production()
     members = (production.members - site.nodes_without(production.cluster)) | site.listed_as_production
-    danger = "A recovery creates a second cluster with the same keys; nodes that are only down rejoin on reboot."
+    danger = (
+        "A failover creates a second cluster with the same keys. Nodes that are merely down will rejoin when they "
+        "reboot."
+    )
     responding = ", ".join(sorted(site.api_responds & members))
     living = site.production_cluster()
     if responding and living and living.state == NO_MAJORITY:
-        return f"PRODUCTION CAN COME BACK: {responding} responded, without a majority. {danger}"
+        return f"PRODUCTION CAN COME BACK: {responding} responded, but without a majority. {danger}"
     if responding:
         return f"PRODUCTION IS ALIVE: {responding} responded. {danger}"
     if site.service_answers and not cluster:
@@ -172,7 +185,7 @@ def _warn_of_living_production(goal: Goal, site: Site) -> str:
 
 
 def _warn_of_two_clusters(goal: Goal, site: Site) -> str:
-    """Return the warning for people who add nodes to a recovery while production takes writes."""
+    """Return a warning if nodes are being added to a restored cluster while production still accepts writes."""
     recovery = find_current_recovery(site) if goal.kind == "expand" else None
     if not recovery or recovery.stage is not Stage.RESTORED or not site.production_with_quorum():
         return ""
@@ -180,45 +193,50 @@ def _warn_of_two_clusters(goal: Goal, site: Site) -> str:
     if recovery.backup_was_chosen and not recovery.is_old:
         return ""
     return (
-        "TWO CLUSTERS RUN: production works, and the recovery lacks what clients wrote there since its backup. Before "
-        f"you switch production off, see which cluster clients use: {format_command('cluster_status')}"
+        "TWO CLUSTERS RUN: production is operational, and the restored cluster is missing everything that clients "
+        "have written to production since the backup. Before you power off production, check which cluster clients "
+        f"are using: {format_command('cluster_status')}"
     )
 
 
 def _warn_of_majority_move(goal: Goal, site: Site) -> str:
-    """Return the warning for people who move a single node. It cannot keep the majority through the first stage."""
+    """Return a warning if production has a single node, which cannot keep the majority during a move's first stage."""
     members = find_move_sides(goal, site)
     if len(members.leaving) != 1 or members.staying or goal.done:
         return ""
     return (
-        f"THE MAJORITY MOVES AT ONCE: production only has {min(members.leaving)}, so from the first join on, losing "
-        f"the other site stops it. To avoid that, add nodes here first: {Remedy(RemedyAction.EXPAND).text}"
+        f"THE MAJORITY MOVES AT ONCE: {min(members.leaving)} is the only production node. After the first join, "
+        "losing the other site will stop production. To avoid this, add nodes at the current site first: "
+        f"{Remedy(RemedyAction.EXPAND).text}"
     )
 
 
 def _warn_of_unsaved_former(goal: Goal, site: Site) -> str:
-    """Return the warning for people whom a refusal may send to reinstall a host, which wipes it."""
+    """Return a warning if fixing a refusal may involve reinstalling, and thus wiping, a host with unsaved data."""
     named = dict.fromkeys((goal.host, *goal.hosts))
     hosts = [host for host in named if holds_last_writes(host, goal, site) and _was_never_saved(host, site)]
     if not hosts:
         return ""
     return (
-        "SAVE THE FORMER PRODUCTION FIRST: only its hosts have what clients wrote there last. Before you reinstall "
-        f"{', '.join(hosts)}: {_SAVE_FORMER}"
+        "SAVE THE FORMER PRODUCTION FIRST: its latest client writes exist only on its hosts. Before you reinstall "
+        f"{', '.join(hosts)}, run: {_SAVE_FORMER}"
     )
 
 
 def warn_of_unsaved_recovery(goal: Goal, planned: Plan, site: Site) -> str:
-    """Return the warnings for people who wipe a recovery while the store cannot keep its data, or record that."""
+    """Return warnings if a restored cluster will be wiped while the store cannot save its data or record the wipe."""
     warnings = []
     kinds = {step.kind for step in planned.steps}
     needs_a_token = any(step.kind is RESET and explain_wipe_token(goal, step.host, site) for step in planned.steps)
     if needs_a_token and TAKE_LAST_BACKUP not in kinds and not goal.last_backups:
-        warnings.append("NO LAST BACKUP: what clients wrote to the recovery is only left in the copies on its nodes.")
+        warnings.append(
+            "NO LAST BACKUP: client writes to the restored cluster will survive only in the database copies on "
+            "its nodes."
+        )
     if goal.kind == "abort" and ACCEPT in kinds and not site.can_record:
         warnings.append(
-            "THE STORE IS OUTDATED: it goes on taking the recovery for production, and would restore its backups. "
-            f"As soon as it can be written: {Remedy(RemedyAction.ABORT, goal.host).text}"
+            "THE STORE IS OUTDATED: it still lists the restored cluster as production, and would restore that "
+            f"cluster's backups. As soon as the store is writable, run: {Remedy(RemedyAction.ABORT, goal.host).text}"
         )
     return " ".join(warnings)
 
@@ -229,24 +247,27 @@ def _was_never_saved(host: str, site: Site) -> bool:
 
 
 def _warn_of_no_backups(goal: Goal, site: Site) -> str:
-    """Return the warning for people who lead clients to a cluster of which the store gets no backup."""
+    """Return a warning if clients are redirected to a cluster whose backups will not reach the store."""
     cluster = site.cluster_on(goal.host)
     if goal.kind != "open" or (cluster and cluster.makes_backups):
         return ""
     again = Remedy(RemedyAction.OPEN, goal.host).text
     if not goal.accepted_by_person:
-        return f"NO BACKUPS ARE MADE: the cluster on {goal.host} is not accepted as production. To accept it: {again}"
+        return (
+            f"NO BACKUPS ARE MADE: the cluster on {goal.host} has not been approved as production. To approve it: "
+            f"{again}"
+        )
     if store_takes_backups(site) or goes_without_backups(goal, site):
         return _warn_of_waived_backups(goal, site)
     return (
-        f"NO BACKUP IS STORED: the store can take neither the first backup of {goal.host} nor the record of this "
-        f"failover. When it works again: {again}"
+        f"NO BACKUP IS STORED: the store cannot save the first backup of {goal.host} or record this failover. When "
+        f"the store is available again, run: {again}"
     )
 
 
 def _warn_of_waived_backups(goal: Goal, site: Site) -> str:
-    """Return the warning for people who have accepted that the backup settings of the recovery cannot be used."""
+    """Return a warning if the operator has overridden unusable backup settings for the restored cluster."""
     if goal.kind != "open" or not goes_without_backups(goal, site):
         return ""
     remedy = describe_enabling_backups(goal.host, site)
-    return f"NO BACKUPS ARE MADE: what clients write on {goal.host} will have no copy. What to do: {remedy}"
+    return f"NO BACKUPS ARE MADE: client writes on {goal.host} will not be backed up. Fix: {remedy}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats plans and refusals for people. Pure."""
+"""Formats plans and refusals for the operator. No side effects."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from ..steps.copy_step import find_backup_copy_step
 
 
 def build_refusal_reason(refusal: Refusal) -> Reason:
-    """Return a refusal in the form that modules and playbooks report.
+    """Convert a refusal to the form that modules and playbooks report.
 
-    One that people accept with their name counts as hard there, so that nobody is told to accept its code instead.
+    If the operator overrides a refusal by giving a name, it is marked as hard so that its code is not offered as well.
     """
     remedy = refusal.remedy.text
     offers = refusal.remedy.offers
@@ -26,21 +26,21 @@ def build_refusal_reason(refusal: Refusal) -> Reason:
     if refusal.is_hard or not variable:
         return Reason(refusal.code, refusal.why, remedy, hard=refusal.is_hard, offers=offers)
     if not any(variable in dict(offer.variables) for offer in offers):
-        by_name = build_offer("If you take that upon yourself, add", **{variable: YOUR_NAME})
+        by_name = build_offer("To take responsibility for this, add", **{variable: YOUR_NAME})
         remedy = f"{remedy}. {by_name.text}"
         offers = (*offers, by_name)
     return Reason(refusal.code, refusal.why, remedy, hard=True, offers=offers)
 
 
 def describe_plan_outcome(playbook: str, planned: Plan) -> str:
-    """Return a sentence that says what a playbook would do now."""
+    """Return a sentence that states what a playbook would do if it ran now."""
     if planned.refusals:
-        return f"{playbook} refuses: {'; '.join(_format_refusals(planned))}"
+        return f"{playbook} would be refused: {'; '.join(_format_refusals(planned))}"
     return f"{playbook} {'can begin' if planned.steps else 'has nothing to do'}"
 
 
 def format_plan(planned: Plan, site: Site) -> list[str]:
-    """Return a plan as lines: the warning, the steps, what speaks against them, and the notes."""
+    """Return a plan as lines of text: its warning, steps, refusals and notes."""
     found = [planned.warning] if planned.warning else []
     found += format_numbered_steps(planned, site)
     found += _format_refusals(planned)
@@ -48,7 +48,7 @@ def format_plan(planned: Plan, site: Site) -> list[str]:
 
 
 def format_numbered_steps(planned: Plan, site: Site) -> list[str]:
-    """Return a line for each step."""
+    """Return one numbered line for each step."""
     steps = [step.summary(site) for step in planned.steps]
     if copy := find_backup_copy_step(planned.steps, site):
         steps.insert(copy.before, copy.summary)
