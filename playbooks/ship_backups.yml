@@ -51,6 +51,7 @@
             backup_ship_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
             backup_ship_sources: "{{ __dsm_known_sources }}"
             __backup_ship_around: "{{ __dsm_planned.around }}"
+            __backup_ship_missing: "{{ __dsm_planned.around.missing_backups }}"
             __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"
 
         - name: Fail if a delivery host has another key than the store has pinned

@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The summary takes the result from the plan itself.
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ carry_out_plan.answer }}"
+    details: "{{ carry_out_plan.answer }}"
   no_log: false
   when: __dsm_awaits_approval is not defined
 

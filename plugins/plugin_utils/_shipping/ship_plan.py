@@ -344,7 +344,8 @@ def build_shipment_report(
     :param release: the cluster's current DSM version, if a member has reported it
     :param _nodes: private; the ``platform_id`` and ``version`` of each node that responded to this run
     :returns: the ``cluster_id``, the newly ``published`` IDs, the IDs that are ``golden`` for the node, the ID of the
-        ``requested`` backup (under ``in_doubt`` if its origin is uncertain), ``lines`` of text, and a private ``_summary``
+        ``requested`` backup (under ``in_doubt`` if its origin is uncertain), ``lines`` of text, and
+        the private ``_summary``
     """
     returns = _read_results(result)
     backups = returns.get("backups", ())

@@ -145,7 +145,7 @@
   rescue:
     - name: Fail with the reason of the failed transfer
       ansible.builtin.fail:
-        msg: "{{ __backup_ship_result.msg }} What to do: {{ __backup_ship_result.remedy | default('See the failed task above.') }}"
+        msg: "{{ __backup_ship_result | kmsops.fortanix_dsm._explain_shipment_failure(__backup_ship_missing | default(none)) }}"
       no_log: false
   always:
     - name: Verify every byte of the new backups in the store
@@ -171,7 +171,7 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ __backup_ship_report.lines }}"
+    fields: "{{ __backup_ship_report['_summary'] }}"
   no_log: false
   when: not (__backup_ship_ahead | bool)
 

@@ -34,6 +34,8 @@ __carry_out_for_tasks:
 __carry_out_failed_task: >-
   {{ ansible_failed_result | default({}) | kmsops.fortanix_dsm._describe_task_failure(ansible_failed_task | default({}), __carry_out_steps_of_service) }}
 __carry_out_request: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) | kmsops.fortanix_dsm._describe_manual_redirect }}"
+__carry_out_dns_step: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) | kmsops.fortanix_dsm._describe_redirect_step(__carry_out_step.dns) }}"
+__carry_out_restored_prefix: "{{ 'Restored. ' if __carry_out_traits.is_failover else '' }}"
 
 # -- hosts
 __carry_out_store_group: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
-# site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
-# The copy is no step of the planner: it comes with the restore.
+# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) omits completed steps and adds any others
+# that the site needs. The carry_out role runs each step from its file in roles/carry_out/tasks/.
+# The copy is not a planner step; it is part of the restore.
 #
 #   step            does                                  module          file
 #   (copy)          copy the backup to the node           backup_ship     copy_backup.yml
@@ -40,36 +40,47 @@
           checks:
             - refuse: "{{ not 'rehearsal_allowed' | kmsops.fortanix_dsm._option }}"
               code: REHEARSAL_NOT_ALLOWED
-              message: "a rehearsal restores a copy of production's keys on {{ inventory_hostname }}, which is not allowed there"
-              remedy: set dsm_rehearsal_allowed for this host in the inventory, if rehearsals are approved there
+              message: "rehearsals are not allowed on {{ inventory_hostname }}. A rehearsal restores a copy of production's keys"
+              remedy: if rehearsals are approved on this host, set dsm_rehearsal_allowed for it in the inventory
             - refuse: "{{ __rehearsal_corrupted and __rehearsal_backup | trim | lower == 'latest' }}"
               code: BACKUP_TIME_MISSING
-              message: the scenario is corrupted data, and the newest backup would have the corruption
-              remedy: "add the time at which it began, in UTC: -e dsm_backup_id=before:{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:00Z') }}"
+              message: the scenario is data corruption, so the newest backup would contain the corrupted data
+              remedy: "add the time when the corruption began, in UTC: -e dsm_backup_id=before:{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:00Z') }}"
   rescue:
     - name: Save why the rehearsal failed
       ansible.builtin.set_fact:
         __rehearsal_problem: "{{ ansible_failed_result.msg | default(ansible_failed_task.name) }}"
         __rehearsal_has_begun: "{{ carry_out_plan.done | default([]) | length > 0 or carry_out_plan.next | default({}) | length > 0 }}"
 
-    # These conditions count for each task in the block. So it ends after its own first plan if that finds nothing to clean up.
+    # Ansible evaluates these conditions for each task, so the block ends after its first plan if there is nothing to clean up.
     - name: Clean up after the failure
       when:
         - __rehearsal_has_begun | bool
         - carry_out_plan.done | length > 0 or not carry_out_plan.reached
+      vars:
+        __rehearsal_host_state: "{{ carry_out_plan.around.rehearsal_host | default('unknown') }}"
       block:
-        - name: Wipe the node and lift its isolation
+        - name: Wipe the node and remove its isolation
           ansible.builtin.include_role: *rehearse
           vars: *options
       rescue:
-        - name: Save that the node stays isolated
+        # The refusal to wipe such a node is correct, so it is not reported as a second error.
+        - name: Show that a failover has taken over the node
+          kmsops.fortanix_dsm.show:
+            warning: A failover has taken over {{ inventory_hostname }}, so this rehearsal did not wipe it or change its isolation.
+          no_log: false
+          when: __rehearsal_host_state == 'taken over'
+
+        - name: Save why the node could not be cleaned up
           ansible.builtin.set_fact:
             __rehearsal_problem: >-
               {{ __rehearsal_problem }}
 
-              ISOLATION_STAYS: {{ inventory_hostname }} stays isolated from clients and from production, because it could not be wiped:
-              {{ ansible_failed_result.msg | default(ansible_failed_task.name) }} What to do: fix this problem and run rehearse again, which
-              cleans up first.
+              ISOLATION_STAYS: {{ inventory_hostname }}
+              {{ 'stays' if __rehearsal_host_state == 'isolated' else 'may still be' }} isolated from clients and from production,
+              because it could not be wiped: {{ ansible_failed_result.msg | default(ansible_failed_task.name) }}
+              Fix: Resolve this problem, then rerun rehearse, which will clean up first.
+          when: __rehearsal_host_state != 'taken over'
 
 - name: Record the result
   ansible.builtin.include_role:
@@ -81,13 +92,13 @@
     carry_out_problem: "{{ __rehearsal_problem | default('') }}"
   when: carry_out_reported.drill is defined and not carry_out_reported.drill.ended
 
-- name: Show what the isolation has blocked
+- name: Show the connections that the isolation blocked
   kmsops.fortanix_dsm.show:
-    outcome: "{{ carry_out_blocked }}"
+    warning: "{{ carry_out_blocked }}"
   no_log: false
   when: carry_out_blocked is defined
 
-- name: Warn of a large expiry that waits
+- name: Warn that a large expiry of backups is on hold
   kmsops.fortanix_dsm.show:
     warning: "{{ carry_out_reported.cautions }}"
   no_log: false
@@ -102,12 +113,12 @@
 # Without its record, a rehearsal proves nothing to an auditor.
 - name: Fail if the rehearsal is not recorded
   ansible.builtin.fail:
-    msg: "The keys decrypt on {{ inventory_hostname }}, and it is empty again. {{ carry_out_unrecorded.msg }}"
+    msg: "The keys were verified on {{ inventory_hostname }}, which has been wiped again. {{ carry_out_unrecorded.msg }}"
   no_log: false
   when: carry_out_unrecorded.msg is defined
 
-# After the record has ended, so that these tries neither count for the recovery time nor keep the node isolated.
-- name: Try the destination of a restored cluster's backups
+# These tests run after the record is closed, so that they neither add to the recovery time nor keep the node isolated.
+- name: Test the backup destination of a restored cluster
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
     tasks_from: try_delivery.yml
@@ -116,7 +127,7 @@
     carry_out_goal: {goal: rehearse}
   when: carry_out_reported.drill is defined and not ansible_check_mode
 
-- name: Try the task files that redirect clients
+- name: Test the task files that redirect clients
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
     tasks_from: try_redirection.yml
@@ -125,8 +136,8 @@
     carry_out_goal: {goal: rehearse}
   when: carry_out_plan.around.redirection | length > 0 and not ansible_check_mode
 
-- name: Show that the redirection is untried
+- name: Show that client redirection was not tested
   kmsops.fortanix_dsm.show:
-    msg: "Not tried: that clients can be redirected. A rehearsal tries task files, but no command, and nothing that people do by hand."
+    note: Client redirection was not tested. A rehearsal tests only task files, not commands or manual steps.
   no_log: false
   when: carry_out_plan.around.redirection | length == 0 and not ansible_check_mode

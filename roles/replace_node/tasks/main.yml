@@ -30,8 +30,9 @@
   ansible.builtin.set_fact:
     replace_node_plan: {steps: "{{ carry_out_plan.steps | map(attribute='do') | list }}", reasons: "{{ carry_out_plan.refusals }}"}
 
-- name: Show the result, and what is left to do by hand
+# The summary takes the result from the plan itself.
+- name: Show the result and the remaining manual steps
   kmsops.fortanix_dsm.show:
-    answer: "{{ carry_out_plan.answer }}"
+    details: "{{ carry_out_plan.answer }}"
   no_log: false
   when: not ansible_check_mode

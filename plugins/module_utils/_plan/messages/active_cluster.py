@@ -2,17 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the first lines of a failover summary: the active cluster, and other copies of its keys. Pure.
+"""Describes which cluster is serving clients, and which other clusters hold the same keys. No side effects.
 
-A production that is silent, out of this controller's reach, not trusted or not in the inventory needs another action
-each time, so each has its own words.
+Production may be down, unreachable from this controller, untrusted or missing from the inventory. Each case needs a
+different action, so each has its own message.
 """
 
 from __future__ import annotations
 
 import typing as t
 
+from ..._base.output.summary_fields import SummaryFields
 from ..._cluster.event_log import EventLog
+from ..facts.dns_reading import read_dns
 from ..facts.site_facts import (
     is_abandoned,
     is_former_production,
@@ -20,56 +22,57 @@ from ..facts.site_facts import (
     list_guests,
     list_nodes_clients_reach,
     list_writers_without_login,
+    production_works,
 )
 from ..observe.host_reports import ReportedEndpoint
 from ..site import RECOVERING, Cluster, Site, Stage
-from .move_wording import describe_unfinished_move, has_equal_sites
+from .dns_wording import describe_dns_mismatch
+from .move_wording import describe_unfinished_move
 
 _NO_WRITES = "Clients cannot write."
 
 
-def format_active_cluster(
-    site: Site, log: EventLog, store: str, checks: t.Sequence[ReportedEndpoint] = ()
-) -> list[str]:
-    """Return a line about clients and production, one for each guest and other cluster, and one for a move.
+def build_standing_fields(
+    site: Site, log: EventLog, store: str, checks: t.Sequence[ReportedEndpoint] = (), reported: Cluster | None = None
+) -> SummaryFields:
+    """Return the Clients field, with warnings about guest members and an unfinished move.
 
-    :param store: the host of the store
-    :param checks: what the API has answered, which also shows a cluster that no login has shown
+    :param store: the backup store's host
+    :param checks: the API's responses, which can reveal a cluster whose hosts are not reachable over SSH
+    :param reported: a restored cluster that the rest of the summary already describes
     """
     used = [cluster for cluster in site.clusters.values() if list_nodes_clients_reach(cluster, site)]
-    sentences = [_describe_clients(used, site, log) or _describe_unseen_service(checks)]
+    clients = [_describe_clients(used, site, log) or _describe_unseen_service(checks)]
     if not any(map(site.is_production, used)):
-        sentences.append(_describe_production(site, store))
-    others = [cluster for cluster in site.clusters.values() if cluster not in used and not site.is_production(cluster)]
-    lines = [
-        " ".join(filter(None, sentences)),
-        *map(describe_guest, list_guests(site)),
-        *(_describe_other_cluster(cluster, site) for cluster in others),
-    ]
-    move = describe_unfinished_move(site)
-    # The risk of losing write access comes first.
-    lines = [*move, *lines] if has_equal_sites(site) else [*lines, *move]
-    return list(filter(None, lines))
+        clients.append(_describe_production(site, store))
+    # While production is down, where the name should point depends on the operator's decision to fail over.
+    if production_works(site):
+        clients.append(describe_dns_mismatch(read_dns(site)))
+    for cluster in site.clusters.values():
+        is_described = cluster in used or site.is_production(cluster) or cluster == reported
+        if not is_described:
+            clients.append(_describe_other_cluster(cluster, site))
+    warnings = [*describe_unfinished_move(site), *map(describe_guest, list_guests(site))]
+    return SummaryFields(clients=list(filter(None, clients)), warning=warnings)
 
 
 def list_failover_authors(site: Site, log: EventLog) -> list[str]:
-    """Return a line for each cluster that a failover has created, until it has moved or was replaced."""
+    """Return who started and approved each failover whose cluster has not since been moved or replaced."""
     return list(filter(None, (_describe_failover_author(cluster, site, log) for cluster in site.clusters.values())))
 
 
 def describe_guest(host: str) -> str:
-    """Return the state in which an unfinished preparation leaves its host."""
-    return f"{host} is still a member of production, and counts towards the quorum."
+    """Return the state in which an unfinished preparation leaves a DR node."""
+    return f"{host} is still a member of production and counts towards its quorum."
 
 
 def format_host_names(nodes: t.Iterable[str], site: Site) -> str:
-    """Return nodes as the inventory calls them, as far as they have told."""
-    hosts = {node.name: host for host, node in reversed(site.nodes.items())}
-    return ", ".join(sorted(hosts.get(name, name) for name in nodes))
+    """Return the nodes' inventory names. Unreachable nodes keep their Kubernetes names."""
+    return ", ".join(sorted(map(site.find_host_name, nodes)))
 
 
 def describe_origin_backup(recovery: Cluster, site: Site) -> str:
-    """Return what a recovery was restored from."""
+    """Return the ID and time of the backup from which a cluster was restored."""
     backup = site.find_backup_with(recovery.restored)
     if not backup:
         return f"backup {recovery.restored}"
@@ -81,73 +84,73 @@ def describe_origin_backup(recovery: Cluster, site: Site) -> str:
 
 def _describe_clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> str:
     if len(used) > 1:
-        return f"Clients reach two clusters: {', and '.join(format_host_names(cluster.up, site) for cluster in used)}."
-    if used and _may_still_be_isolated(used[0], site):
-        hosts = format_host_names(list_nodes_clients_reach(used[0], site), site)
-        status = _describe_production_status(used[0], site, log)
-        return f"Clients are sent to {hosts}{status}. That cluster works, but the store does not reach it."
+        clusters = " and another on ".join(format_host_names(cluster.up, site) for cluster in used)
+        return f"Split between clusters: one on {clusters}."
     if used:
-        reach = _describe_reached_nodes(list_nodes_clients_reach(used[0], site), site)
-        return f"{reach}{_describe_production_status(used[0], site, log)}. That cluster works."
-    if out_of_reach := list_writers_without_login(site) & site.service:
-        return (
-            f"{_describe_reached_nodes(out_of_reach, site)}{_describe_approval(site.production().cluster, site, log)}."
-        )
+        nodes = list_nodes_clients_reach(used[0], site)
+        status = _describe_production_status(used[0], site, log)
+        if _may_still_be_isolated(used[0], site):
+            hosts = format_host_names(nodes, site)
+            return f"Directed to {hosts} (operational, but unreachable from the backup store).{status}"
+        return f"{_describe_serving_nodes(nodes, site, ' (operational)')}{status}"
+    if without_login := list_writers_without_login(site) & site.service:
+        approval = _describe_approval(site.production().cluster, site, log)
+        return f"{_describe_serving_nodes(without_login, site)}{approval}"
     production = site.production_cluster()
     if production and production.writes_unlisted and (reached := site.service & production.up):
-        return f"{_describe_reached_nodes(reached, site)}."
+        return _describe_serving_nodes(reached, site)
     if site.served_elsewhere or site.service_answers:
-        return "Something responds to clients under the service name, and no run can tell which cluster that is."
+        return "The service name is responding, but the cluster behind it cannot be identified."
     if production and production.serves_reads and not production.has_quorum and site.service & production.up:
         return _NO_WRITES
     return ""
 
 
 def _describe_unseen_service(checks: t.Sequence[ReportedEndpoint]) -> str:
-    """Return what is known of clients if they reach no cluster that a login has shown."""
+    """Return what the API shows about clients if they are not using any cluster that this run has logged in to."""
     without_quorum = [check for check in checks if check["state"] == "read_only"]
     if any(check["service"] for check in without_quorum):
         return _NO_WRITES
     if without_quorum:
-        return "Nodes answer, but not under the service name."
-    return "No cluster is seen to serve clients."
+        return "Some nodes are responding, but not under the service name."
+    return "Not detected on any cluster."
 
 
 def _may_still_be_isolated(cluster: Cluster, site: Site) -> bool:
-    """Return whether only the controller reaches an unfinished recovery. An isolation lets the controller pass."""
+    """Return whether only the controller can reach a new restored cluster. Isolation always admits the controller."""
     is_unfinished = bool(cluster.purpose) and not cluster.makes_backups
     is_closed_to_store = site.store is not None and site.reached_by_store.isdisjoint(cluster.up)
     return is_unfinished and is_closed_to_store and cluster.up <= site.api_responds
 
 
-def _describe_reached_nodes(nodes: frozenset[str], site: Site) -> str:
-    """Behind a load balancer, only a value that a run has written shows where clients are."""
-    return (
-        f"{'By the records, clients' if site.service_is_assumed else 'Clients'} reach {format_host_names(nodes, site)}"
-    )
+def _describe_serving_nodes(nodes: frozenset[str], site: Site, state: str = "") -> str:
+    """Return which nodes serve clients. Behind a load balancer, only a newly written canary value can confirm this."""
+    source = ", according to the records" if site.service_is_assumed else ""
+    return f"Served by {format_host_names(nodes, site)}{state}{source}."
 
 
 def _describe_production_status(cluster: Cluster, site: Site, log: EventLog) -> str:
+    """Return a sentence, with a leading space, on whether the cluster is production. It may be empty."""
     if site.is_production(cluster):
         return _describe_approval(cluster.name, site, log)
     if is_former_production(cluster, site):
-        return ", which was replaced as production"
-    return ", which nobody has accepted as production"
+        return " This is a former production cluster."
+    return " This cluster has not been approved as production."
 
 
 def _describe_approval(cluster: str, site: Site, log: EventLog) -> str:
-    """Return when a person has made a cluster production, if the store knows."""
+    """Return a sentence, with a leading space, on who approved the cluster as production, if the store knows."""
     record = log.generation(cluster)
     if site.move or record.get("moved_at"):
-        # Beside the nodes of a move, that would read as the decision to move.
+        # Next to the nodes of a move, this would be mistaken for the approval of the move.
         return ""
     if not record.get("accepted_by") or not record.get("accepted_at"):
         return ""
-    return f", production since {record['accepted_at']}, decided by {record['accepted_by']}"
+    return f" In production since {record['accepted_at']}, approved by {record['accepted_by']}."
 
 
 def _describe_failover_author(cluster: Cluster, site: Site, log: EventLog) -> str:
-    """Return who began the failover to a cluster. Who approved it is added unless the line about clients has that."""
+    """Return who started the failover to a cluster, and who approved it unless that is already reported."""
     began, person = log.find_beginning(cluster.name)
     record = log.generation(cluster.name)
     is_history = log.is_retired(cluster.name) or record.get("moved_at")
@@ -155,10 +158,12 @@ def _describe_failover_author(cluster: Cluster, site: Site, log: EventLog) -> st
         return ""
     hosts = site.hosts_with(cluster.name)
     host = cluster.restored_on or (hosts[0] if len(hosts) == 1 else "")
-    sentence = f"The failover{f' to {host}' if host else ''} was begun{f' by {person}' if person else ''} at {began}"
-    is_said = site.is_production(cluster) and list_nodes_clients_reach(cluster, site) and not site.move
-    if record.get("accepted_by") and not is_said:
-        return f"{sentence}, and decided by {record['accepted_by']} at {record['accepted_at']}."
+    target = f" to {host}" if host else ""
+    author = f" by {person}" if person else ""
+    sentence = f"The failover{target} was started{author} at {began}"
+    is_reported = site.is_production(cluster) and list_nodes_clients_reach(cluster, site) and not site.move
+    if record.get("accepted_by") and not is_reported:
+        return f"{sentence} and approved by {record['accepted_by']} at {record['accepted_at']}."
     return f"{sentence}."
 
 
@@ -171,54 +176,61 @@ def _describe_production(site: Site, store: str) -> str:
         return _describe_unreached_production(site, store)
     production = f"Production ({format_host_names(site.production().members | cluster.members, site)})"
     if cluster.certificate_problem:
-        return f"{production} responds. Its certificate is not trusted, so no run can tell whether it works."
+        return f"{production} is responding, but its state is unknown because its certificate is not trusted."
     if cluster.writes_unlisted:
-        return f"{production} works, and only kubectl fails."
+        return f"{production} is operational; only kubectl is failing."
     if not cluster.has_quorum:
         return f"{production} has no quorum: {cluster.why}."
     if all(site.nodes[host].isolated for host in site.hosts_with(cluster.name)):
-        return f"{production} works, and is still isolated."
-    return f"{production} works, and nothing shows that clients are redirected there."
+        return f"{production} is operational, but is still isolated."
+    return f"{production} is operational, but there is no sign that clients are directed to it."
 
 
 def _describe_unreached_production(site: Site, store: str) -> str:
-    """Return what is known of a production on none of whose hosts this run has logged in."""
+    """Return what is known about production if this run could not log in to any of its hosts."""
     if not site.nodes and not site.store and not site.api_responds and not site.inaccessible:
-        return "No host responds: check your own connection first."
+        return "No hosts are responding. Check your own connection first."
     recorded = site.production().members or site.listed_as_production
     if not recorded:
-        return "" if site.store else "Without the store, nothing tells which cluster is production."
+        return "" if site.store else "The production cluster cannot be identified without the backup store."
     members = recorded - {node.name for node in site.nodes.values()}
     if not members:
-        return f"Production is no longer on {format_host_names(recorded, site)}."
+        return f"Production is no longer running on {format_host_names(recorded, site)}."
     production = f"Production ({format_host_names(members, site)})"
     writing = list_writers_without_login(site)
+    if is_production_inaccessible(site) and writing:
+        return f"{production} is operational, but its hosts could not be queried."
     if is_production_inaccessible(site):
-        return (
-            f"{production} works, but its hosts could not be asked." if writing else f"{production} could not be asked."
-        )
+        return f"{production} could not be queried."
     if writing & site.reached_by_store:
-        return f"{production} works, and answers {store}. Only this controller cannot log in: check your connection."
+        return (
+            f"{production} is operational and reachable from {store}, but this controller cannot log in. "
+            "Check your connection."
+        )
     if writing:
-        return f"{production} works. Only SSH fails, or the inventory lacks its hosts."
+        return f"{production} is operational. Either SSH is failing, or its hosts are missing from the inventory."
     if responding := members & site.api_responds:
-        return f"{production} is not seen to work, but the API port of {format_host_names(responding, site)} responds."
+        hosts = format_host_names(responding, site)
+        return f"{production} does not appear to be operational, but the API port on {hosts} is responding."
     if not site.silent:
-        return f"{production} is not in the inventory, so it was not asked."
-    return f"{production} does not respond, neither here nor to {store}." if site.store else f"{production} is silent."
+        return f"{production} was not queried, because it is not in the inventory."
+    if site.store:
+        return f"{production} is unreachable from both this controller and {store}."
+    return f"{production} is unreachable."
 
 
 # -- other clusters ----------------------------------------------------------------------------------------------------
 
 
 def _describe_other_cluster(cluster: Cluster, site: Site) -> str:
-    """Return a line about a cluster beside production that clients do not reach. A rehearsal needs none."""
+    """Return the state of a cluster that is neither production nor in use. Rehearsal clusters are omitted."""
     hosts = ", ".join(sorted(site.hosts_with(cluster.name)))
     if cluster.stage is Stage.RESTORED:
-        state = "not needed any more" if is_abandoned(cluster, site) else "not open to clients"
-        return f"The recovery on {hosts} is {state}. It has {describe_origin_backup(cluster, site)}."
+        state = "no longer needed" if is_abandoned(cluster, site) else "not serving clients"
+        return f"The restored cluster on {hosts} is {state}. It holds {describe_origin_backup(cluster, site)}."
     if cluster.stage in RECOVERING:
-        return f"A recovery was begun on {hosts}, and its restore is not complete."
+        return f"A failover to {hosts} has started, but its restore is not complete."
     if is_former_production(cluster, site):
-        return f"A former production {'runs' if cluster.has_quorum else 'has power'} on {hosts}."
+        state = "running" if cluster.has_quorum else "powered on"
+        return f"A former production cluster is {state} on {hosts}."
     return ""

@@ -139,8 +139,7 @@ def describe_restored_backup(goal: Goal, recovery: Cluster, site: Site) -> t.Ite
     """Yield notes on the backup that an earlier run restored on the host, or a note that the store does not know it."""
     backup = site.find_backup_with(recovery.restored)
     if backup and not goal.start_over and not goal.choice.tried:
-        chosen = ", which an operator chose" if recovery.backup_was_chosen else ""
-        yield f"{goal.host} was restored from backup {backup.name}{_format_time_taken(backup)}{chosen}."
+        yield describe_existing_restore(goal.host, recovery, site)
         newer = [other for other in list_newer_backups(recovery, site) if other.name]
         # A refusal by the client gate already reports this.
         if newer and recovery.backup_was_chosen and not find_data_loss(goal, goal.host, recovery, site):
@@ -151,6 +150,13 @@ def describe_restored_backup(goal: Goal, recovery: Cluster, site: Site) -> t.Ite
             f"The backup restored on {goal.host} is not in this store, so the store may hold a newer backup. To "
             f"restore from this store instead, add -e dsm_start_over=true {ATTESTED}."
         )
+
+
+def describe_existing_restore(host: str, recovery: Cluster, site: Site) -> str:
+    """Return the note that identifies the backup from which a host was restored."""
+    backup = site.find_origin_backup(recovery)
+    chosen = ", which an operator chose" if recovery.backup_was_chosen else ""
+    return f"{host} was restored from backup {backup.name}{_format_time_taken(backup)}{chosen}."
 
 
 def describe_preparation_interval(site: Site, host: str) -> t.Iterator[str]:

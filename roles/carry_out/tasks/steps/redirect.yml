@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the evidence that the old production is stopped
+- name: Record the evidence that the old production cluster is stopped
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.fenced }}"
@@ -11,7 +11,7 @@
     notes:
       opened.json: {schema: 1, service_name: "{{ __carry_out_service_name }}", redirecting: "{{ __carry_out_step.gets_clients }}"}
 
-# The loop has the kinds of the steps, because Ansible would show a step with its secrets.
+# Loop over the kinds of the steps, because Ansible would print a whole step, including its secrets.
 - name: Redirect clients
   ansible.builtin.include_tasks: "redirect/redirect_by_{{ __carry_out_kind }}.yml"
   loop: "{{ __carry_out_steps_of_service | map('kmsops.fortanix_dsm._classify_redirect_step') | list }}"
@@ -21,7 +21,7 @@
   vars:
     __carry_out_site_step: "{{ __carry_out_steps_of_service[__carry_out_number] }}"
 
-- name: Wait until the service name points to no node that leaves
+- name: Wait until the service name no longer points to the old nodes
   kmsops.fortanix_dsm.health_info:
     endpoints: []
     service_name: "{{ __carry_out_service_name }}"
@@ -37,19 +37,16 @@
   until: __carry_out_led.endpoints | default([]) | map(attribute='address') | intersect(__carry_out_step.leaving) | length == 0
   retries: "{{ 'carry_out_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 5 }}"
   delay: 5
-  # The next task or the next plan says what to do.
+  # The next task or the next plan reports the fix.
   ignore_errors: true
 
-# In a move, the nodes that leave have the canary, too.
-- name: Fail because people have not taken clients off the nodes that leave
-  kmsops.fortanix_dsm.refuse: &still_waiting
-    reasons:
-      - code: REDIRECT_BY_HAND
-        message: the cluster on {{ __carry_out_step.node }} still waits for its clients
-        remedy: "{{ __carry_out_awaited }} When that is done and cached answers have expired, run this again"
-        offers:
-          - text: When that is done and cached answers have expired, run this again
-  no_log: false
+# In a move, the old nodes also have the canary, so reading it does not prove that clients have moved.
+- name: Stop because the service name still points to the old nodes
+  ansible.builtin.include_tasks: redirect/wait_for_operator.yml
+  vars: &still_waiting
+    __carry_out_manual_step: >-
+      {{ __carry_out_awaited | kmsops.fortanix_dsm._describe_redirect_step(__carry_out_step.dns, __carry_out_led.endpoints | default(none)) }}
+    __carry_out_rerun: When that is done and cached DNS answers have expired, rerun the playbook
   when:
     - __carry_out_awaited is defined
     - __carry_out_led is failed
@@ -59,21 +56,21 @@
     - name: Read the canary as clients do
       ansible.builtin.import_tasks: ../redirect/read_canary_as_client.yml
   rescue:
-    - name: Fail because people have not redirected clients yet
-      kmsops.fortanix_dsm.refuse: *still_waiting
-      no_log: false
+    - name: Stop because clients have not been redirected yet
+      ansible.builtin.include_tasks: redirect/wait_for_operator.yml
+      vars: *still_waiting
       when: __carry_out_awaited is defined
 
-    - name: Fail because the service name has not followed
+    - name: Fail because the redirection steps had no effect
       ansible.builtin.fail:
         msg: >-
-          NO_PROGRESS: {{ __carry_out_step.node }} works, and the steps that redirect clients have ended, but the service name does not
-          point there yet ({{ (ansible_failed_result.msg | default('no response')).rstrip('.') }}). What to do: check the DNS record or the load
-          balancer, and wait until cached answers have expired.
+          NO_PROGRESS: {{ __carry_out_step.node }} is operational and the redirection steps have finished, but the service name does not
+          reach it yet ({{ (ansible_failed_result.msg | default('no response')).rstrip('.') }}). Fix: Check the DNS record or the load
+          balancer, and wait until cached DNS answers have expired.
       no_log: false
 
-# A separate check from a client host, because the isolation may have exceptions for the hosts above.
-# A load balancer that has no node is down.
+# Check again from a client host, because the isolation may have exceptions for the hosts used above.
+# A load balancer without any nodes counts as down.
 - name: Connect to the service as clients do
   kmsops.fortanix_dsm.health_info:
     endpoints: ["{{ __carry_out_service | combine({'name': __carry_out_service_name | default('the service', true)}) }}"]
@@ -100,10 +97,10 @@
       - code: SERVICE_UNREACHABLE
         message: clients are redirected to {{ __carry_out_step.node }}, but {{ __carry_out_client_host }} cannot reach the service
         remedy: >-
-          lift the isolation and check the firewall, then run this again. If clients are in another network, set dsm_client_host to a host
-          there. If a client can log in, add -e dsm_accept=SERVICE_UNREACHABLE
+          remove the network isolation and check the firewall, then rerun the playbook. If clients are in another network, set dsm_client_host
+          to a host in that network. If a client can log in, add -e dsm_accept=SERVICE_UNREACHABLE
         offers:
-          - text: then run this again
+          - text: then rerun the playbook
           - text: add -e dsm_accept=SERVICE_UNREACHABLE
             variables: {dsm_accept: SERVICE_UNREACHABLE}
   no_log: false
@@ -111,12 +108,12 @@
     - "'SERVICE_UNREACHABLE' not in carry_out_accept"
     - __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length == 0
 
-# What follows does not keep clients waiting.
+# Clients are now being served, so the remaining tasks do not delay them.
 - name: Save how long this run has taken to serve clients
   ansible.builtin.set_fact:
     __carry_out_time_to_serve: "{{ __carry_out_run_time }}"
 
-- name: Note on the host that clients are redirected
+- name: Record on the host that clients are redirected
   kmsops.fortanix_dsm.node_notes:
     notes:
       opened.json: {schema: 1, service_name: "{{ __carry_out_service_name }}"}

@@ -1,0 +1,21 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Ends the run with REDIRECT_BY_HAND. Needs __carry_out_manual_step and __carry_out_rerun.
+- name: Show the change that the operator has to make
+  kmsops.fortanix_dsm.show:
+    result: "{{ __carry_out_restored_prefix }}Waiting for you to redirect clients (REDIRECT_BY_HAND)."
+    next:
+      - "{{ __carry_out_manual_step }}"
+      - "{{ __carry_out_rerun }}: ansible-playbook -i inventory kmsops.fortanix_dsm.THIS_RUN"
+    severity: caution
+  no_log: false
+
+- name: Stop until the operator has redirected clients
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: REDIRECT_BY_HAND
+        message: the cluster on {{ __carry_out_step.node }} is waiting for clients
+        remedy: "{{ __carry_out_manual_step.split() | join(' ') }} {{ __carry_out_rerun }}"
+  no_log: false
+  vars: {__dsm_is_summarised: true}
