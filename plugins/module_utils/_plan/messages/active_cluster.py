@@ -183,6 +183,8 @@ def _describe_production(site: Site, store: str) -> str:
         return f"{production} has no quorum: {cluster.why}."
     if all(site.nodes[host].isolated for host in site.hosts_with(cluster.name)):
         return f"{production} is operational, but is still isolated."
+    if read_dns(site).misdirected:
+        return f"{production} is operational."
     return f"{production} is operational, but there is no sign that clients are directed to it."
 
 
