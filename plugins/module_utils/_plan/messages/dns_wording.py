@@ -35,7 +35,8 @@ def describe_dns_change(reading: DnsReading) -> str:
         lines.append(f"Remove: {format_addresses(reading.to_remove)}")
     if reading.unidentified:
         lines.append(
-            f"The name currently points to {format_addresses(reading.unidentified)}, which is not a known node."
+            f"The name currently points to {format_addresses(reading.unidentified)}. "
+            "Remove that too, unless it is a load balancer that can reach the new nodes."
         )
     return "\n".join(lines)
 

@@ -22,7 +22,7 @@ from plan_sites import (
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
-    format_active_cluster,
+    build_standing_fields,
     list_failover_authors,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
@@ -38,34 +38,34 @@ BACKUPS = [backup(opens_on="d1 d2")]
 
 
 def told(seen, log=None):
-    return " ".join(format_active_cluster(seen, EventLog(log), "store1"))
+    return " ".join(build_standing_fields(seen, EventLog(log), "store1").clients)
 
 
 @cases(
     "seen expected",
     {
-        "all is well": (site(production(), service=ALL), "Clients reach p1, p2, p3. That cluster works."),
-        "a load balancer": (site(production(), service=ALL, service_is_assumed=True), "By the records, clients reach"),
-        "down": (site(empty="d1", silent=ALL, service=ALL), "does not respond, neither here nor to store1."),
-        "only the VPN is down": (site(empty="d1", **VPN_IS_DOWN), "works, and answers store1. Only this controller"),
-        "only SSH is down": (site(empty="d1", **OUT_OF_REACH), "works. Only SSH fails"),
-        "not in the inventory": (site(empty="d1"), "(p1, p2, p3) is not in the inventory"),
+        "all is well": (site(production(), service=ALL), "Served by p1, p2, p3 (operational)."),
+        "a load balancer": (site(production(), service=ALL, service_is_assumed=True), "according to the records"),
+        "down": (site(empty="d1", silent=ALL, service=ALL), "unreachable from both this controller and store1"),
+        "only the VPN is down": (site(empty="d1", **VPN_IS_DOWN), "reachable from store1, but this controller cannot"),
+        "only SSH is down": (site(empty="d1", **OUT_OF_REACH), "operational. Either SSH is failing"),
+        "not in the inventory": (site(empty="d1"), "because it is not in the inventory"),
         "not trusted": (
             site(production(state=UNKNOWN, certificate_problem="expired"), service=ALL),
-            "responds. Its certificate is not trusted",
+            "its certificate is not trusted",
         ),
         "one survivor": (site(production("p1", quorum=False, why="1 of 3"), service=ALL), "has no quorum: 1 of 3."),
-        "nothing responds": (site(silent=ALL, store=None), "check your own connection first."),
+        "nothing responds": (site(silent=ALL, store=None), "your own connection"),
         "two clusters": (
             site(production(), recovery(), service="p1 d1"),
-            "Clients reach two clusters: p1, p2, p3, and d1.",
+            "one on p1, p2, p3 and another on d1",
         ),
-        "the former one serves": (site(production(), former(), service="o1"), "o1, which was replaced as production"),
+        "the former one serves": (site(production(), former(), service="o1"), "o1 (operational). This is a former"),
         "a recovery waits": (
             site(recovery(), silent=ALL, backups=BACKUPS),
-            "on d1 is not open to clients. It has backup backup-1.",
+            "on d1 is not serving clients. It holds backup backup-1.",
         ),
-        "a recovery has begun": (site(empty_recovery(), silent=ALL), "A recovery was begun on d1"),
+        "a recovery has begun": (site(empty_recovery(), silent=ALL), "A failover to d1 has started"),
     },
 )
 def test_each_finding_has_its_own_words(seen, expected):
@@ -74,7 +74,7 @@ def test_each_finding_has_its_own_words(seen, expected):
 
 def test_it_names_who_has_accepted_production_and_when():
     record = {"fingerprint": "prod", "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
-    assert "since 2026-01-01T13:25:00Z, decided by Ada" in told(
+    assert "since 2026-01-01T13:25:00Z, approved by Ada" in told(
         site(production(), service=ALL), {"generations": [record]}
     )
 
@@ -91,14 +91,14 @@ def test_it_names_who_began_a_failover_until_production_has_moved():
     seen = site(recovery(), silent=ALL, backups=BACKUPS)
     (name,) = seen.clusters
     begun = {"clusters": {name: {"drill": False, "begun_at": "2026-01-01T13:00:00Z", "begun_by": "Bob"}}}
-    sentence = "The failover to d1 was begun by Bob at 2026-01-01T13:00:00Z"
+    sentence = "The failover to d1 was started by Bob at 2026-01-01T13:00:00Z"
 
     def who(*generations):
         return list_failover_authors(seen, EventLog({**begun, "generations": list(generations)}))
 
     assert who() == [f"{sentence}."]
     record = {"fingerprint": name, "accepted_by": "Ada", "accepted_at": "2026-01-01T13:25:00Z"}
-    assert who(record) == [f"{sentence}, and decided by Ada at 2026-01-01T13:25:00Z."]
+    assert who(record) == [f"{sentence} and approved by Ada at 2026-01-01T13:25:00Z."]
     assert who({**record, "moved_at": "2026-02-01T00:00:00Z"}) == []
 
 
@@ -169,14 +169,14 @@ def test_a_second_operator_has_one_refusal_and_it_wipes_only_that_recovery(kind)
     text = remedy(Goal(kind, "d2", accept=BY_NAME), seen)
     assert "abort_recovery -e dsm_confirm=d2" in text
     assert "poweroff" not in text
-    assert "on d2 is not needed any more" in told(seen)
+    assert "on d2 is no longer needed" in told(seen)
     assert build_plan(Goal("abort", "d2", accept=BY_NAME), seen).refusals == ()
 
 
 def test_an_api_that_answers_reads_counts_although_no_login_works():
     def tell(is_service):
         checks = [{"state": "read_only", "service": is_service}]
-        return format_active_cluster(site(silent=ALL, service=ALL), EventLog(None), "store1", checks)[0]
+        return build_standing_fields(site(silent=ALL, service=ALL), EventLog(None), "store1", checks).clients[0]
 
     assert tell(is_service=True).startswith("Clients cannot write.")
-    assert tell(is_service=False).startswith("Nodes answer, but not under the service name.")
+    assert tell(is_service=False).startswith("Some nodes are responding, but not")
