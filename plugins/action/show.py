@@ -13,9 +13,9 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import show
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 
-#: A variable of the task: callback steps leaves out the details, because the summary or its next command has them.
+#: A task variable: callback steps omits the details, because the summary or its next command provides them.
 DETAILS_ARE_EXTRA = "__dsm_details_are_extra"
-#: Another one: callback steps prints the message now, and does not wait for its next output.
+#: A task variable: callback steps prints the message immediately instead of queuing it.
 SHOWS_AT_ONCE = "__dsm_shows_at_once"
 
 

@@ -59,7 +59,7 @@ class CallbackModule(UsualOutput):
         self._pass_on("v2_playbook_on_start", playbook)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        """Module ``show`` leaves the printing to this callback, whichever output it has chosen."""
+        """Print the text of module ``show``, which leaves that to this callback even with the default output."""
         if (
             not self._view
             and stdout_owner.is_steps_callback_active()
@@ -72,7 +72,7 @@ class CallbackModule(UsualOutput):
         self._pass_on("v2_runner_on_ok", result)
 
     def v2_on_file_diff(self, result: t.Any) -> None:
-        """Differences look as usual. No line about the result follows, so their heading has the host."""
+        """Print a diff in the usual format. Its heading includes the host, because no result line follows."""
         if not self._view:
             super().v2_on_file_diff(result)
             return
@@ -82,7 +82,7 @@ class CallbackModule(UsualOutput):
             self._view.print_differences(result, differences)
 
     def _get_diff(self, difflist: t.Any) -> str:
-        """Spell out control characters in the files of hosts, before Ansible adds its colours."""
+        """Escape control characters in files from hosts, before Ansible adds its colours."""
         differences = difflist if isinstance(difflist, list) else [difflist]
         return str(super()._get_diff([format_terminal_diff(one) for one in differences]))
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Errors of this collection. Each has a code, a message, all its reasons and a remedy. Pure."""
+"""Defines the errors of this collection. Each has a code, a message, reasons and a fix. No side effects."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reasons for a refusal, hard and soft (safety rule "hard and soft reasons"). Pure."""
+"""Defines the reasons for a refusal (safety rule "hard and soft reasons"). No side effects."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from . import names
 from .output.rerun_offers import Offer, build_offer, build_offers_field, read_offers
 
-#: Characters of the fingerprint of a cluster that people have to type to accept a reason
+#: The number of characters of a cluster fingerprint that an override token must contain
 TYPED_LENGTH = 32
 
 #: Harmless reasons that once shared a code with a dangerous one. The former code still accepts them, but their own code
@@ -37,7 +37,7 @@ class Reason:
     message: str
     remedy: str = ""
     hard: bool = True
-    #: what people have to name to accept it; with that, the bare code does not count
+    #: The subject that an override must specify. If it is set, the code alone is not enough.
     about: str = ""
     #: the parts of the remedy that repeat this run
     offers: tuple[Offer, ...] = ()
@@ -51,7 +51,7 @@ class Reason:
 
     @property
     def token(self) -> str:
-        """What people type to accept it."""
+        """The token that overrides this reason."""
         return f"{self.code}:{self.about}" if self.about else self.code
 
     def is_accepted(self, accepted: t.Container[str]) -> bool:

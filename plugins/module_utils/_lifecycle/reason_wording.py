@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""How playbooks report reasons: one line each, with the code, the message and the remedy. Pure."""
+"""Formats reasons for playbooks, each on one line with its code, message and fix. No side effects."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ Codes = t.Union[str, t.Iterable[str], None]
 
 
 def format_reason(reason: Reason, has_remedy: bool = True) -> str:
-    """Return the line of a reason: its code, its message and what to do."""
+    """Return the line of a reason: its code, its message and its fix."""
     # The message of a module may already end with a full stop.
     cause = f"{reason.code}: {reason.message.rstrip('.')}."
     return f"{cause} {_format_remedy(reason.remedy)}" if has_remedy else cause
 
 
 def format_reasons(reasons: t.Iterable[Given], accepted: Codes = (), condensed: bool = False) -> list[str]:
-    """Return a line for each reason, and how to accept those that are soft.
+    """Return a line for each reason, and the option that overrides the soft ones.
 
     :param accepted: codes that this run already accepts; the suggested option repeats them
-    :param condensed: alike reasons share a line, and a remedy stands once, after the last reason that it ends
+    :param condensed: similar reasons share a line, and a shared fix follows only the last of its reasons
     """
     reasons = list(reasons)
     found = [Reason.from_dict(given) for given in reasons]
@@ -69,7 +69,7 @@ def build_refusal_result(
 
 
 def _replace_codes_with_tokens(reasons: t.Iterable[Given]) -> list[Reason]:
-    """Return reasons with what accepts them as their codes. The planner adds whom a reason is about, and the day."""
+    """Return reasons with their override tokens as codes. The planner's tokens include a subject and a date."""
     return [replace(Reason.from_dict(given), code=str(given.get("token") or given["code"])) for given in reasons]
 
 
@@ -113,7 +113,7 @@ def format_expansion_shortfall(
 def list_idle_expansion_refusals(
     hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 ) -> list[Given]:
-    """Return what the last plan has against the size of the cluster, if none of the hosts has joined in this run."""
+    """Return the last plan's objections to the cluster size, if no host has joined in this run."""
     finished = [hostvars[host] for host in hosts if hostvars[host].get("expand_cluster_plan")]
     if not finished or any(variables["expand_cluster_plan"]["join"] for variables in finished):
         return []
@@ -121,7 +121,7 @@ def list_idle_expansion_refusals(
 
 
 def _stays_isolated(variables: t.Mapping[str, t.Any]) -> bool:
-    """Return whether the run has failed for a host when nothing was left but to lift its isolation."""
+    """Return whether the run failed for a host whose only remaining step was to remove its isolation."""
     if not variables.get("__dsm_expansion_problem"):
         return False
     steps = (variables.get("carry_out_plan") or {}).get("steps") or ()

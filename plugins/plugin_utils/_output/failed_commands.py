@@ -25,12 +25,12 @@ def quote_output(printed: str) -> str:
 
 
 def quote_task_error(result: Data) -> str:
-    """Return the last line of what a task has said, for a message."""
+    """Return the last line of a task's error, for use in a message."""
     return quote_output(read_task_error_line(result))
 
 
 def describe_step_failure(result: Data, task: Data) -> str:
-    """Return the error of a task with its remedy. The modules of this collection mind ``no_log`` themselves."""
+    """Return a task's error with its fix. The modules of this collection respect ``no_log`` themselves."""
     said = str(result.get("msg", task.get("name", "")))
     is_foreign = "error_code" not in result
     if is_foreign and task.get("no_log"):
@@ -39,7 +39,7 @@ def describe_step_failure(result: Data, task: Data) -> str:
 
 
 def describe_failed_commands(result: Data, steps: t.Sequence[Data]) -> str:
-    """Return how each step that has failed has ended, and what it has printed last.
+    """Return the exit status and the last output of each failed step.
 
     Its task always has ``no_log``, because arguments may be secrets. That alone does not hide its output.
 
@@ -63,7 +63,7 @@ def _describe_failed_step(step: Data, end: Data) -> str:
         how = "returned no result, but may have run"
     printed = f"{end.get('stdout') or ''} {end.get('stderr') or ''}".strip()
     said = printed or ("no output" if has_run else str(end.get("msg")))
-    # A colour in the middle of a secret would keep it from being found.
+    # A colour code in the middle of a secret would prevent its redaction.
     said = "\n".join(list_printed_lines(redact_secrets(said, command.possible_secrets)))
     last_words = " ".join(redact_secrets(said, command.possible_secrets).split())[-_TAIL:]
     quoted = HIDDEN_OUTPUT if end.get("inherits_no_log") else quote_output(last_words.rstrip("."))

@@ -4,9 +4,9 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Deals with how ansible-core masks secrets since 2.22: in what it prints and gives to callbacks, and nowhere else.
+"""Handles the secret masking of ansible-core 2.22 and later, which applies only to output and to callbacks.
 
-Each value of a file that is encrypted as a whole counts as a secret, also "restore" or 1, and is masked even in keys.
+Every value in a fully encrypted file counts as a secret, even "restore" or 1, and is also masked in keys.
 """
 
 from __future__ import annotations

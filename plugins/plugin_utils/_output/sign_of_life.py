@@ -16,9 +16,9 @@ from . import transfer_progress
 
 
 class SignOfLife:
-    """One thread for the whole run, which only wakes when a task begins or a minute is over.
+    """A single thread for the whole run. It only wakes when a task begins or a minute has passed.
 
-    :param minute: its length in seconds
+    :param minute: the interval between lines, in seconds
     """
 
     def __init__(self, display: t.Callable[[str], None], minute: float = 60.0) -> None:
@@ -30,11 +30,11 @@ class SignOfLife:
         self._thread.start()
 
     def begin(self, task: str) -> None:
-        """Note that the next task begins."""
+        """Start counting the time of the next task."""
         self._tasks.put(task)
 
     def end(self) -> None:
-        """Print nothing from now on."""
+        """Stop printing."""
         self._tasks.put(None)
         self._thread.join()
 

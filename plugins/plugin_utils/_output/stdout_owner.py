@@ -30,7 +30,7 @@ _NARROWEST = 40
 
 
 def read_playbook_path(playbook: t.Any) -> str:
-    """Return the file of a playbook that a callback gets."""
+    """Return the path of a playbook object that was passed to a callback."""
     return str(playbook._file_name)
 
 
@@ -55,7 +55,7 @@ def shows_only_steps(playbook: t.Any) -> bool:
 
 
 def print_message(text: str, color: str | None = None) -> None:
-    """Print text for people. It goes to standard error if a program may read the output, for example as JSON."""
+    """Print text for the operator. It goes to standard error if standard output may be parsed, as with JSON."""
     stderr = _prints_to_stderr()
     on_screen = break_long_commands(text, 2 if stderr else 1)
     is_broken = on_screen != text
@@ -101,12 +101,12 @@ def read_terminal_width(descriptor: int = 1) -> int | None:
 
 
 def log_message(text: str) -> None:
-    """Write text to the file of ``log_path`` alone."""
+    """Write text only to the ``log_path`` file."""
     Display().display(text, log_only=True)
 
 
 def attach_artefacts(artefacts: t.Mapping[str, t.Any]) -> t.ContextManager[t.Any]:
-    """Return a context in which the events of printed text give AWX the artefacts of the job.
+    """Return a context in which printed text passes the job's artefacts to AWX.
 
     ``set_stats`` cannot do that: no task runs after a failure, and ansible-runner sends the statistics before
     another callback gets them. AWX keeps the ``artifact_data`` of the last event that has any.

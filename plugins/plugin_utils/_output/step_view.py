@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""What callback ``steps`` prints in place of Ansible's usual output. It goes by results, never by names of tasks."""
+"""Prints the output of callback ``steps``. It is driven by task results, never by task names."""
 
 from __future__ import annotations
 
@@ -37,16 +37,16 @@ from .task_results import (
     read_task_message,
 )
 
-#: The variable of the loop in which role carry_out includes the files of a round, and the folder of the steps
+#: The loop variable with which role carry_out includes the files of a round, and the folder of the step files
 ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
-#: The file that copies a backup, and the variable of the loop in which it includes the rest of its round
+#: The file that copies a backup, and the loop variable with which it includes the rest of its round
 COPY_FILE, LATER_FILE = "copy_backup", "__carry_out_later_part"
-#: On a terminal, the first line takes its place.
+#: Shown in a terminal until the first line of output replaces it
 _PLACEHOLDER = "Querying the hosts ..."
-#: So many characters show that a message repeats another one. It may leave out the remedy at the end.
+#: The number of leading characters that identify a repeated message, which may omit the fix at its end
 _OPENING = 20
 PAUSE = ("ansible.builtin.pause", "ansible.legacy.pause", "pause")
-#: What a role says about its own work. Within a step, the line of that step says it.
+#: Fields in which a role reports its own work. During a step, the step's line replaces them.
 _OF_A_ROLE = ("result", "backups", "table", "plan", "next")
 #: The option of module ``show`` that is not a field of the summary
 _DETAILS = "details"
@@ -54,16 +54,16 @@ _DETAILS = "details"
 
 @dataclass(eq=False)
 class RunningStep:
-    """A step that is under way."""
+    """A step that is in progress."""
 
     title: str
-    #: the number of the last step of its round, and that of all steps
+    #: The number of the last step in its round, and the total number of steps
     position: list[int]
     began: float
 
 
 class TaskFailure(t.NamedTuple):
-    """A task that has failed. Only the end of the run shows whether that was the end of its host, too."""
+    """A failed task. Whether its host recovers is only known at the end of the run."""
 
     #: the host of the play, and the one on which the task ran
     host: str
@@ -71,11 +71,11 @@ class TaskFailure(t.NamedTuple):
     task: str
     message: str
     facts: list[str]
-    #: whether a module of this collection has reported it, so that a role may have expected it
+    #: Whether a module of this collection reported the failure. If so, a role may have expected it.
     has_code: bool
 
     def is_replaced_by(self, host: str, message: str) -> bool:
-        """Return whether a later failure stands in its place."""
+        """Return whether a later failure with this message supersedes this one."""
         return self.has_code and not self.facts and self.host == host and self.message[:_OPENING] not in message
 
 
@@ -91,13 +91,13 @@ class PendingMessage(t.NamedTuple):
 class StepView(Summarizer):
     """Prints the steps of one playbook, and ends with its summary.
 
-    A message waits until the run prints something else. If the run ends first, what the summary repeats is left out.
-    An outcome always waits for the summary, and the lines of the steps take the place of their list in the plan.
+    A message is held back until the run prints something else. If the run ends first, the lines that the summary
+    repeats are omitted. Lasting messages always wait for the summary. Step lines replace the plan's list of steps.
     """
 
     def __init__(self) -> None:
         self._display = Display()
-        #: The sign of life comes from another thread.
+        #: Progress lines are printed by another thread.
         self._lock = threading.RLock()
         #: host -> its last plan, and the step that it is in
         self._plans: dict[str, t.Mapping[str, t.Any]] = {}
@@ -115,7 +115,7 @@ class StepView(Summarizer):
     # -- events --------------------------------------------------------------------------------------------------------
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
-        """Somebody who watches should not wait for the time-outs of lost hosts before an empty screen."""
+        """Print a placeholder, so that the screen is not empty while lost hosts time out."""
         super().v2_playbook_on_start(playbook)
         self._sign_of_life.begin(self._run.playbook)
         if self._has_placeholder:
@@ -123,19 +123,19 @@ class StepView(Summarizer):
             sys.stdout.flush()
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
-        """No step outlasts its play."""
+        """End any step that the previous play left unfinished."""
         for host in list(self._steps):
             self._end_step(host, is_done=False)
         super().v2_playbook_on_play_start(play)
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
-        """The sign of life goes on counting for the step, because this task has only just begun."""
+        """Record the task's name. Progress lines continue to count the time of the whole step."""
         self._task = terminal.format_terminal_text(mask_secrets(task.name or task.action))
         if task.action in PAUSE:
             self.make_room()
 
     def v2_playbook_on_handler_task_start(self, task: t.Any) -> None:
-        """A handler begins."""
+        """Treat a handler like a task."""
         self.v2_playbook_on_task_start(task, False)
 
     def v2_runner_item_on_ok(self, result: t.Any) -> None:
@@ -150,14 +150,14 @@ class StepView(Summarizer):
             self._begin_step(host, self._plans[host]["round"]["then"]["title"])
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        """A task succeeded."""
+        """Record a plan, or queue the messages of a task."""
         super().v2_runner_on_ok(result)
         found, action, host = (
             read_returned_values(result),
             read_result_attribute(result, "task").action,
             read_result_attribute(result, "host").name,
         )
-        # The status of the site, as after a failure, ends no step.
+        # A status query, such as the one after a failure, does not end a step.
         if action == "kmsops.fortanix_dsm.plan" and "round" in found and not found["state"]:
             self._note_plan(host, found)
         message = read_task_message(result)
@@ -170,13 +170,13 @@ class StepView(Summarizer):
             self.make_room()
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
-        """A task failed."""
+        """Record a failure unless it is ignored."""
         super().v2_runner_on_failed(result, ignore_errors)
         if not ignore_errors:
             self._note_failure(result)
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
-        """The summary names the hosts that the run could do without."""
+        """Record a fatal connection failure. The summary lists the unreachable hosts that were ignored."""
         super().v2_runner_on_unreachable(result)
         if not read_result_attribute(result, "task").ignore_unreachable:
             self._note_failure(result)
@@ -184,7 +184,7 @@ class StepView(Summarizer):
     # -- steps ---------------------------------------------------------------------------------------------------------
 
     def _note_plan(self, host: str, planned: t.Mapping[str, t.Any]) -> None:
-        """A step is done when the run plans what comes after it. Any other plan after a failure begins anew."""
+        """End the current step. It succeeded if the new plan follows it, and stopped if a failure came first."""
         self._plans[host] = planned
         if host not in self._steps:
             return
@@ -199,7 +199,7 @@ class StepView(Summarizer):
             if host in self._steps:
                 self._end_step(host, is_done=False)
             self._end_line()
-            # The run goes on, perhaps with a long clean-up. People want to know why.
+            # Show earlier failures now, because they explain why the run continues with a long clean-up.
             self._print_failures(repeated=(), failed=())
             is_first, self._has_begun_a_step = not self._has_begun_a_step, True
             self.make_room()
@@ -244,7 +244,7 @@ class StepView(Summarizer):
             self.make_room()
 
     def make_room(self) -> None:
-        """Print the messages that wait, so that what comes next has a line of its own."""
+        """End the current line and print the queued messages, before other output follows."""
         with self._lock:
             self._end_line()
             outcomes = [shown for shown in self._waiting if shown.is_lasting and self._has_begun_a_step]
@@ -269,7 +269,7 @@ class StepView(Summarizer):
             self._print(wrap_messages(self._run, texts, self._run.columns), color)
 
     def _list_reworded_lines(self) -> t.Iterator[str]:
-        """Yield the lines of plans that the steps or the summary say in other words."""
+        """Yield the plan lines that the step lines or the summary replace."""
         for _host, planned in self._run.plans:
             if self._has_begun_a_step:
                 yield from planned.steps
@@ -299,7 +299,7 @@ class StepView(Summarizer):
         self._failures.append(failure)
 
     def _print_failures(self, repeated: t.Collection[str], failed: t.Collection[str]) -> None:
-        """Print what the failures add to the summary, and to each other. They are red if their host has failed."""
+        """Print the failure details that are not shown elsewhere. They are red if the host did not recover."""
         said = list(repeated)
         for failure in self._failures:
             lines = failure.message.split("\n")
@@ -335,7 +335,7 @@ class StepView(Summarizer):
         return textwrap.wrap(line, self._run.columns, subsequent_indent="    ", break_on_hyphens=False)
 
     def _open_line(self, step: RunningStep) -> None:
-        """Print the title of a step. A terminal would break a long one inside a word."""
+        """Print a step's title, wrapped so that the terminal does not split a word."""
         rows = [step.title]
         if width := stdout_owner.read_terminal_width():
             room = width - len(" ... 9 min 59 s")
@@ -356,7 +356,7 @@ class StepView(Summarizer):
         for line in lines:
             stdout_owner.print_message(line, color)
             self._has_printed = True
-        # A pipe to tee would get the lines only at the end.
+        # Without a flush, a pipe to tee would only get the lines at the end.
         sys.stdout.flush()
 
 
@@ -372,5 +372,5 @@ def _format_task_name(result: t.Any) -> str:
 
 
 def _find_task_host(result: t.Any) -> str:
-    """Return the host on which a task ran, or that of the play if a loop had several."""
+    """Return the host on which a task ran, or the play's host if a loop had several delegates."""
     return str(read_result_attribute(result, "host").name if "{{" in read_task_host(result) else read_task_host(result))

@@ -58,7 +58,7 @@ ON_CONTROLLER = (
     "show",
     "validate_argument_spec",
 )
-#: Options of this run that the next one needs to reach the hosts and to open vaults
+#: Command-line options that the next run also needs, to reach the hosts and to open vaults
 REPEATED = {
     "remote_user": "-u",
     "private_key_file": "--private-key",
@@ -70,11 +70,11 @@ REPEATED = {
     "vault_password_files": "--vault-password-file",
     "vault_ids": "--vault-id",
 }
-#: Options that only a repetition of this run gets
+#: Command-line options that are only passed on to a rerun of the same playbook
 OWN = {"subset": "--limit", "tags": "--tags", "skip_tags": "--skip-tags"}
-#: The variable of the loop in which role carry_out deletes copies of databases
+#: The loop variable with which role carry_out deletes expired database copies
 EXPIRED_COPY = "__carry_out_expired_copy"
-#: The modules that put a database aside
+#: The modules that keep a copy of the database that they wipe
 KEEP_COPIES = (".cluster_reset", ".restore")
 #: The tasks that may refuse between a plan and its first step
 PREFLIGHT = "/roles/preflight/"
@@ -83,17 +83,17 @@ IS_SUMMARISED = "__dsm_is_summarised"
 
 
 class Summarizer:
-    """Collects results, and prints what they amount to at the end. Its methods are those of a callback."""
+    """Collects task results and prints the summary at the end. It has the methods of an Ansible callback."""
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
-        """A new run begins."""
+        """Start collecting results, and handle Ctrl-C."""
         file = stdout_owner.read_playbook_path(playbook)
         name = os.path.splitext(os.path.basename(file))[0]
         self._run = RunNotes(name, kit="DSM_KIT" in os.environ, columns=stdout_owner.read_wrap_width())
         if not stdout_owner.is_collection_playbook(playbook):
             self._run.own_file = _quote_for_shell(file)
         elif _read_cli_option("start_at_task"):
-            # That option would skip a task that refuses it, along with the checks before its own task.
+            # A task cannot refuse this option, because the option would skip that task along with the checks.
             stdout_owner.print_message("\n".join([f"\n{BANNER}", *summary.format_late_start(self._run)]))
             raise SystemExit(2)
         self._began = False
@@ -116,7 +116,7 @@ class Summarizer:
             signal.signal(signal.SIGINT, interrupted)
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
-        """How the run was started, and what AWX says of the job."""
+        """Record how the run was started, including the details of an AWX job."""
         given = awx_summary.add_awx_names(play.get_variable_manager().extra_vars)
         self._run.check = bool(play.check_mode)
         self._run.template = str(given.get("awx_job_template_name") or "")
@@ -134,19 +134,19 @@ class Summarizer:
         self._run.dr_node = next(iter(nodes), self._run.dr_node)
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
-        """A task begins."""
+        """Record the task's name for progress lines and interruptions."""
         self._task = mask_secrets(str(task.name))
         self._sign_of_life.begin(self._task)
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
-        """A host could not be reached, even if that is ignored."""
+        """Record an unreachable host, even if the task ignores it."""
         found = read_returned_values(result)
         if "{{" not in read_task_host(result):
             said = "SSH failed" if "censored" in found else read_failure_message(found)
             self._run.note_unasked(read_task_host(result), host_access.diagnose_connection(said))
 
     def v2_runner_item_on_failed(self, result: t.Any) -> None:
-        """An item of a loop failed. Only here is a delegate known that could not be reached."""
+        """Record a failed loop item. Only this event identifies an unreachable delegate."""
         found, host = read_returned_values(result), read_result_attribute(result, "host").name
         ends_the_run = found.get("unreachable") and not read_result_attribute(result, "task").ignore_unreachable
         if ends_the_run and read_task_host(result) != host:
@@ -155,7 +155,7 @@ class Summarizer:
         self._note_module_without_result(result)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
-        """A task failed. If the run goes on with this host, this is not told."""
+        """Record a failure. The summary reports it only if the run does not recover on this host."""
         found = read_returned_values(result)
         self._run.failures[read_result_attribute(result, "host").name] = read_failure_message(found)
         self._note_failure_reports(result)
@@ -167,16 +167,16 @@ class Summarizer:
             self._run.is_in_a_step = False
         if read_result_attribute(result, "task").action.endswith(KEEP_COPIES):
             self._run.note_copies(read_task_host(result), found.get("details") or {})
-        # It is not listed among the changes, because it has not done what its name says.
+        # A failed task is not listed among the changes, because it did not do what its name says.
         self._run.touched = self._run.touched or bool(found.get("changed"))
 
     def v2_runner_on_skipped(self, result: t.Any) -> None:
-        """Ansible may show a host that has not answered as skipped."""
+        """Record an unreachable host that Ansible reports as skipped."""
         if read_returned_values(result).get("no_response"):
             self._note_response(result)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        """A task succeeded."""
+        """Record the messages, plans, facts and changes of a successful task."""
         found, host = read_returned_values(result), read_task_host(result)
         task = read_result_attribute(result, "task")
         if task.action in (SHOW, *DEBUG):
@@ -202,11 +202,11 @@ class Summarizer:
         self._note_change(result)
 
     def v2_runner_item_on_ok(self, result: t.Any) -> None:
-        """An item of a loop succeeded. Only here is its delegate known."""
+        """Record the change made by a loop item. Only this event identifies its delegate."""
         self._note_change(result)
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
-        """The end of the run."""
+        """Print the summary."""
         self._sign_of_life.end()
         failed = [host for host in sorted(stats.processed) if stats.failures.get(host) or stats.dark.get(host)]
         if self._run.template:
@@ -215,7 +215,7 @@ class Summarizer:
             self._print_summary(failed)
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
-        """The view of the steps replaces this."""
+        """Print the changes and the summary. The step view overrides this method."""
         for line in (*summary.format_changed_tasks(self._run), f"\n{BANNER}"):
             stdout_owner.print_message(line)
         stdout_owner.print_summary(summary.build_run_summary(self._run, failed))
@@ -233,7 +233,7 @@ class Summarizer:
                 self._run.failure_reports[message] = report
 
     def _note_ignored_failure(self, result: t.Any) -> None:
-        """Warn of a failure in a task file of the site. The collection's own tasks say what theirs mean."""
+        """Warn of an ignored failure in a user's task file. The collection's tasks report their own failures."""
         task = read_result_attribute(result, "task")
         place = str(task.get_path())
         if self._run.own_file or stdout_owner.is_collection_file(place):
@@ -243,7 +243,7 @@ class Summarizer:
         self._run.note_message(place, read_task_host(result), SummaryFields(warning=[warning]))
 
     def _note_module_without_result(self, result: t.Any) -> None:
-        """Let the summary name a host on which a task could not run. The message of its failure only says "there"."""
+        """Record a host on which a module could not start. The failure message does not identify that host."""
         host = read_task_host(result)
         if host == "localhost" or "{{" in host or read_result_attribute(result, "task").ignore_errors:
             return
@@ -265,7 +265,7 @@ class Summarizer:
         if expired := read_returned_values(result).get(EXPIRED_COPY):
             self._run.note_deleted_copy(expired["host"], expired["path"])
         self._run.created = self._run.created or (task.action.endswith(".cluster_create") and not self._run.check)
-        # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.
+        # Changes to a cluster, to backups and to AWX are listed. The run's own housekeeping is not.
         is_ours = task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")) and not task.action.endswith("_command")
         if is_ours and "{{" not in read_task_host(result):
             self._run.changes.setdefault(read_task_host(result), []).append(terminal.strip_time_limit(str(task.name)))
@@ -283,20 +283,20 @@ class Summarizer:
 
 
 def _end_awx_job(run: RunNotes, failed: t.Collection[str], of_tasks: t.Mapping[str, t.Any]) -> None:
-    """Print the summary with its artefacts. ``of_tasks``: those of ``set_stats``, which they would replace."""
+    """Print the summary and attach its artefacts. ``of_tasks``: artefacts from ``set_stats``, which are kept."""
     for line in summary.format_changed_tasks(run):
         stdout_owner.print_message(line)
     told = awx_summary.build_job_summary(run, failed)
     own = {name: mask_secrets(text) for name, text in awx_summary.build_job_artefacts(run, failed, told).items()}
     with stdout_owner.attach_artefacts({**of_tasks, **own}):
         stdout_owner.print_message(f"\n{BANNER}")
-    # Each message is an event, of which the web interface of AWX shows only 1,024 characters.
+    # Each message is one event, and AWX's web interface shows only the first 1,024 characters of an event.
     for line in told.lines:
         stdout_owner.print_message(line)
 
 
 def read_invocation(playbook: str, play: t.Any, selection: t.Mapping[str, t.Any]) -> RunNotes:
-    """Return what the commands for other playbooks keep of this run, for a task that has to write such commands."""
+    """Return the options of this run that commands for other playbooks need, for a task that writes such commands."""
     run = RunNotes(playbook, options=_format_cli_options(REPEATED))
     _note_variables(run, play.get_variable_manager().extra_vars, play.get_loader())
     run.note_selection(selection)
@@ -304,7 +304,7 @@ def read_invocation(playbook: str, play: t.Any, selection: t.Mapping[str, t.Any]
 
 
 def _note_variables(run: RunNotes, given: t.Mapping[str, t.Any], loader: t.Any) -> None:
-    """Note each ``-e`` option. ``given``: what Ansible has made of all of them."""
+    """Record each ``-e`` option. ``given``: the extra variables as Ansible has merged them."""
     options = _read_cli_option("extra_vars")
     # The file that AWX writes and a pipe cannot be read a second time.
     is_fleeting = any(one.startswith("@") and not _can_be_read_again(one[1:]) for one in options)
@@ -319,13 +319,13 @@ def _note_variables(run: RunNotes, given: t.Mapping[str, t.Any], loader: t.Any) 
 
 
 def _read_cli_option(option: str) -> list[t.Any]:
-    """The values of an option on the command line."""
+    """Return the values of a command-line option."""
     value = context.CLIARGS.get(option)
     return list(filter(None, value if isinstance(value, (list, tuple)) else [value]))
 
 
 def _format_cli_options(flags: t.Mapping[str, str]) -> str:
-    """Those of these options that are on the command line, as a shell needs them. Ansible adds ``--tags all``."""
+    """Return the listed options that were given, quoted for a shell. Ansible's implicit ``--tags all`` is omitted."""
     words = [
         (flag, value)
         for name, flag in flags.items()
@@ -336,16 +336,16 @@ def _format_cli_options(flags: t.Mapping[str, str]) -> str:
 
 
 def _can_be_read_again(path: str) -> bool:
-    """Whether another run can read this file, too."""
+    """Return whether another run can also read this file."""
     return os.path.isfile(path) and not re.match("/dev/(fd/|stdin)|/proc/", path)
 
 
 def _make_relative(value: str) -> str:
-    """A value as it was typed. Ansible has made paths absolute."""
+    """Return a value as it was typed, before Ansible made paths absolute."""
     here = f"{os.getcwd()}/"
     return value[len(here) :] if value.startswith(here) else value
 
 
 def _quote_for_shell(value: str) -> str:
-    """A value as a shell needs it."""
+    """Return a value as it was typed, quoted for a shell."""
     return shlex.quote(_make_relative(value))

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Reads the results that callbacks get. Ansible has already removed what ``no_log`` hides."""
+"""Reads the task results that are passed to callbacks. Ansible has already removed what ``no_log`` hides."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ SHOW = "kmsops.fortanix_dsm.show"
 DEBUG = ("ansible.builtin.debug", "ansible.legacy.debug", "debug")
 #: Keys that only tell Ansible how a task has ended
 _STATUS = ("changed", "deprecations", "exception", "failed", "invocation", "skipped", "unreachable", "warnings")
-#: Keys of a failure that say the same as its message
+#: Keys of a failed result that repeat its message
 _IN_THE_MESSAGE = ("msg", "fields", "remedy", "reasons", "refusal", "offers", "censored", "failed_when_result")
 _HIDDEN = "no_log hides this task's output. If no_log is set in ansible.cfg, rerun with ANSIBLE_NO_LOG=false."
 
@@ -47,7 +47,7 @@ def read_result_attribute(result: t.Any, name: str) -> t.Any:
 
 
 def read_returned_values(result: t.Any) -> t.Any:
-    """Return what a task has returned. Look its keys up by name: in a loop over them, they may be masked."""
+    """Return what a task has returned. Look keys up by name, because iterating may yield masked keys."""
     return allow_plain_keys(read_result_attribute(result, "result"))
 
 
@@ -66,12 +66,12 @@ def read_outlook(outlook: Data) -> SummaryFields:
 
 
 def read_task_host(result: t.Any) -> str:
-    """Return the host on which a task ran. In the result of a loop that is a template."""
+    """Return the host on which a task ran. For a loop, this may be an unrendered template."""
     return str(read_result_attribute(result, "task").delegate_to or read_result_attribute(result, "host").name)
 
 
 def read_failure_message(found: Data) -> str:
-    """Return what a failed result says, in a loop what its items say."""
+    """Return the message and fix of a failed result, or those of its failed loop items."""
     if items := _list_failed_items(found):
         return "\n".join(dict.fromkeys(read_failure_message(one) for one in items))
     if not found.get("unreachable") and (problem := host_access.diagnose_result(found)):
@@ -84,12 +84,12 @@ def read_failure_message(found: Data) -> str:
 
 
 def format_failure_details(found: Data) -> list[str]:
-    """Return lines with all that a failed result has besides its message, such as the output of a command."""
+    """Return the other contents of a failed result as lines, such as the output of a command."""
     if items := _list_failed_items(found):
         return [line for one in items for line in format_failure_details(one)]
     facts = _strip_ansible_keys(found)
     if "error_code" in found:
-        # The modules of this collection put all else that people need into their message.
+        # The modules of this collection put everything else that operators need into their message.
         facts = {"output": (found.get("details") or {}).get("output_tail")}
     return _format_key_values({key: value for key, value in facts.items() if key not in _IN_THE_MESSAGE and value})
 

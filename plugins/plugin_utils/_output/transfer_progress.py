@@ -4,10 +4,10 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Brings the progress of a transfer from the store to the sign of life. A module returns nothing before its end.
+"""Fetches the progress of a transfer from the backup store, because a module returns nothing until it ends.
 
-The module keeps its last line in a file on the store. Beside it, the action reads that file twice a minute, and leaves
-the line in the private temporary directory of the run. No task waits for that, and a short transfer is never asked.
+The module writes its latest progress line to a file on the store. The action polls that file twice a minute and saves
+the line in the run's private temporary directory. No task waits for a poll, and short transfers are never polled.
 """
 
 from __future__ import annotations
@@ -25,12 +25,12 @@ from ansible.errors import AnsibleError
 from ...module_utils._base.output import terminal
 from ...module_utils._store.progress import FILE_VARIABLE, LONGEST
 
-#: Seconds between two looks at the store
+#: Seconds between two polls
 INTERVAL = 28.0
 
 
 def read_progress_line() -> str:
-    """Return how far the transfer is that runs now, or ""."""
+    """Return the progress of the current transfer, or an empty text."""
     try:
         return _locate_progress_file().read_text("utf-8")
     except OSError:
@@ -77,7 +77,7 @@ class _ProgressPoller(threading.Thread):
 
     def _read(self) -> str:
         code, output, _errors = self._connection.exec_command(f"cat {self._path}", sudoable=False)
-        # The scripts of a login may print something first.
+        # Login scripts may print something first.
         line = output.decode("utf-8", "replace").strip().rpartition("\n")[2]
         return "" if code else terminal.format_terminal_text(line[:LONGEST])
 

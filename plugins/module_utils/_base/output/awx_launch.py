@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Writes what to launch in AWX, in place of a command for a shell. Pure.
+"""Describes what to launch in AWX instead of a shell command. No side effects.
 
-The tables repeat ``playbooks/vars/awx_kit.yml``. ``tests/awx/test_advice.py`` holds them equal.
+The tables repeat ``playbooks/vars/awx_kit.yml``. ``tests/awx/test_advice.py`` checks that they match.
 """
 
 from __future__ import annotations
@@ -18,9 +18,9 @@ from .playbook_commands import HOST, THIS_RUN, YOUR_NAME, format_command, format
 
 Values = t.Mapping[str, t.Any]
 
-#: The variable of job templates with the values that they all have, so that no launch repeats them
+#: The variable that holds the values common to all job templates, which a launch need not repeat
 PRESET = "__dsm_awx_preset"
-#: The variable of steps whose failure is not what stops their workflow
+#: The variable that marks steps whose failure does not stop their workflow
 ANYWAY = "__dsm_goes_on_anyway"
 #: Printed instead of a launch that is not needed
 IN_A_LATER_STEP = "this workflow does that in a later step"
@@ -48,10 +48,10 @@ _OF_BOTH_SURVEYS = ("dsm_accept", "dsm_control_host", "dsm_store_group")
 
 
 class AwxWorkflow(t.NamedTuple):
-    """A workflow, which takes nothing but the answers to its questions."""
+    """A workflow. Its only inputs are the answers to its survey."""
 
     name: str
-    #: the playbook whose steps it lets people approve
+    #: the playbook whose steps are approved in this workflow
     playbook: str
     #: the variables of the questions that must be answered, each with a placeholder
     required: t.Mapping[str, str]
@@ -89,7 +89,7 @@ class AwxJob(t.NamedTuple):
     playbook: str
     #: all of its extra variables
     variables: Values
-    #: those of them that a launch may repeat
+    #: the extra variables that a launch may repeat
     shown: Values
     has_failed: bool
 
@@ -100,18 +100,18 @@ class AwxJob(t.NamedTuple):
 
     @property
     def stops_workflow(self) -> bool:
-        """Whether it is a step after which people have to launch their workflow again."""
+        """Whether this job's failure stops its workflow, which must then be launched again."""
         return bool(self.workflow) and self.has_failed and not self.may_fail
 
     @property
     def prefix(self) -> str:
-        """What all names begin with. A template of the team may not show that."""
+        """The prefix of all AWX names. If a custom template does not reveal it, the default is used."""
         names = (*ONLY_STEPS, TEMPLATES.get(self.playbook, self.playbook.replace("_", " ")))
         return next((self.template[: -len(name)] for name in names if self.template.endswith(name)), _USUAL_PREFIX)
 
     @property
     def workflow(self) -> AwxWorkflow | None:
-        """The workflow that it is a step of."""
+        """The workflow that this job belongs to."""
         name = self.variables.get("awx_workflow_job_name")
         return next((workflow for workflow in WORKFLOWS if name == self.prefix + workflow.name), None)
 
@@ -122,9 +122,9 @@ def has_job_template(playbook: str) -> bool:
 
 
 def describe_awx_launch(job: AwxJob, playbook: str, values: Values, check: bool) -> str:
-    """Return what to launch: a workflow if one can do it, because not everybody may pass its approvals by.
+    """Return what to launch: a workflow if possible, because not every user may bypass its approvals.
 
-    :param playbook: :data:`THIS_RUN` for what this job does
+    :param playbook: :data:`THIS_RUN` to repeat this job
     :param values: the variables of the launch, none of which is secret
     """
     if _is_a_later_step(job, playbook, values):
@@ -138,13 +138,13 @@ def describe_awx_launch(job: AwxJob, playbook: str, values: Values, check: bool)
     values = _drop_preset_values(job, values)
     name = job.template if playbook == THIS_RUN else job.prefix + TEMPLATES[playbook]
     mode = " with the job type Check" if check else ""
-    # Whoever reads this in a workflow may have no role for anything else.
+    # A user who may launch the workflow may not be allowed to launch anything else.
     who = "have an administrator " if job.workflow else ""
     return f'{who}launch "{name}"{mode}{"," if check and values else ""}{_format_extra_vars(values)}'
 
 
 def format_host_key_remedy(hosts: t.Iterable[str]) -> str:
-    """Return how a job goes on with hosts whose SSH host key it does not know. Git may be lost, too."""
+    """Return the fix for unknown SSH host keys. One option works without Git, which may also be lost."""
     again = format_command(THIS_RUN, dsm_accept=",".join(f"{CHANGED}:{host}" for host in hosts))
     return (
         "Fix: If these hosts were not replaced or reinstalled, another machine may be responding. Otherwise, add "
@@ -170,7 +170,7 @@ def _is_a_later_step(job: AwxJob, playbook: str, values: Values) -> bool:
 
 
 def _find_workflow(job: AwxJob, playbook: str, check: bool) -> AwxWorkflow | None:
-    """Return the workflow that runs a playbook. It has no check mode, but its step that plans is repeated with it."""
+    """Return the workflow that runs a playbook. It has no check mode, but a rerun repeats its planning step."""
     if playbook == THIS_RUN:
         return job.workflow
     if check:
@@ -181,7 +181,7 @@ def _find_workflow(job: AwxJob, playbook: str, check: bool) -> AwxWorkflow | Non
 def _accepts_variables(workflow: AwxWorkflow, job: AwxJob, values: Values) -> bool:
     """Return whether the steps of a workflow would get all of these variables."""
     known = (*workflow.required, *workflow.optional, *workflow.sets)
-    # What a step has got without a question, it gets again.
+    # A step receives its preset variables again at the next launch.
     of_the_step = job.variables if job.workflow == workflow else {}
     hosts = {format_value(given.get("dsm_confirm")) for given in (values, of_the_step)} - {""}
     is_for_another_dr_node = "dsm_confirm" in workflow.sets and len(hosts) > 1
@@ -192,7 +192,7 @@ def _accepts_variables(workflow: AwxWorkflow, job: AwxJob, values: Values) -> bo
 
 
 def _build_survey_answers(workflow: AwxWorkflow, job: AwxJob, values: Values) -> dict[str, str]:
-    """Return the answers to the questions of a workflow, which are texts. Within it, earlier answers stay."""
+    """Return a workflow's survey answers as text. Within the same workflow, earlier answers are kept."""
     earlier = job.shown if job.workflow == workflow else {}
     answers = {}
     for name, placeholder in workflow.required.items():
@@ -210,5 +210,5 @@ def _format_answer(value: t.Any) -> str:
 
 
 def _format_extra_vars(values: Values) -> str:
-    """Return variables as the field of a launch takes them, and ``awx/launch -e``."""
+    """Return variables as JSON, which the launch form and ``awx/launch -e`` both accept."""
     return f" with {json.dumps(values, ensure_ascii=False)}" if values else ""

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds and parses the ``ansible-playbook`` and ``ansible`` command lines in a message. Pure.
+"""Finds and parses the ``ansible-playbook`` and ``ansible`` command lines in a message. No side effects.
 
-Results, reports and logs have them as text, for people who never see a summary. Only the syntax of a command line
-counts here, and no word around it.
+Results, reports and logs contain commands as text, for readers who never see a summary. A command is recognised
+by its syntax alone, never by the words around it.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ def split_at_commands(text: str) -> list[Piece]:
 
 
 def replace_options(text: str, write: t.Callable[[t.Mapping[str, t.Any]], str]) -> str:
-    """Return a text in which each row of options that set variables of the collection is written in another way."""
+    """Return a text in which ``write`` has reformatted each sequence of ``-e`` options for our variables."""
 
     def replace(options: t.Match[str]) -> str:
         variables = _parse_extra_vars(options[0])
@@ -81,7 +81,7 @@ def replace_options(text: str, write: t.Callable[[t.Mapping[str, t.Any]], str]) 
 def drop_unsafe_variables(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return variables without those that a shell or Ansible would run. A host may have written them.
 
-    A masked name stays, because the command would look whole without it, and mean something else.
+    A masked name is kept. Without it, the command would look complete but have a different meaning.
     """
     return {
         name: value
@@ -91,7 +91,7 @@ def drop_unsafe_variables(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def _parse_extra_vars(options: str) -> dict[str, t.Any]:
-    """Return the variables that options set, as ``playbooks.option`` writes them."""
+    """Return the variables that options set, in the forms that ``format_extra_var`` writes."""
     found: dict[str, t.Any] = {}
     for written in re.findall(OPTION, options):
         try:
@@ -103,6 +103,6 @@ def _parse_extra_vars(options: str) -> dict[str, t.Any]:
             else:
                 found[name] = value[1:-1] if is_quoted else value
         except ValueError:
-            # A message may quote anything, and the summary must not fail at it.
+            # A message may quote anything, and that must not break the summary.
             continue
     return found

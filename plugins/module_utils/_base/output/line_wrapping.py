@@ -19,19 +19,19 @@ from .time_spans import format_moment
 
 #: Width of a line, unless the terminal is narrower. Commands and addresses are not wrapped.
 COLUMNS = 100
-#: Other text that people copy, which must stay on one line
+#: Other text that operators copy, which must stay on one line
 _COPIED = re.compile(
     rf"(?<!\S){OPTION}|ssh \S+ sudo \w+|ansible-(?:galaxy|vault)(?: \S+){{3}}|kubectl [^;]* --overwrite"
     r'|\{"dsm_[^{}]*\}|dsm_\w+: "[^"]*"'
 )
-#: A full stop that people would copy with the address or the option before it
+#: A full stop that would be copied along with the address or option before it
 _COPIED_STOP = re.compile(r"(https://\S+|-e \S+)\.$")
 #: The line of a command, and one word of it for a shell
 _COMMAND_LINE = re.compile(r"    (ansible(-playbook)? -i|\./recover\.sh) ")
 _SHELL_WORD = r"""(?:[^ '"\\]|\\.|'[^']*'|"(?:\\.|[^"\\])*")+"""
 #: An option with its value, or any other word
 _ARGUMENT = re.compile(rf"-{_SHELL_WORD} (?!-){_SHELL_WORD}|{_SHELL_WORD}")
-#: A time of a result that stands in a sentence. Values and examples keep the form in which people type them.
+#: A timestamp within a sentence. Values and examples keep the form in which operators type them.
 _TIME_IN_A_SENTENCE = re.compile(
     r"\b((?:after|and|at|before|between|from|of|on|since|taken|until) )(\d{4}-\d\d-\d\d)(?:(T[\d:]{8})Z|(?![\w-]| \d))"
 )
@@ -55,7 +55,7 @@ def is_command_line(line: str) -> bool:
 
 
 def break_command_line(line: str, columns: int) -> list[str]:
-    """Return the line of a command in rows that a shell joins again. An option that is too long stays whole."""
+    """Split a command into rows with shell continuations. A single long option is not split."""
     if len(line) <= columns or not _COMMAND_LINE.match(line):
         return [line]
     program, *arguments = _ARGUMENT.findall(line)
@@ -73,7 +73,7 @@ def break_command_line(line: str, columns: int) -> list[str]:
 
 
 def _name_own_groups(text: str, start: RunInvocation) -> str:
-    """Return a text with the site's names of groups. Modules only know the usual ones."""
+    """Replace the default group names, which modules use, with the site's own names."""
     return re.sub(r"(?<![\w/=])dsm_\w+", lambda word: start.group_names.get(word[0], word[0]), text)
 
 

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Writes a command so that it can be pasted where this run was started, with the options that it needs. Pure.
+"""Completes a command with the options that it needs where this run was started. No side effects.
 
-What a person gave with ``-e`` either describes the site, and goes to every command, or decides something for this run,
-and only goes to a repetition of this run. A value that may be secret goes nowhere.
+An ``-e`` variable that describes the site is added to every command. A variable that makes a decision for this run
+is only added to a rerun. A value that may be secret is never added.
 """
 
 from __future__ import annotations
@@ -76,12 +76,12 @@ class RunInvocation:
 
     @property
     def has_started_over(self) -> bool:
-        """Whether ``dsm_start_over`` is used up. It was about the former recovery, and must not wipe the new one."""
+        """Whether ``dsm_start_over`` has taken effect. A rerun must omit it, or it would wipe the new cluster."""
         asked = format_value({**self.from_files, **self.typed}.get("dsm_start_over"))
         return self.created and asked.lower() not in ("", "0", "false", "no", "off")
 
     def note_variables(self, given: t.Mapping[str, t.Any], file: str = "") -> None:
-        """Note the next ``-e`` option. As in Ansible, it wins over earlier ones."""
+        """Note the next ``-e`` option. As in Ansible, it overrides earlier options."""
         given = {name: _restore_typed_time(value) for name, value in given.items()}
         if file:
             self.files.append(file)
@@ -92,12 +92,12 @@ class RunInvocation:
 
 
 def _restore_typed_time(value: t.Any) -> t.Any:
-    """Return a time as text. YAML makes an object of it, in the file of AWX even if it stands in quotes."""
+    """Return a time as text. YAML converts it to an object, in AWX's file even if it is quoted."""
     return value.isoformat().replace("+00:00", "Z") if isinstance(value, datetime.date) else value
 
 
 def _find_repeat_rule(name: str) -> RepeatRule:
-    """Return what the table says of a variable. One that it does not know may be a secret."""
+    """Return a variable's repeat rule. An unknown variable may be secret, so it is hidden."""
     known = variables.BY_NAME.get(name)
     return known.repeated if known else RepeatRule.HIDDEN
 
@@ -109,7 +109,7 @@ def is_decision_variable(name: str) -> bool:
 
 def may_be_shown(name: str, value: t.Any) -> bool:
     """Whether a variable is known to hold no secret, and has a plain value."""
-    # People who have lost the password of the vault leave its variables empty.
+    # Operators who have lost the vault password set its variables to empty values.
     is_a_variable = name in variables.BY_NAME or name.startswith("vault_")
     if is_a_variable and value in (None, ""):
         return True
@@ -138,7 +138,7 @@ def describe_omitted_options(start: RunInvocation) -> str:
 
 
 def format_pasteable_command(start: RunInvocation, command: AnsibleCommand) -> str:
-    """Return a command of a message as it is started where this run was: in a shell, in a recovery kit or in AWX."""
+    """Return a message's command in the form for this run's environment: a shell, a recovery kit or AWX."""
     inventory = start.inventory if command.inventory == "inventory" else command.inventory
     files = "".join(f" -e {shlex.quote('@' + file)}" for file in start.files)
     if command.ad_hoc:
@@ -211,7 +211,7 @@ def _build_rerun_variables(start: RunInvocation, added: t.Mapping[str, t.Any]) -
 
 def _build_next_run_variables(start: RunInvocation, playbook: str, named: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the variables of another command: its own, then those of this run that describe the site."""
-    # What a run asks people to accept follows from its adjustments, such as the age for pruning.
+    # The overrides that a run requests depend on its adjustments, such as the age for pruning.
     confirms_this_run = playbook == start.playbook and "dsm_accept" in named
     for_this_run = [RepeatRule.DECISION] if confirms_this_run else [RepeatRule.DECISION, RepeatRule.ADJUSTMENT]
     carried = {
@@ -219,14 +219,14 @@ def _build_next_run_variables(start: RunInvocation, playbook: str, named: t.Mapp
         for name, value in _select_showable_variables(start).items()
         if _find_repeat_rule(name) not in for_this_run
     }
-    # An empty value takes back what a file has decided.
+    # An empty value cancels a decision that came from a file.
     carried.update({name: "" for name, value in start.from_files.items() if is_decision_variable(name) and value})
     backup = {**start.from_files, **start.typed}.get("dsm_backup_id")
     if playbook == "fail_over" and backup:
-        # What was chosen stays chosen.
+        # The chosen backup is carried over.
         carried["dsm_backup_id"] = re.sub(r"(?<=\d) (?=\d)", "T", str(backup)).replace(" ", "")
     if playbook == start.playbook:
-        # So does what was accepted, as from one stage of a move to the next.
+        # Overrides are carried over too, for example from one stage of a move to the next.
         carried.update(_select_lasting_answers(start))
     host = named.get("dsm_confirm") or named.get("dsm_rehearsal_host")
     if host and carried.get("dsm_dr_host", host) != host:
@@ -243,7 +243,7 @@ def _select_lasting_answers(start: RunInvocation) -> dict[str, t.Any]:
 
 
 def _drop_unanswered_questions(start: RunInvocation, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return variables without the questions of a survey that were left empty. A secret that was taken back stays."""
+    """Return variables without empty survey answers. A secret that was deliberately cleared is kept."""
     empty = [name for name, value in values.items() if value == "" and start.typed.get(name) == ""]
     unanswered = [name for name in empty if _find_repeat_rule(name) is not RepeatRule.HIDDEN]
     return {name: value for name, value in values.items() if name not in unanswered}

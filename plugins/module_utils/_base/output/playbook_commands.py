@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats the ``ansible-playbook`` commands in messages. The summary adapts them to how a run was started. Pure."""
+"""Formats the ``ansible-playbook`` commands in messages. No side effects.
+
+The summary later adapts each command to how the run was started.
+"""
 
 from __future__ import annotations
 
@@ -13,13 +16,13 @@ import typing as t
 
 #: The beginning of a Jinja template
 TEMPLATE = re.compile(r"\{[{%#]")
-#: Stands for the playbook of this run with all its options. It is only for texts that nothing but the summary prints.
+#: Stands for the playbook of this run with all its options. Use it only in text that only the summary prints.
 THIS_RUN = "THIS_RUN"
 #: Stands for the DR node where a message cannot know it. The summary replaces it if it can.
 HOST = "HOST"
-#: Stands for the name of a person. People replace it.
+#: Stands for the operator's name. The operator replaces it.
 YOUR_NAME = "YOUR-NAME"
-#: The same in other spellings, and what Ansible leaves of it if it has a blank and lacks the inner quotes
+#: Other spellings of that placeholder, including what Ansible keeps of an unquoted value with a space
 _PLACEHOLDER = re.compile(r"\W*your([\s_-]*name)?\W*", re.IGNORECASE)
 #: How a command line begins
 _COMMAND = re.compile(r"ansible(-playbook)? -i")
@@ -31,7 +34,7 @@ def reads_like_a_command(name: str) -> bool:
 
 
 def escape_command_lookalikes(text: str) -> str:
-    """Return a text with such a name, in which nothing looks like that any more."""
+    """Return a text in which anything that looks like a command is escaped."""
     return _COMMAND.sub(lambda found: found[0].replace(" ", "\\x20"), text)
 
 
@@ -42,7 +45,7 @@ def format_person(name: t.Any) -> str:
 
 
 def format_value(value: t.Any) -> str:
-    """Return a value as people type it."""
+    """Return a value as an operator would type it."""
     if value is None:
         return ""
     return str(value) if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
@@ -90,7 +93,7 @@ def format_rehearse_command(host: str = HOST) -> str:
     return format_command("rehearse", dsm_rehearsal_host=host)
 
 
-#: What helps if backups are late
+#: The fix for late backups
 CHECK_BACKUP_JOB = (
     "Check DSM's backup job, its password and the free space on the delivery host. Then start a backup: "
     + format_command("ship_backups", dsm_backup_now="true")

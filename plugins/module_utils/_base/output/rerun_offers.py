@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Offers in a refusal: ways to go on by repeating the present run, perhaps with more options. Pure.
+"""Defines the offers in a refusal: ways to continue by rerunning, perhaps with more options. No side effects.
 
-A module does not know how the run was started, so its message can only name the options. An offer travels beside that
-message, and the summary makes the whole command of it.
+A module does not know how the run was started, so its message can only list the options. An offer accompanies that
+message, and the summary turns it into a complete command.
 """
 
 from __future__ import annotations
@@ -21,17 +21,17 @@ _CONFIRMING = frozenset({"dsm_accept", "dsm_accepted_by", "dsm_also_dead", "dsm_
 
 
 class Offer(t.NamedTuple):
-    """This run again, with these variables."""
+    """A rerun with additional variables."""
 
     #: The words in the message. The command is printed after them.
     text: str
     variables: tuple[tuple[str, str], ...] = ()
-    #: It ends one reason of a refusal, so that it goes into one command with those that end the others.
+    #: Whether it resolves one reason, and so shares a command with the offers that resolve the others
     is_needed: bool = False
 
     @property
     def only_confirms(self) -> bool:
-        """Whether it lets the run do what it was going to, and not something else."""
+        """Whether it only confirms the planned action, without changing it."""
         return bool(self.variables) and all(name in _CONFIRMING for name, _value in self.variables)
 
     def as_dict(self) -> dict[str, t.Any]:
@@ -55,5 +55,5 @@ def _read_offer(fields: Data) -> Offer:
 
 
 def build_offers_field(offers: t.Sequence[Offer]) -> dict[str, t.Any]:
-    """Return what a result or a reason gets for its offers: nothing, if there are none."""
+    """Return the ``offers`` key for a result or a reason, or an empty mapping if there are no offers."""
     return {"offers": [offer.as_dict() for offer in offers]} if offers else {}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Makes messages and task names fit to print on the terminal while a playbook runs. Pure."""
+"""Makes messages and task names safe to print in a terminal. No side effects."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import typing as t
 
 #: Characters with which the output of a host could move the cursor or change colours. Tabs and line ends are harmless.
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
-#: How the name of a task ends that may wait for long
+#: The time limit at the end of a long-running task's name
 _TIME_LIMIT = re.compile(r" \(at most [^()]+\)$")
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats moments and lengths of time for people. Pure."""
+"""Formats times and durations for messages. No side effects."""
 
 from __future__ import annotations
 
