@@ -53,7 +53,7 @@ def test_the_playbook_prints_the_report_of_the_manual_page(played: subprocess.Co
 def test_wrong_use_layout_that_cannot_be_simulated(played: subprocess.CompletedProcess[str]) -> None:
     told = played.stdout + played.stderr
     assert played.returncode != 0 and "Traceback" not in told
-    assert "LABELLED_INVALID: dsm_labelled must be true or false, not 'maybe'. What to do: use true" in told
+    assert "LABELLED_INVALID: dsm_labelled must be true or false, not 'maybe'. Fix: use true" in told
 
 
 @pytest.mark.parametrize(

@@ -13,6 +13,7 @@ import typing as t
 
 from ...module_utils._base import host_access, names
 from ...module_utils._base.output.rerun_offers import build_offer
+from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.parsers import certificate
 from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._base.settings import variables
@@ -670,23 +671,21 @@ def format_next_steps(
     successor: NewProduction | None = None,
     host: str = "localhost",
     to_do: t.Sequence[str] = (),
-) -> list[str]:
+) -> SummaryFields:
     """Return the summary: the files written, the number of UNKNOWN lines, the ``to_do`` items and the next command."""
     unknown = {path: sum("UNKNOWN" in line for line in text.split("\n")[2:]) for path, text in texts.items()}
-    lines = [f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."]
-    lines += [
-        f"Fill in {format_count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left
-    ]
-    lines += to_do
+    fields = SummaryFields(result=[f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."])
+    steps = [f"Fill in {format_count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left]
+    steps += to_do
+    check = f"Check the setup: ansible-playbook -i {directory} kmsops.fortanix_dsm.check_setup"
     if successor:
-        lines = [
-            f"The inventory in {directory} now lists the new production cluster.",
-            *_list_follow_up_notes(successor),
-        ]
+        result = f"The inventory in {directory} now lists the new production cluster."
+        fields = SummaryFields(result=[result], warning=_list_follow_up_notes(successor))
+        steps = []
+        check = f"Check readiness: ansible-playbook -i {directory} kmsops.fortanix_dsm.report_readiness"
     if host != "localhost":
-        lines.append(f"These files are on {host}. Copy them to where you run playbooks (in AWX, to the project).")
-    following = "report_readiness" if successor else "check_setup"
-    return [*lines, f"Next: ansible-playbook -i {directory} kmsops.fortanix_dsm.{following}"]
+        steps.append(f"These files are on {host}. Copy them to where you run playbooks (in AWX, to the project).")
+    return fields._replace(next=[*steps, check])
 
 
 def format_group_example(group: str) -> str:

@@ -123,7 +123,7 @@ def plan_inventory_files(
     )
     reasons = discovery.check_discovered_hosts(seen, groups["dsm_nodes"], successor)
     if reasons:
-        return {"reasons": [reason.as_dict() for reason in reasons], "others": [], "files": [], "told": []}
+        return {"reasons": [reason.as_dict() for reason in reasons], "others": [], "files": [], "fields": {}}
 
     unnamed = discovery.list_unlisted_member_addresses(seen, groups["dsm_nodes"], successor)
     attempts = host_variables.read_variables(hostvars[hosts[0]], ("__discover_pythons", "__discover_pipelining"))
@@ -162,7 +162,7 @@ def plan_inventory_files(
         lines = discovery.format_manual_changes(
             found, groups, successor, unwritable or _describe_unchangeable_files(foreign)
         )
-        return {"reasons": [], "others": unnamed, "files": [], "told": lines}
+        return {"reasons": [], "others": unnamed, "files": [], "fields": {"result": lines}}
     files = _select_files_to_write(texts, existing, modes)
     writes_variables = bool(output) or any(file["path"].endswith(discovery.VARIABLES_FILE) for file in files)
     to_do = discovery.list_appliance_todos(appliance) if writes_variables else []
@@ -176,7 +176,7 @@ def plan_inventory_files(
         "directory": directory,
         "files": files,
         "forks": connection_variables.propose_forks(len({name for group in found.hosts.values() for name in group})),
-        "told": discovery.format_next_steps(texts, directory, successor, host, to_do),
+        "fields": discovery.format_next_steps(texts, directory, successor, host, to_do).as_result(),
     }
 
 

@@ -43,7 +43,7 @@ def find_plan_result(run: RunNotes) -> t.Sequence[str]:
     """Return the result of the last plan that has one. With several hosts, the last plan may have been refused."""
     if run.has_failed:
         return ()
-    return _find_last(planned.result for _host, planned in run.plans)
+    return _find_last(planned.fields.result for _host, planned in run.plans)
 
 
 def _merge_sources(sources: t.Sequence[SummaryFields]) -> SummaryFields:
@@ -92,7 +92,6 @@ def _build_plan_fields(run: RunNotes) -> SummaryFields:
     losses = [planned.loss for _host, planned in run.plans]
     fields = last.fields.extended(
         SummaryFields(
-            clients=last.standing,
             error=[last.alarm] if run.has_failed else [],
             warning=[last.accepted_loss, last.warning, *last.choice_warnings, *losses],
             plan=_list_planned_steps(run),
@@ -102,9 +101,8 @@ def _build_plan_fields(run: RunNotes) -> SummaryFields:
     if run.is_in_a_step and last.standing_meanwhile:
         fields = fields._replace(clients=last.standing_meanwhile)
     is_for_approvers = run.is_in_workflow and not run.has_failed
-    data_loss = last.data_loss if is_for_approvers else last.data_age
-    if data_loss and not fields.data_loss:
-        fields = fields._replace(data_loss=[data_loss])
+    if is_for_approvers and last.data_loss and not fields.data_loss:
+        fields = fields._replace(data_loss=[last.data_loss])
     return fields._replace(result=find_plan_result(run))
 
 

@@ -11,7 +11,7 @@ import typing as t
 from ...module_utils._base import host_access
 from ...module_utils._base.output import awx_launch
 from ...module_utils._base.output.run_notes import RunNotes
-from ...module_utils._base.output.summary_fields import SummaryFields
+from ...module_utils._base.output.summary_fields import BAD, SummaryFields
 from ...module_utils._base.output.tables import group_by_key
 from .summary_layout import capitalise
 
@@ -21,7 +21,7 @@ _CHECK_CONTROLLER = "No hosts are responding. Check this controller's network co
 def build_unreachable_fields(
     run: RunNotes, failed: t.Collection[str], others: SummaryFields, expected: t.Collection[str]
 ) -> SummaryFields:
-    """Return an entry for each cause. It is an error if the run has failed, and otherwise a warning.
+    """Return an entry for each cause. It is an error if the result is bad, and otherwise a warning.
 
     :param others: the rest of the summary, which may already report a host or a fix
     :param expected: hosts that are known to be lost, and are not reported
@@ -31,7 +31,9 @@ def build_unreachable_fields(
     entries = _describe_inaccessible_hosts(run, failed, said)
     entries += _describe_silent_hosts(run, () if is_offline else failed, said, expected)
     steps = [_CHECK_CONTROLLER] if is_offline and not others.next else []
-    return SummaryFields(error=entries, next=steps) if failed else SummaryFields(warning=entries, next=steps)
+    if others.severity == BAD:
+        return SummaryFields(error=entries, next=steps)
+    return SummaryFields(warning=entries, next=steps)
 
 
 def _describe_inaccessible_hosts(run: RunNotes, failed: t.Collection[str], said: str) -> list[str]:

@@ -15,6 +15,7 @@ from datetime import datetime, timezone
 
 from ...module_utils._base import module
 from ...module_utils._base.hostnames import check_hostname
+from ...module_utils._base.output.summary_fields import CAUTION, SummaryFields
 from ...module_utils._base.reasons import Reason, split_by_acceptance
 from ...module_utils._base.settings.variables import VARIABLES, find_variable_default
 from ...module_utils._cluster.event_log import EventLog
@@ -185,11 +186,12 @@ def build_setup_report(
     hard += setup_check.merge_refusals(_list_refusals(setup))
     # They block nothing here, so no option is offered: in a job template, a bare code accepts too much.
     soft = [reason_wording.format_reason(reason) for reason in standing if not reason.hard]
-    if not soft:
-        verdict = [] if hard else ["Nothing is wrong with the setup."]
-    else:
-        verdict = ["Also found:" if hard else "Nothing blocks the setup, but review these findings:"]
-    return {"reasons": hard, "notes": notes + soft, "told": verdict + soft + notes}
+    fields = SummaryFields(warning=soft, note=notes)
+    if soft and not hard:
+        fields = fields._replace(result=["Nothing blocks the setup, but review these warnings."], severity=CAUTION)
+    elif not hard:
+        fields = fields._replace(result=["Nothing is wrong with the setup."])
+    return {"reasons": hard, "notes": notes + soft, "fields": fields.as_result()}
 
 
 def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:

@@ -45,7 +45,7 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ __backup_prune_result.summary }}"
+    result: "{{ __backup_prune_result.summary }}"
   no_log: false
 
 - name: Return the deleted backups

@@ -221,6 +221,6 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ __discover_found.told }}"
+    fields: "{{ __discover_found.fields }}"
   no_log: false
   run_once: true

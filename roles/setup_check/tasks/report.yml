@@ -3,10 +3,9 @@
 ---
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ __setup_check_report.told }}"
+    fields: "{{ __setup_check_report.fields }}"
   no_log: false
   run_once: true
-  when: __setup_check_report.told | length > 0
 
 - name: Fail if the setup has problems
   kmsops.fortanix_dsm.refuse:

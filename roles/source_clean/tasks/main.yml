@@ -40,7 +40,7 @@
 
 - name: Show the plan
   kmsops.fortanix_dsm.show:
-    msg: "{{ __source_clean_plan }}"
+    plan: "{{ __source_clean_plan }}"
   no_log: false
 
 - name: Carry out the plan
@@ -94,11 +94,14 @@
         label: "{{ __source_clean_place.name }}:{{ __source_clean_place.root }}"
       register: __source_clean_done
 
-- name: Show planned backups that were kept
+- name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ __source_clean_outcome.stays }}"
+    result: >-
+      {{ 'Deleted these backups from the delivery hosts: ' ~ __source_clean_went | join(', ') if __source_clean_went
+         else 'No backups were deleted from the delivery hosts.' }}
+    note: "{{ __source_clean_planning.stays + __source_clean_outcome.stays }}"
   no_log: false
-  when: __source_clean_outcome.stays | length > 0
+  when: not ansible_check_mode
 
 - name: Return the deleted backups
   ansible.builtin.set_fact:

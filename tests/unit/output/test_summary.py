@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -105,6 +106,7 @@ def test_a_summarised_failure_keeps_its_own_result_unless_another_host_fails() -
     run.failures = {"dr1": "Task failed: Stop.", "dr2": "NO_DISK: full."}
     run.failure_reports["Stop."] = FailureReport(offers=[Offer("rerun")], is_summarised=True)
     assert summarise(run, "dr1") == {"result": ["Waiting."], "next": ["Update DNS."], "severity": "caution"}
+    assert summarise(replace(run, silent={"a": "SSH refused"}), "dr1")["warning"] == ["SSH refused: a"]
     assert summary.is_waiting_for_operator(run, ["dr1"], summary.build_run_summary(run, ["dr1"]))
     both = summarise(run, "dr1", "dr2")
     assert (both["result"][0], both["error"]) == ("FAILED. x made no changes.", ["dr2: NO_DISK: full."])
@@ -251,7 +253,8 @@ def test_only_the_notes_of_the_last_restore_stay() -> None:
 
 
 def test_a_failed_step_is_followed_by_the_command_that_resumes() -> None:
-    run = plan(RunNotes("x", failures={"dr1": "A: a."}), standing=["None"], standing_meanwhile=["Some"], goes_on=True)
+    run = RunNotes("x", failures={"dr1": "A: a."})
+    plan(run, fields=SummaryFields(clients=["None"]), standing_meanwhile=["Some"], goes_on=True)
     fields = summarise(run, "dr1")
     assert fields["clients"] == ["Some"]
     assert fields["next"][0].endswith(RERUN)

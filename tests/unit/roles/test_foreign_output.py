@@ -65,7 +65,7 @@ def test_ansible_takes_the_result_of_a_program_that_prints_latin_1(tmp_path: Pat
     [
         ({"start": "now", "rc": 3, "stderr": "bad \x1b[31ms3c\x1b[0mret"}, "ended with exit code 3: bad ********"),
         ({"cmd": "tool", "rc": 2, "msg": "No such file"}, "did not run: No such file"),
-        ({"rc": 137, "msg": "MODULE FAILURE"}, "gave no result, and may have run: MODULE FAILURE"),
+        ({"rc": 137, "msg": "MODULE FAILURE"}, "returned no result, but may have run: MODULE FAILURE"),
     ],
 )
 def test_a_failed_command_is_described_by_what_was_seen(end: dict[str, Any], said: str) -> None:

@@ -74,5 +74,5 @@ def test_a_role_that_has_nothing_to_work_with_tells_every_reason_in_one_refusal(
     }
     codes = {role: [line.split(":")[0] for line in lines] for role, lines in told.items()}
     assert codes == {role: expected for role, (_given, expected) in GATES.items()}, done.stdout
-    assert all("What to do: " in line for lines in told.values() for line in lines)
+    assert all("Fix: " in line for lines in told.values() for line in lines)
     assert "changed=0" in done.stdout

@@ -95,7 +95,7 @@ def test_wrong_use_dr_host_missing_from_the_inventory(tmp_path: Path) -> None:
     assert done.returncode != 0
     assert "GROUP_EMPTY: the inventory has no host in dsm_dr_nodes," in done.stdout + done.stderr
     assert "HOST_UNKNOWN: the inventory has no host dr9." in done.stdout + done.stderr
-    assert "What to do: " in done.stdout + done.stderr and "changed=0" in done.stdout
+    assert "Fix: " in done.stdout + done.stderr and "changed=0" in done.stdout
 
 
 def preflight(tmp_path: Path, *cases: dict[str, Any]) -> list[list[str]]:
@@ -156,5 +156,5 @@ def test_wrong_use_told_by_preflight_all_at_once(tmp_path: Path) -> None:
     assert [line.partition(": ")[0] for line in told_of_missing] == [
         "PYTHON_MISSING", "CONFIRM_MISSING", "CONFIG_MISSING",
     ]  # fmt: skip
-    assert all(". What to do: " in line for line in told_of_wrong + told_of_missing)
+    assert all(". Fix: " in line for line in told_of_wrong + told_of_missing)
     assert "dsm_confirm=dr1" in told_of_missing[1] and "an-article" in told_of_wrong[-1]

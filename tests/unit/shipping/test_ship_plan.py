@@ -223,7 +223,7 @@ def test_a_source_that_gave_no_hash_is_told_with_the_reason(look, answer, wanted
     assert len(told) == bool(wanted) and bool(found["found"]) == ("hashes" in (answer or {}))
     for sentence in told:
         assert sentence.startswith("NO_SOURCE_HASH: landing ") and wanted in sentence
-        assert ". What to do: " in sentence
+        assert ". Fix: " in sentence
 
 
 def shipped(name, already=False, published=True, kind="golden"):

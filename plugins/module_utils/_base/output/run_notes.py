@@ -48,7 +48,7 @@ class PlanDigest(t.NamedTuple):
 
     #: What the summary says if this is the last plan
     fields: SummaryFields = SummaryFields()
-    #: The state that the run leaves: who serves clients in a disaster or a move, and who is a guest in a preparation
+    #: The state of the site, for goal ``status`` only. The summary uses ``fields`` instead.
     standing: t.Sequence[str] = ()
     #: The state while the first step is running, if that step changes it
     standing_meanwhile: t.Sequence[str] = ()
@@ -64,8 +64,6 @@ class PlanDigest(t.NamedTuple):
     notes: t.Sequence[str] = ()
     #: Which backup is restored, followed by the data that it lacks
     restore_notes: t.Sequence[str] = ()
-    #: The result of a failover or a move that has reached its goal
-    ending: t.Sequence[str] = ()
     is_reached: bool = False
     #: The operator's next steps after a successful run
     following: t.Sequence[str] = ()
@@ -75,8 +73,6 @@ class PlanDigest(t.NamedTuple):
     goes_on: bool = False
     #: For the approvers of a failover in AWX: which backup clients will get, and its age
     data_loss: str = ""
-    #: The age of the restored data, unless the operator specified a backup ID or a disaster time, or had to confirm
-    data_age: str = ""
     #: Overrides of this run that the next command does not need
     unneeded: t.Sequence[str] = ()
     #: The data loss that a restore-only run has accepted in advance
@@ -85,11 +81,6 @@ class PlanDigest(t.NamedTuple):
     silence: t.Sequence[str] = ()
     #: Hosts of a lost production cluster. A successful run does not report them as unreachable.
     lost_hosts: t.Sequence[str] = ()
-
-    @property
-    def result(self) -> t.Sequence[str]:
-        """The plan's entries for the Result field."""
-        return [*self.fields.result, *self.ending]
 
     def as_result(self) -> dict[str, t.Any]:
         """Return the digest as plain data for a module result."""

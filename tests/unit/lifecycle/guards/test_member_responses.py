@@ -121,8 +121,8 @@ def test_an_inventory_that_leaves_nothing_to_do_is_refused(given, codes):
 def test_a_reason_is_one_line_and_a_soft_one_says_how_to_accept_it():
     hard = {"code": "A", "message": "It is gone.", "remedy": "Bring it back."}
     soft = dict(hard, hard=False)
-    assert reason_wording.format_reasons([hard]) == ["A: It is gone. What to do: Bring it back."]
-    assert reason_wording.format_reasons([soft])[0].endswith("""To accept it: -e dsm_accept=A.""")
+    assert reason_wording.format_reasons([hard]) == ["A: It is gone. Fix: Bring it back."]
+    assert reason_wording.format_reasons([soft])[0].endswith("""To override it: -e dsm_accept=A.""")
 
 
 @pytest.mark.parametrize(
