@@ -17,6 +17,7 @@ from __future__ import annotations
 import math
 import typing as t
 
+from .._base.settings import variables
 from .._cluster.parsers import versions
 from .site import Backup, Cluster, LimitName, Node, Site
 
@@ -28,7 +29,7 @@ TIME_TOLERANCE = 3600
 #: Represents a backup chosen by its ID. Such a choice discards the data in all other backups.
 ALL_TIME = -math.inf
 #: If one of these settings is unreadable, a backup of any age needs confirmation.
-SETTINGS = ("dsm_target_data_loss", "dsm_disaster_at")
+SETTINGS = [variable.name for variable in variables.VARIABLES if variable.if_unreadable.needs_confirmation]
 
 
 class NewerData(t.NamedTuple):

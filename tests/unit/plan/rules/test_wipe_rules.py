@@ -445,6 +445,11 @@ def test_a_leftover_cluster_stays_if_its_backup_is_not_intact(seen, says):
     assert says in words(refusals)
 
 
+def test_the_fix_for_a_damaged_backup_is_to_verify_the_store():
+    refusals = against(a_person_allows_it, FAIL_OVER, site(rehearsal(), backups=[DAMAGED]))
+    assert "fortanix_dsm.verify_backups" in words(refusals)
+
+
 def test_the_refusal_warns_if_all_keys_are_at_stake():
     seen = site(recovery(), backups=[backup(1, opens_on="")])
     said = words(against(a_person_allows_it, START_OVER, seen))
