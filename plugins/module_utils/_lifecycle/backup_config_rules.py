@@ -104,6 +104,17 @@ def check_backup_blocks(
     return reasons
 
 
+def list_missing_scp_keys(block: Mapping[str, Any] | None) -> list[str]:
+    """Return the required keys that a block's ``scp`` section lacks. A block without that section lacks none."""
+    if block is None or block.get("scp") is None:
+        return []
+    scp = _coerce_mapping(block["scp"])
+    required = ["server_ip", "username", "path"]
+    if scp.get("authmode", "password") == "password":
+        required.append("password")
+    return [name for name in required if not scp.get(name)]
+
+
 def find_shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str:
     """Return the backup directory if audit log backups are also delivered into it, otherwise an empty string."""
     backup, audit = (_coerce_mapping(_coerce_mapping(blocks.get(key)).get("scp")) for key in BLOCKS.values())
@@ -219,13 +230,8 @@ def _check_block(key: str, block: Mapping[str, Any], version: str | None) -> lis
     if not isinstance(block.get("exclude_auditlog", False), bool):
         reasons.add("EXCLUDE_INVALID", f"{key}.exclude_auditlog is neither true nor false", "Set it to true or false.")
     scp = block.get("scp")
-    if scp is not None:
-        required = ["server_ip", "username", "path"]
-        if _coerce_mapping(scp).get("authmode", "password") == "password":
-            required.append("password")
-        missing = [name for name in required if not _coerce_mapping(scp).get(name)]
-        if missing:
-            reasons.add("SCP_INCOMPLETE", f"{key}.scp lacks {', '.join(missing)}", "Add the missing settings.")
+    if missing := list_missing_scp_keys(block):
+        reasons.add("SCP_INCOMPLETE", f"{key}.scp lacks {', '.join(missing)}", "Add the missing settings.")
     used = [key, *block, *_coerce_mapping(scp)]
     for name, since in _SINCE.items():
         if name in used and versions.is_before_release(version, since):

@@ -101,7 +101,8 @@ def check_recovery_backup_settings(given: Known, production: t.Iterable[Known] =
     reasons = backup_config_rules.check_backup_blocks(blocks)
     if not backup_config_rules.list_codes_to_accept(given.get("dsm_backup_exclude"), production):
         reasons += backup_config_rules.check_audit_directory(blocks)
-    return [_reword_for_inventory(reason, subject) for reason in reasons]
+    reworded = [_reword_for_inventory(reason, subject) for reason in reasons if reason.code != "SCP_INCOMPLETE"]
+    return [*reworded, *_check_scp_keys(blocks, subject)]
 
 
 def list_needed_backup_variables(given: Known) -> list[str]:
@@ -145,13 +146,16 @@ def _has_destination(option: t.Any) -> bool:
     return any(option.get(key) for key in ("scp", "settings", "secret_settings"))
 
 
+def _check_scp_keys(blocks: Known, subject: str) -> t.Iterator[Reason]:
+    """Yield a reason for each incomplete ``scp`` section, naming the inventory variable that defines it."""
+    if missing := backup_config_rules.list_missing_scp_keys(blocks["backup"]):
+        yield Reason("SCP_INCOMPLETE", f"{subject} lacks {', '.join(missing)} under scp", _COMPLETE)
+    if missing := backup_config_rules.list_missing_scp_keys(blocks["auditBackup"]):
+        yield Reason("SCP_INCOMPLETE", f"{AUDIT_BACKUP} lacks {', '.join(missing)} under scp", "add the missing keys")
+
+
 def _reword_for_inventory(reason: Reason, subject: str) -> Reason:
     """Rephrase a reason about a ``config.yaml`` section in terms of the inventory variables."""
-    if reason.code == "SCP_INCOMPLETE":
-        section, _lacks, keys = reason.message.partition(".scp lacks ")
-        if section == "backup":
-            return replace(reason, message=f"{subject} lacks {keys} below scp", remedy=_COMPLETE)
-        return replace(reason, message=f"{AUDIT_BACKUP} lacks {keys} below scp")
     remedy = reason.remedy.replace("dsm_audit_backup", "audit_backup").replace("audit_backup", AUDIT_BACKUP)
     return replace(reason, message=f"{subject} cannot be used: {reason.message}", remedy=remedy)
 
