@@ -79,42 +79,61 @@ class CrontabPlan:
 
     def describe_user_lines(self) -> t.Iterator[str]:
         """Yield how the user's own lines and other blocks affect the schedule."""
-        replaced = {job.playbook for job in self._replacements}
-        for playbook in self._wanted:
-            if playbook in self._disabled and playbook not in {*replaced, *self._site.forbidden}:
-                yield f"The job {playbook} is DISABLED. To enable it, uncomment its line with crontab -e."
-        if self._replacements:
-            yield (
-                f"Your own lines replace the managed jobs and have not been tested: {_name_jobs(self._replacements)}. "
-                "To restore the managed jobs, delete your lines with crontab -e and rerun this playbook."
-            )
         user_jobs = self._user_jobs_inside + self._user_jobs_outside
         own = [job for job in user_jobs if self._identity.owns_job(job)]
         working = [job for job in own if not find_defect(job, self.script)]
+        additional = [job for job in working if job not in self._replacements]
+        foreign = [job for job in user_jobs if job not in own]
+
+        yield from self._describe_disabled_jobs()
+        yield from self._describe_replacements(working)
+        yield from self._describe_defects(own)
+        if additional:
+            yield f"Your own lines add these runs, and do not replace a managed job: {_name_jobs(additional)}."
+        if foreign:
+            yield (
+                f"These jobs use another inventory or other options: {_name_jobs(foreign)}. "
+                "If they are for this cluster, delete their lines with crontab -e."
+            )
+        yield from self._describe_blocks_with_same_name()
+
+    def _describe_disabled_jobs(self) -> t.Iterator[str]:
+        for playbook in self._wanted:
+            is_expected_to_run = playbook not in self._site.forbidden and not self._is_replaced(playbook)
+            if is_expected_to_run and playbook in self._disabled:
+                yield f"The job {playbook} is DISABLED. To enable it, uncomment its line with crontab -e."
+
+    def _describe_replacements(self, working: t.Sequence[CronJob]) -> t.Iterator[str]:
+        """Yield which managed jobs are replaced, and a warning if the ``working`` user jobs run too rarely."""
+        if not self._replacements:
+            return
+        yield (
+            f"Your own lines replace the managed jobs and have not been tested: {_name_jobs(self._replacements)}. "
+            "To restore the managed jobs, delete your lines with crontab -e and rerun this playbook."
+        )
         for playbook, times in self._times.items():
-            if playbook in replaced:
-                yield from warn_if_rare(
-                    playbook, times, [job for job in working if job.playbook == playbook], self._site
-                )
-        for job in own:
+            if self._is_replaced(playbook):
+                runs = [job for job in working if job.playbook == playbook]
+                yield from warn_if_rare(playbook, times, runs, self._site)
+
+    def _describe_defects(self, jobs: t.Iterable[CronJob]) -> t.Iterator[str]:
+        for job in jobs:
             if defect := find_defect(job, self.script):
                 yield (
                     f"Warning: Your line for {_name_jobs([job])} does not replace the managed job, because {defect}. "
                     "Correct or delete the line with crontab -e."
                 )
-        if additional := [job for job in working if job not in self._replacements]:
-            yield f"Your own lines add these runs, and do not replace a managed job: {_name_jobs(additional)}."
-        if others := [job for job in user_jobs if job not in own]:
-            yield (
-                f"These jobs use another inventory or other options: {_name_jobs(others)}. "
-                "If they are for this cluster, delete their lines with crontab -e."
-            )
+
+    def _describe_blocks_with_same_name(self) -> t.Iterator[str]:
         for key in self._blocks:
             if key not in self._own_keys and self._identity.has_same_name(key):
                 yield (
-                    f"The block {key} contains jobs for a cluster with the same name. If it is outdated, delete "
-                    "it with crontab -e."
+                    f"The block {key} contains jobs for a cluster with the same name. "
+                    "If it is outdated, delete it with crontab -e."
                 )
+
+    def _is_replaced(self, playbook: str) -> bool:
+        return any(job.playbook == playbook for job in self._replacements)
 
     def _choose_folder(self, lines: t.Sequence[str]) -> str:
         """Keep an existing script where it is, because lines that the user has copied refer to it."""
