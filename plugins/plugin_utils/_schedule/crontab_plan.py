@@ -120,7 +120,7 @@ class CrontabPlan:
         for job in jobs:
             if defect := find_defect(job, self.script):
                 yield (
-                    f"Warning: Your line for {_name_jobs([job])} does not replace the managed job, because {defect}. "
+                    f"Your line for {_name_jobs([job])} does not replace the managed job, because {defect}. "
                     "Correct or delete the line with crontab -e."
                 )
 

@@ -49,7 +49,7 @@ def warn_if_rare(playbook: str, managed_times: str, jobs: t.Iterable[CronJob], s
     else:
         problem = f"Your own lines may never run {playbook}, because their times match no date or cannot be read."
     yield (
-        f"Warning: {problem} To restore the managed job, delete these lines with crontab -e, and rerun this playbook. "
+        f"{problem} To restore the managed job, delete these lines with crontab -e, and rerun this playbook. "
         "You can then add extra runs between the BEGIN and END markers."
     )
 

@@ -158,7 +158,7 @@ def _list_host_key_warnings(wish: Data, site: InventoryValues) -> list[str]:
     if _uses_team_host_keys(wish, site):
         unknown = [host for host in site.hosts if host not in site.with_key]
         reason = team_host_keys.explain_missing_host_keys(unknown)
-        return [f"Warning: {reason.message}. Fix: {reason.remedy}."] if unknown else []
+        return [f"{reason.message}. Fix: {reason.remedy}."] if unknown else []
     return [] if _read_own_variables(wish).get("ansible_host_key_checking") else [team_host_keys.UNCHECKED]
 
 

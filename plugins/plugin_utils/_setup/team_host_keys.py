@@ -33,7 +33,7 @@ HOW_TO_GET_KEYS = (
     f"run discover on the machine where you normally run playbooks, push the inventory's {FILE} to Git, and run "
     "awx_setup (docs/options/awx.md)"
 )
-UNCHECKED = f"Warning: SSH host keys are not checked in AWX, {_OF_ANY_JOB}. Fix: {HOW_TO_GET_KEYS}."
+UNCHECKED = f"SSH host keys are not checked in AWX, {_OF_ANY_JOB}. Fix: {HOW_TO_GET_KEYS}."
 
 
 class UpdatedKnownHosts(t.NamedTuple):
@@ -84,7 +84,7 @@ def build_host_key_variables(path: str, own_arguments: str = "") -> dict[str, t.
 def describe_missing_key_file(path: str) -> str:
     """Return the warning for a job whose project lacks the host key file."""
     return (
-        f"Warning: {path} is missing from the project, so this job has no trusted host keys. Fix: push that file to "
+        f"{path} is missing from the project, so this job has no trusted host keys. Fix: push that file to "
         "Git and run awx_setup."
     )
 

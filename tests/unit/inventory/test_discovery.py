@@ -187,4 +187,4 @@ def test_a_host_that_has_not_said_whether_it_has_dsm_gets_no_group() -> None:
     (line,) = discovery.describe_unanswered(
         "dr1", {"__discover_dsm": {"unreachable": True}, "__discover_tls": {"rc": 124}}
     )
-    assert "whether DSM is installed, the certificate" in line
+    assert "whether DSM is installed, the API certificate" in line

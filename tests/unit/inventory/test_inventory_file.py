@@ -126,7 +126,7 @@ def test_what_a_person_wrote_follows_the_new_production() -> None:
     before, after = yaml.safe_load(GIVEN), yaml.safe_load(texts[VARIABLES])
     assert after == {**before, "dsm_backup": before["dsm_recovery_backup"], discovery.FORMER: [{"path": "/old"}]}
     assert "# 2 nodes, fingerprint of the Kubernetes CA: of ('dr1', 'spare1')\n\n" in texts[VARIABLES]
-    assert "for the way home:\n# dsm_backup:" in texts[VARIABLES]
+    assert "for failback:\n# dsm_backup:" in texts[VARIABLES]
     assert "\ndsm_backup:\n  # to Madrid\n" in texts[VARIABLES]
     # If a run was interrupted between the two files, the next one completes the second.
     assert followed({HOSTS: COMPLETED, VARIABLES: texts[VARIABLES]}) == (texts, {})
@@ -174,8 +174,10 @@ def test_a_person_is_told_what_to_change() -> None:
         discovery.format_manual_changes(recovered(), GROUPS, SUCCESSOR, "hosts.ini was not written by discover")
     )
     assert "dsm_nodes: dr1, spare1\ndsm_dr_nodes: dr2\ndsm_spare_nodes: no host\ndsm_backup_sources: store1\n" in told
-    assert 'dsm_backup_source of store1: {"path": "/srv/drop/*"}' in told and "dsm_recovery_backup has" in told
-    assert "dsm_home_nodes: dc1-n1" in told and "Do not start: dc1-n1, dc2-n1" in told
+    assert 'dsm_backup_source of store1: {"path": "/srv/drop/*"}' in told
+    assert "dsm_backup: the current value of dsm_recovery_backup" in told
+    assert "dsm_home_nodes: dc1-n1" in told
+    assert "Do not start dc1-n1, dc2-n1" in told
 
 
 def written(*seen: DiscoveredHost) -> tuple[discovery.DiscoveredInventory, dict[str, str]]:

@@ -52,11 +52,11 @@ def test_which_servers_lead_to_a_node(servers: list[str], enabled: list[str]) ->
     ("answer", "said"),
     [
         (balancer(server("old", OLD["address"])), "has no server for"),
-        (balancer(server("dr1", DR1["address"], weight=0)), "would send no client to dr1"),
+        (balancer(server("dr1", DR1["address"], weight=0)), "would not send any clients to dr1"),
         (balancer(server("dr1", DR1["address"])[:-4]), "has no backend dsm"),
         ({"rc": 0, "stdout": "Unknown command."}, "does not list its servers"),
         ({"rc": 0, "stdout": ""}, "does not list its servers"),
-        ({"rc": 1, "stderr": "Traceback\nTimeoutError: timed out"}, "cannot be asked (TimeoutError: timed out)"),
+        ({"rc": 1, "stderr": "Traceback\nTimeoutError: timed out"}, "cannot be queried (TimeoutError: timed out)"),
     ],
 )
 def test_one_unusable_balancer_keeps_all_from_being_switched(answer: dict[str, Any], said: str) -> None:
@@ -101,12 +101,12 @@ def test_a_server_that_was_not_switched_is_named(state: Any, result: dict[str, A
         ("UP 1/3", "UP 2/3,L4OK,", False, ""),
         ("no check", "no check,,", False, ""),
         ("DOWN", "UP,L7OK,", False, ""),
-        ("UP 1/3", "UP 1/3,INI,", True, "has not reported a passed health check of kmip/new"),
-        ("UP 1/3", "UP 1/3,L4OK,", True, "has not reported"),
-        ("UP", "UP,* INI,", True, "has not reported"),
-        ("DOWN", "DOWN 1/2,L4OK,", True, "has not reported"),
-        ("UP 1/3", "DOWN,L4CON,Layer4 connection problem", False, "finds kmip/new down (Layer4 connection problem)"),
-        ("DOWN", "DOWN,L4TOUT,Layer4 timeout", True, "finds kmip/new down"),
+        ("UP 1/3", "UP 1/3,INI,", True, "successful health check for kmip/new"),
+        ("UP 1/3", "UP 1/3,L4OK,", True, "not yet reported"),
+        ("UP", "UP,* INI,", True, "not yet reported"),
+        ("DOWN", "DOWN 1/2,L4OK,", True, "not yet reported"),
+        ("UP 1/3", "DOWN,L4CON,Layer4 connection problem", False, "kmip/new as down (Layer4 connection problem)"),
+        ("DOWN", "DOWN,L4TOUT,Layer4 timeout", True, "kmip/new as down"),
         ("MAINT", "MAINT,,", False, "has not enabled kmip/new"),
     ],
 )
@@ -137,16 +137,16 @@ def test_only_a_backend_whose_new_server_works_loses_its_old_ones(at_first, stat
 def test_another_backend_that_has_the_nodes_is_named(other: str, is_named: bool) -> None:
     answer = balancer(server(OLD["name"], "203.0.113.1"), server("dr1", DR1["address"]), other)
     warnings = haproxy.plan_server_switch([answer], step(backend="dsm", trial=True))["findings"]["warnings"]
-    assert ["also has the nodes in kmip" in warning for warning in warnings] == [True] * is_named
+    assert ["also lists the nodes in kmip" in warning for warning in warnings] == [True] * is_named
 
 
 def test_servers_that_dns_fills_get_a_warning() -> None:
     slots = [server(f"dsm{at}", one["address"], fqdn="all.example.com") for at, one in enumerate((OLD, DR1))]
     (warning,) = haproxy.plan_server_switch([balancer(*slots)], step(backend="dsm", trial=True))["findings"]["warnings"]
-    assert "in place of the server-template" in warning
+    assert "replace the server-template" in warning
 
 
-@pytest.mark.parametrize(("ttl", "said"), [(60, "it did not show the one"), (None, "it shows no such record")])
+@pytest.mark.parametrize(("ttl", "said"), [(60, "did not return the test update"), (None, "no such record")])
 def test_a_change_that_the_dns_server_does_not_show_is_untried(ttl: int | None, said: str) -> None:
     findings = dns_records.build_nsupdate_findings({"ttl": ttl, "is_stored": False}, step(trial=True, server="ns1"))
     assert said in findings["untried"][-1]
@@ -163,13 +163,14 @@ def test_zones_that_hide_the_changed_one_are_named_unless_a_step_has_them() -> N
     records = [{"set": {"ttl": "3600"}}, {"set": []}]
     alone = dns_records.build_route53_findings(records, tried, listing, steps[:1])
     assert alone["ttl"] == 3600 and "a TTL of 3600 seconds" in alone["warnings"][0]
-    assert "changes: example.com (INNER), dsm.example.com (BELOW)." in alone["warnings"][1]
+    assert "step: example.com (INNER), dsm.example.com (BELOW)." in alone["warnings"][1]
     assert (
-        "changes: dsm.example.com (BELOW)."
-        in dns_records.build_route53_findings([], tried, listing, steps)["warnings"][0]
+        "step: dsm.example.com (BELOW)." in dns_records.build_route53_findings([], tried, listing, steps)["warnings"][0]
     )
     mistyped = step(trial=True, zone="example.com", hosted_zone_id="ABOVE")
-    assert "hosted_zone_id is no zone named example.com" in dns_records.check_route53_results([], mistyped, listing)
+    assert "hosted_zone_id does not refer to a zone named example.com" in dns_records.check_route53_results(
+        [], mistyped, listing
+    )
 
 
 @pytest.mark.parametrize(
@@ -188,13 +189,13 @@ def test_the_records_of_a_name(settings: dict[str, Any], ttl: int, present: Any,
 @pytest.mark.parametrize(
     ("given", "said"),
     [
-        ({"service_name": ""}, "No record is named"),
+        ({"service_name": ""}, "No record is specified"),
         ({"service_name": "192.0.2.1"}, "192.0.2.1 is an address"),
         ({"zone": "ample.com"}, "dsm.example.com is not in the zone ample.com"),
-        ({"ttl": "1M"}, "The setting ttl is 1M"),
-        ({"addresses": "192.0.2.1, lb.example.com"}, "The setting addresses has lb.example.com:"),
-        ({"nodes": [DR1, node("spare1", "")]}, "No IP address is known of the node spare1"),
-        ({"nodes": []}, "No IP address is known of the cluster"),
+        ({"ttl": "1M"}, "ttl setting (1M)"),
+        ({"addresses": "192.0.2.1, lb.example.com"}, "addresses setting contains lb.example.com:"),
+        ({"nodes": [DR1, node("spare1", "")]}, "No IP address is known for the node spare1"),
+        ({"nodes": []}, "No IP address is known for the cluster"),
     ],
 )
 def test_wrong_settings_of_dns_give_no_records(given: dict[str, Any], said: str) -> None:
@@ -262,7 +263,7 @@ def test_a_failure_says_what_became_of_the_new_servers(status: str, said: str) -
 def test_a_slow_health_check_can_be_waited_for(wait: Any, retries: int) -> None:
     given = step(backend="dsm", wait=wait)
     assert haproxy.plan_health_wait(given)["retries"] == retries
-    assert ("setting wait" in haproxy.plan_server_switch([with_enabled("old")], given)["problem"]) == (not retries)
+    assert ("wait setting" in haproxy.plan_server_switch([with_enabled("old")], given)["problem"]) == (not retries)
 
 
 @pytest.mark.parametrize(

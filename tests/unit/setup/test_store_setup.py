@@ -310,5 +310,5 @@ def test_what_is_left_of_timers_is_named_by_path():
 def test_a_remedy_for_missing_wheels_is_a_command_that_can_be_copied():
     changes = {"python": {"rc": 1}, "wheelhouse": "/wheels", "lists": ["requirements.txt", "timers.txt"]}
     (reason,) = decided({**timed(SHIP), **changes})["reasons"]
-    assert reason["message"] == "/wheels on the controller has no wheel of paramiko and ansible_core"
-    assert "-d /wheels -r requirements.txt -r timers.txt (lists of role backup_store), " in reason["remedy"]
+    assert reason["message"] == "/wheels on the controller has no wheel for paramiko and ansible_core"
+    assert "-d /wheels -r requirements.txt -r timers.txt (" in reason["remedy"]

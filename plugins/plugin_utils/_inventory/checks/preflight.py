@@ -35,7 +35,7 @@ def check_preconditions(options: Result, host: str, python: Result, config: Resu
         *_check_dsm_setup(given, config.get("stat") or {}),
     )
     others = [*(check for check in given["checks"] if check["refuse"]), *given["reasons"]]
-    warnings = [f"Warning: {warning}." for warning in _list_site_warnings(given, host)]
+    warnings = [f"{warning}." for warning in _list_site_warnings(given, host)]
     return {"reasons": [*(reason.as_dict() for reason in found), *others], "warnings": warnings}
 
 
@@ -120,18 +120,18 @@ def _check_dsm_setup(given: Result, config: Result) -> t.Iterator[Reason]:
 def _list_site_warnings(given: Result, host: str) -> t.Iterator[str]:
     nodes = given["production_nodes"]
     datacenters = {node["datacenter"] for node in nodes if node.get("datacenter")}
-    for who, datacenter in ((host, given["datacenter"]), ("the store", given["store_datacenter"])):
+    for who, datacenter in ((host, given["datacenter"]), ("The store", given["store_datacenter"])):
         if datacenter in datacenters:
             yield f"{who} is in {datacenter}, the same data centre as production, so one disaster would affect both"
     if 0 < len(nodes) < ENOUGH:
-        yield f"production has fewer than three nodes ({len(nodes)}), so it cannot survive a node failure"
+        yield f"Production has fewer than three nodes ({len(nodes)}), so it cannot survive a node failure"
     if nodes and not datacenters:
-        yield "the nodes have no data centre labels, so reads will also stop if quorum is lost"
+        yield "The nodes have no data centre labels, so reads will also stop if quorum is lost"
     elif nodes and len(datacenters) < ENOUGH:
         named = " and ".join(sorted(datacenters))
-        yield f"production runs only in {named}, but needs three data centres to survive the loss of one"
+        yield f"Production runs only in {named}, but needs three data centres to survive the loss of one"
     if 0 <= int(given["standby"]) < ENOUGH:
         yield (
-            "a restored cluster needs three nodes to survive a node failure, but the number of DR and spare nodes is "
+            "A restored cluster needs three nodes to survive a node failure, but the number of DR and spare nodes is "
             f"{given['standby']}. Add hosts to dsm_spare_nodes"
         )

@@ -72,7 +72,7 @@ def test_the_replay_fails_at_an_output_that_is_not_understood(content: dict[str,
     done = subprocess.run(argv, capture_output=True, text=True, check=False)
     assert done.returncode == 1, done.stderr
     assert "dc1-n1: nodetool status: understood" in done.stdout
-    assert "table dsm.keys has no line 'Space used (live)'" in done.stdout
+    assert "table dsm.keys has no 'Space used (live)' line" in done.stdout
 
 
 def test_a_value_that_only_a_person_knows_is_marked_as_unknown(content: dict[str, Any]) -> None:
@@ -115,8 +115,8 @@ def test_an_address_that_no_member_holds_is_not_virtual(content: dict[str, Any])
 @pytest.mark.parametrize(
     ("settings", "verdict", "seen"),
     [
-        ({}, DIFFERS, "would bring 192.0.2.60"),
-        ({"recovery_address": "203.0.113.60/24"}, EXPECTED, "203.0.113.60 takes the place of 192.0.2.60"),
+        ({}, DIFFERS, "would assign 192.0.2.60"),
+        ({"recovery_address": "203.0.113.60/24"}, EXPECTED, "203.0.113.60 replaces 192.0.2.60"),
         ({"recovery_address": "192.0.2.60"}, DIFFERS, "is in use"),
         ({"recovery_address": "203.0.113.60", "recovery_config_path": "/own.yaml"}, DIFFERS, "no effect"),
         ({"recovery_config_path": "/own.yaml"}, EXPECTED, "/own.yaml is used instead"),
