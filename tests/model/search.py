@@ -8,16 +8,18 @@ import random
 import sys
 import time
 import traceback
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager
 from functools import lru_cache
 from pathlib import Path
 from unittest import mock
 
+from model import follower
 from model.answers import observe
 from model.events import EVENTS, HIDING, TRAITS, happen
 from model.harm import LOST_KEY, Finding
+from model.manual import Operator
 from model.old_data import OLD_DATA, TOO_OLD
 from model.protection import unprotected
 from model.steps import ISOLATE_BY_HAND
@@ -39,6 +41,8 @@ TRIES = 6
 CHOICES = 4
 #: How far a long story goes on after its documented beginning
 RANDOM_STEPS = 12
+#: The most random steps before the operator follows the advice, and the share of stories that continue afterwards
+STEPS_BEFORE_A_WALK, SEQUEL_SHARE = 8, 0.3
 SAVED = "prepare d1; prepare d2; write; backup of a1; ship"
 OPEN = "open d1 accepting IS_IT_OFF:c1"
 GROWN = "expand s1 with d1; expand d2 with d1; write; backup of d1; ship; power back at A"
@@ -104,6 +108,9 @@ def try_run(world: World, command: Command) -> Outcome:
 def try_tell(world: World, text: str) -> Told:
     """Play one step of a story. An exception becomes a finding, and leaves the world unchanged."""
     try:
+        if text.startswith(follower.FOLLOW):
+            walk = follower.follow(world, follower.parse_step(text))
+            return Told(walk.world, Outcome(walk.world, walk.end.value, findings=walk.findings))
         return tell(world, text)
     except Exception as error:
         return Told(world, Outcome(world, "failed", findings=(describe_crash(error),)))
@@ -227,6 +234,7 @@ def obey(world: World, remedy: Remedy, tries: int) -> World:
 
 def _forget() -> None:
     forget()
+    follower.forget()
     _way_on.cache_clear()
 
 
@@ -286,12 +294,14 @@ class Search:
     """Keeps the shortest story for each kind of finding."""
 
     def __init__(self, seed: int) -> None:
+        self.seed = seed
         self.seeds = random.Random(seed)
         self.random = random.Random()
         self.found: dict[str, tuple[Finding, Story]] = {}
         self.stories = 0
         self.seen: set[int] = set()
         self.depth = 0
+        self.ends: Counter[str] = Counter()  # how the walks have ended
         self.until = 0.0
 
     def _start_part(self, seconds: float) -> None:
@@ -309,6 +319,9 @@ class Search:
         if told.world and hash(told.world) not in self.seen:
             self.seen.add(hash(told.world))
             findings += try_going_on(told.world)
+        self._keep(findings, story)
+
+    def _keep(self, findings: Iterable[Finding], story: Story) -> None:
         for one in findings:
             if one.kind not in self.found or len(story) < len(self.found[one.kind][1]):
                 self.found[one.kind] = one, story
@@ -363,18 +376,48 @@ class Search:
     def long_stories(self, seconds: float) -> None:
         """Play random long stories."""
         self._start_part(seconds)
-        names, events = list(COMMANDS), [*EVENTS, *DISASTERS]
         while self.going():
             world, story = self._begin()
             longest = len(story) + RANDOM_STEPS
             while len(story) < longest and self.going():
-                text = self.random.choice(events if self.random.random() < 0.5 else names)
-                typed, told = self._typed(world, text) if text in COMMANDS else (text, try_tell(world, text))
+                typed, told = self._play_random_step(world)
                 if told.world is None:
                     continue
                 story = (*story, typed)
                 self.check(story, told)
                 world = told.world
+
+    def _play_random_step(self, world: World) -> tuple[str, Told]:
+        text = self.random.choice([*EVENTS, *DISASTERS] if self.random.random() < 0.5 else list(COMMANDS))
+        return self._typed(world, text) if text in COMMANDS else (text, try_tell(world, text))
+
+    def follow_advice(self, walks: int) -> None:
+        """Follow the advice from the ends of random long stories.
+
+        The number of walks is fixed, so a seed gives the same result on every machine. Some stories continue after a
+        walk, so that later walks begin with an inventory that has changed.
+        """
+        world, story = beginning(), Story()
+        for number in range(walks):
+            self.random.seed(f"{self.seed} {number}")
+            if not story or self.random.random() > SEQUEL_SHARE:
+                *_earlier, (world, story) = (beginning(), Story()), *self._played(self._choose_beginning())
+            for _step in range(self.random.randrange(STEPS_BEFORE_A_WALK + 1)):
+                typed, told = self._play_random_step(world)
+                if told.world:
+                    world, story = told.world, (*story, typed)
+            world, story = self._walk(world, story)
+
+    def _walk(self, world: World, story: Story) -> tuple[World, Story]:
+        """Follow the advice once. Returns the world and the story, which is empty unless the site is protected."""
+        down = frozenset(name for name, host in world.hosts.items() if not host.up)
+        operator = Operator(self.random.choice((frozenset(), down)), wants_failback=self.random.random() < 0.5)
+        story = (*story, follower.format_step(operator))
+        outcome = try_tell(world, story[-1]).outcome
+        assert outcome
+        self.ends[outcome.result] += 1
+        self._keep(outcome.findings, story)
+        return outcome.world, story if outcome.result == follower.End.PROTECTED.value else ()
 
     def without_each_rule(self, seconds: float) -> None:
         """Play long stories with one rule of the wipe taken out after the other. No key may be lost even then."""
@@ -431,16 +474,20 @@ class Search:
             world, command = outcome.world, command._replace(accept=command.accept | tokens)
         return outcome.world, story
 
-    def _begin(self) -> tuple[World, Story]:
-        """Play and judge a part of a documented story on a site with random traits."""
+    def _choose_beginning(self) -> Story:
+        """Return a part of a documented story on a site with random traits."""
         line = self.random.choice((*DOCUMENTED, *LATER))
         steps = line.split("; ")
         steps = steps if line in LATER else steps[: self.random.randrange(len(steps))]
         traits = [name for name in TRAITS if self.random.random() < TRAIT_SHARE]
         if steps and steps[-1] not in EVENTS and self.random.random() < CUT_SHARE:
             steps[-1] += f" cut after {self.random.choice(CUTS)}"
+        return (*traits, *steps)
+
+    def _begin(self) -> tuple[World, Story]:
+        """Play and judge the beginning of a long story."""
         world, story = beginning(), Story()
-        for text in (*traits, *steps):
+        for text in self._choose_beginning():
             told = try_tell(world, text)
             if told.world and self.going():
                 world, story = told.world, (*story, text)

@@ -157,7 +157,13 @@ def run(world: World, command: Command) -> Outcome:
         goal = goal._replace(choice=parse_backup_choice(f"before:{world.time}", (), observe(world, command.store)))
     if goal.kind == "prepare" and goal.start_over:
         goal = goal._replace(prepared_after=observe(world, command.store).last_number)
-    return _Run(world, goal, command).outcome()
+    return _Run(world, goal, command, COMMANDS[command.name].accept | command.accept).outcome()
+
+
+@lru_cache(maxsize=4096)
+def run_goal(world: World, goal: Goal) -> Outcome:
+    """Carry out a goal that has no name in stories, without interruption."""
+    return _Run(world, goal, Command(goal.kind, goal.accept), goal.accept).outcome()
 
 
 @lru_cache(maxsize=4096)
@@ -173,18 +179,21 @@ def look(world: World, goal: Goal, store: str, tried: Tried) -> tuple[Site, Plan
 
 def forget() -> None:
     """Drop the results that were kept, because the planner is another one now."""
-    for function in (run, look, observation):
+    for function in (run, run_goal, look, observation):
         function.cache_clear()
 
 
 class _Run:
-    """One run of role ``carry_out``."""
+    """One run of role ``carry_out``.
 
-    def __init__(self, world: World, goal: Goal, command: Command) -> None:
+    :param typed: the reasons that an operator has accepted for this run, unlike those left in a job template
+    """
+
+    def __init__(self, world: World, goal: Goal, command: Command, typed: frozenset[str]) -> None:
         # No two runs that create a cluster get the same name, and equal stories lead to equal worlds.
         process = f"{'disturbed ' * bool(command.meanwhile)}run after {len(world.clusters)} clusters"
         self._tasks, self._goal, self._command = Tasks(world, command.store, process), goal, command
-        self._asked, self._before = goal, world
+        self._asked, self._before, self._typed = goal, world, typed
         self._findings: list[Finding] = []
         self._accepted: set[tuple[str, str]] = set()  # harm, and what it is about
         self._stores = world.stores
@@ -289,8 +298,7 @@ class _Run:
     def _step(self, planned: Plan, facts: ObservedRun) -> Outcome | None:
         """Carry out the first step, and judge what it did. Returns how the run ends if the step fails."""
         step, before, failed = planned.steps[0], self._tasks.world, None
-        # What stays in a job template was not accepted by anybody today.
-        today = COMMANDS[self._command.name].accept | self._command.accept
+        today = self._typed
         self._accepted |= {(one.risk, one.about) for one in planned.accepted if one.is_accepted(today)}
         self._accepted |= {(TOKEN, one.about) for one in planned.accepted if one.code in ACCEPTED_BY_TOKEN}
         try:

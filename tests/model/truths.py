@@ -111,12 +111,25 @@ def _newer(goal: Goal, host: Host, before: World, after: World, store: str) -> B
 
 
 def _expanded(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
+    if not goal.peer:
+        return _grown(goal, after)
     one, other = (after.hosts[after.inventory[name]] for name in (goal.host, goal.peer))
     together = one.cluster == other.cluster and after.works(one.cluster)
     if not together:
         return "the host is in no working cluster with its peer"
     is_left_behind = one.isolated and other.opened and not other.isolated
     return f"{one.name} is still isolated" if is_left_behind else ""
+
+
+def _grown(goal: Goal, after: World) -> str:
+    """Without a peer, the host joins the restored cluster unless that cluster is already large enough."""
+    host = after.hosts[after.inventory[goal.host]]
+    restored = [name for name, one in after.clusters.items() if one.restored and after.works(name)]
+    if host.cluster in restored:
+        is_left_behind = host.isolated and host.cluster == after.used()
+        return f"{host.name} is still isolated" if is_left_behind else ""
+    is_large_enough = any(len(after.living(name)) >= goal.wanted_size for name in restored)
+    return "" if is_large_enough else "the host has not joined a restored cluster that is too small"
 
 
 def _replaced(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:

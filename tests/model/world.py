@@ -182,6 +182,15 @@ class Store(NamedTuple):
         return self.up and not self.full and not self.read_only and not self.log_is_damaged
 
 
+class Groups(NamedTuple):
+    """The inventory groups of DSM nodes. Only advice reads them, and only its follower changes them."""
+
+    nodes: tuple[str, ...] = PRODUCTION
+    dr_nodes: tuple[str, ...] = ("d1", "d2")
+    spare_nodes: tuple[str, ...] = ("s1",)
+    home_nodes: tuple[str, ...] = ()
+
+
 class World(NamedTuple):
     """Everything that is true."""
 
@@ -190,6 +199,7 @@ class World(NamedTuple):
     stores: Table[Store]  # the store, and a copy of it if there is one
     service: frozenset[str]  # hosts that the service name or its load balancer leads to
     inventory: Table[str]  # name -> host
+    groups: Groups = Groups()
     traits: frozenset[str] = NONE
     failing: frozenset[str] = NONE
     landing: tuple[Backup, ...] = ()  # deliveries that wait on the delivery host
@@ -220,6 +230,11 @@ class World(NamedTuple):
     @property
     def target_data_loss(self) -> int:
         return 120 if STRICT in self.traits else 3 * DAY
+
+    @property
+    def listed(self) -> Groups:
+        """The groups without the hosts that have been deleted from the inventory."""
+        return Groups(*(tuple(filter(self.inventory.__contains__, group)) for group in self.groups))
 
     def later(self) -> World:
         return self._replace(now=self.now + 60)

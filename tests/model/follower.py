@@ -1,0 +1,296 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Follows the product's advice from a state until the site is protected, or nothing more can be done.
+
+The follower only reads typed data. It takes the first way whose condition is true, performs the requested manual steps
+and runs the command. It overrides a refusal, or takes a way that gives up data, only if no client write is lost.
+"""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Iterator
+from functools import lru_cache
+from typing import NamedTuple
+
+from model import safety
+from model.harm import Finding
+from model.manual import Operator, repair_store
+from model.playbooks import WAITS, Pasted, list_open_work, run_command
+from model.story import Outcome
+from model.world import World
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
+    Action,
+    Way,
+    Work,
+    select_next_work,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import OLDER_DATA
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
+
+#: The rules that advice can break
+LOOP, UNANNOUNCED, STILL_OPEN, NOTHING_TO_DO = "loop", "unannounced refusal", "still open", "nothing to do"
+NO_WAY = "no way forward"
+#: A walk from a lost region to a protected home site takes about half as many moves.
+MOST_MOVES = 24
+#: How often the operator reruns one command with more overrides
+MOST_RERUNS = 6
+#: A step of a story begins with these words if the operator follows the advice.
+FOLLOW = "follow advice"
+_FAILBACK, _WITHOUT = " and fail back", " without "
+
+
+class End(enum.Enum):
+    """Why a walk has stopped."""
+
+    PROTECTED = "the site is protected"
+    NEEDS_HARDWARE = "another machine is needed"
+    NOTHING_TO_RESTORE = "nothing is left to restore"
+    KEEPS_DATA = "every way forward gives up data"
+    FAULT = "the advice has broken a rule"
+
+
+class Move(NamedTuple):
+    """A way that the operator has taken, and how its command ended."""
+
+    work: Work
+    way: Way
+    outcome: Outcome
+
+    def __str__(self) -> str:
+        ending = [self.outcome.result, *(refusal.token for refusal in self.outcome.refusals), self.outcome.why]
+        return f"{self.work.kind.name}: {describe_way(self.way)} -> {' '.join(ending).strip()}"
+
+    @property
+    def label(self) -> str:
+        """The item and the way, without the details that differ between similar findings."""
+        actions = " ".join(step.action.name for step in self.way.first)
+        return f"{self.way.command.playbook if self.way.command else actions} for {self.work.kind.name}"
+
+
+class Walk(NamedTuple):
+    """All that happened while the operator followed the advice."""
+
+    world: World
+    end: End
+    moves: tuple[Move, ...] = ()
+    findings: tuple[Finding, ...] = ()
+
+
+def describe_way(way: Way) -> str:
+    """Return the data of a way on one line."""
+    parts = [" ".join(["if", way.condition.when.name, *way.condition.hosts])] if way.condition else []
+    parts += [" ".join([step.action.name, *step.hosts]) for step in way.first]
+    if way.command:
+        options = [f"{name}={value}" for name, value in way.command.variables.items()]
+        parts.append(" ".join([way.command.playbook, *options]))
+    parts += [f"blocked by {blocker.code}" for blocker in way.blocked]
+    return ", ".join(parts)
+
+
+def format_step(operator: Operator) -> str:
+    """Return the step of a story in which this operator follows the advice."""
+    lost = _WITHOUT + ",".join(sorted(operator.lost)) if operator.lost else ""
+    return FOLLOW + _FAILBACK * operator.wants_failback + lost
+
+
+def parse_step(text: str) -> Operator:
+    wishes, _, lost = text.partition(_WITHOUT)
+    return Operator(frozenset(filter(None, lost.split(","))), wishes.endswith(_FAILBACK))
+
+
+def forget() -> None:
+    """Drop the cached results, because the advice or the planner has been replaced."""
+    list_open_work.cache_clear()
+    choose_move.cache_clear()
+
+
+def follow(world: World, operator: Operator) -> Walk:
+    """Follow the advice, starting from ``cluster_status`` again after each move."""
+    moves: list[Move] = []
+    visited: set[object] = set()
+    world = world.with_hosts(*(world.hosts[name]._replace(up=False) for name in operator.lost))
+    while move := choose_move(world, operator):
+        moves.append(move)
+        findings = [*move.outcome.findings, *_judge_refusals(world, move), *_judge_success(move, operator)]
+        situation = _describe_situation(world, move)
+        if situation in visited and safety.has_nothing_to_restore(world, operator.lost):
+            break
+        if situation in visited or len(moves) == MOST_MOVES:
+            findings.append(Finding(LOOP, f"{move.label} keeps coming back"))
+        visited.add(situation)
+        world = move.outcome.world
+        if findings:
+            return Walk(world, End.FAULT, tuple(moves), tuple(findings[:1]))
+    end = _judge_end(world, operator)
+    if isinstance(end, Finding):
+        return Walk(world, End.FAULT, tuple(moves), (end,))
+    return Walk(world, end, tuple(moves))
+
+
+def _describe_situation(world: World, move: Move) -> object:
+    """Return what is the same each time round a loop. Time passes meanwhile, and logs and backups pile up."""
+    hosts = tuple((host.up, host.starting, host.release, host.cluster, host.isolated) for host in world.hosts.values())
+    has_faults = world != _repair_surroundings(world)
+    return move.work.kind, describe_way(move.way), hosts, world.service, world.groups, has_faults
+
+
+# -- what the operator does -------------------------------------------------------------------------------------------
+
+
+@lru_cache(maxsize=4096)
+def choose_move(world: World, operator: Operator) -> Move | None:
+    """Return the first move that the summary offers and that loses no data, or None if there is none."""
+    offered = _list_offered_ways(world, operator)
+    for work, way in offered:
+        if way.blocked or way.needs_hardware:
+            continue
+        if outcome := _take_way(world, way, operator):
+            return Move(work, way, outcome)
+    # A blocked way says what it needs, and the operator provides it.
+    for work, way in offered:
+        if way.blocked and (repaired := _repair_surroundings(world)) != world:
+            return Move(work, way, Outcome(repaired, "unblocked"))
+    return None
+
+
+def _list_offered_ways(world: World, operator: Operator) -> list[tuple[Work, Way]]:
+    """Return the first way whose condition holds for each item that the summary shows."""
+    offered = []
+    for work in select_next_work(list_open_work(world)):
+        if way := _choose_way(world, work, operator):
+            offered.append((work, way))
+    return offered
+
+
+def _choose_way(world: World, work: Work, operator: Operator) -> Way | None:
+    """Return the first way whose condition holds. A blocked way is only chosen if there is no other."""
+    possible = [way for way in work.ways if operator.agrees(world, way.condition)]
+    return min(possible, key=lambda way: bool(way.blocked), default=None)
+
+
+def _take_way(world: World, way: Way, operator: Operator) -> Outcome | None:
+    """Perform the manual steps and run the command. Returns None if the operator declines, to keep data."""
+    before = world
+    for step in way.first:
+        was_serving = bool(world.used())
+        world = operator.perform(world, step)
+        if step.action is Action.POWER_OFF and was_serving and not world.used():
+            return Outcome(world, "done", findings=(Finding("serving", "advice powers off the cluster in use"),))
+    # Reading the summary and typing the command takes longer than DSM needs to start.
+    world = world.started()
+    outcome = _run_with_overrides(world, way.command, operator) if way.command else Outcome(world, "done")
+    if outcome and way.loss and _loses_writes(before, outcome.world, operator):
+        return None
+    return outcome
+
+
+def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operator) -> Outcome | None:
+    """Run a command and answer its questions. Returns None if the answer is no.
+
+    If the run complains about something that can be repaired, the operator repairs it instead of overriding it.
+    """
+    pasted = Pasted(command)
+    outcome = run_command(world, pasted)
+    for _rerun in range(MOST_RERUNS):
+        if outcome.result == "done" or outcome.findings:
+            break
+        before = outcome.world.started()
+        repaired = _repair_surroundings(before)
+        if repaired != before and _ends_differently(outcome, run_command(repaired, pasted)):
+            return outcome._replace(world=repaired)
+        tokens = _list_offered_overrides(outcome)
+        if not tokens:
+            break
+        asks_for_older_data = any(refusal.risk == OLDER_DATA for refusal in outcome.refusals)
+        pasted = pasted._replace(accept=pasted.accept | tokens)
+        outcome = run_command(before, pasted)
+        if _loses_writes(before, outcome.world, operator):
+            return None
+        if asks_for_older_data and _withholds_writes(before, outcome.world, operator):
+            return None
+    return outcome
+
+
+def _ends_differently(one: Outcome, other: Outcome) -> bool:
+    return (one.refusals, one.why) != (other.refusals, other.why)
+
+
+def _list_offered_overrides(outcome: Outcome) -> set[str]:
+    """Return the tokens with which a run offers to continue. A run with a hard refusal offers none."""
+    if outcome.remedy and outcome.remedy.detail.startswith("KEY_DID_NOT_OPEN:"):
+        return {outcome.remedy.detail}
+    if any(refusal.is_hard for refusal in outcome.refusals):
+        return set()
+    return {refusal.token for refusal in outcome.refusals}
+
+
+def _repair_surroundings(world: World) -> World:
+    """Repair what a failed or refused run names: settings, commands, the network and the backup store."""
+    return repair_store(world)._replace(failing=NONE, unset=NONE, cut=NONE, tells=True)
+
+
+def _loses_writes(before: World, after: World, operator: Operator) -> bool:
+    recoverable = safety.list_recoverable_writes(before, operator.lost)
+    return not recoverable <= safety.list_recoverable_writes(after, operator.lost)
+
+
+def _withholds_writes(before: World, after: World, operator: Operator) -> bool:
+    """Return whether clients have been sent to a cluster that lacks writes which could still be recovered."""
+    if after.used() in ("", before.used()):
+        return False
+    wanted = safety.list_recoverable_writes(after, operator.lost) - before.given_up
+    return not wanted <= after.clusters[after.used()].data
+
+
+# -- the rules --------------------------------------------------------------------------------------------------------
+
+
+def _judge_refusals(before: World, move: Move) -> Iterator[Finding]:
+    """A command that was offered as runnable is not refused outright.
+
+    No advice can foresee what a powered-off host without a cluster will report: it may have been exchanged or upgraded.
+    Starting such a host excuses a refusal, unless the refusal is about a different host.
+    """
+    hard = [refusal for refusal in move.outcome.refusals if refusal.is_hard]
+    started = {name for name, host in move.outcome.world.hosts.items() if host.up and not before.hosts[name].up}
+    if unknown := {name for name in started if not before.hosts[name].cluster}:
+        hard = [refusal for refusal in hard if refusal.about in before.hosts.keys() - unknown]
+    if codes := sorted({refusal.code for refusal in hard}):
+        yield Finding(UNANNOUNCED, f"{move.label} is refused with {' '.join(codes)}")
+
+
+def _judge_success(move: Move, operator: Operator) -> Iterator[Finding]:
+    """A successful command resolves its item, unless it is a preview or a wait."""
+    command = move.way.command
+    if command is None or command.check or command.playbook in WAITS or move.outcome.result != "done":
+        return
+    world = move.outcome.world
+    for work in list_open_work(world):
+        # A failback has several stages, and each stage has its own command.
+        way = _choose_way(world, work, operator)
+        is_same_item = (work.kind, work.hosts) == (move.work.kind, move.work.hosts)
+        if is_same_item and way and way.can_run and (way.first, way.command) == (move.way.first, command):
+            yield Finding(STILL_OPEN, f"{move.label} succeeds, and is advised again")
+
+
+def _judge_end(world: World, operator: Operator) -> End | Finding:
+    """Advice only runs out when the site is protected, or cannot be protected."""
+    exposure = safety.find_exposure(world)
+    if not exposure:
+        return End.PROTECTED
+    items = select_next_work(list_open_work(world))
+    if not items:
+        return Finding(NOTHING_TO_DO, exposure)
+    if safety.has_nothing_to_restore(world, operator.lost):
+        return End.NOTHING_TO_RESTORE
+    ways = [way for _work, way in _list_offered_ways(world, operator)]
+    if any(way.needs_hardware for way in ways):
+        return End.NEEDS_HARDWARE
+    if any(not way.blocked for way in ways):
+        return End.KEEPS_DATA
+    codes = sorted({blocker.code for way in ways for blocker in way.blocked})
+    kinds = " ".join(work.kind.name for work in items)
+    return Finding(NO_WAY, f"{exposure}, and no way resolves {kinds} {' '.join(codes)}".strip())

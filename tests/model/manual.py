@@ -1,0 +1,148 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What an operator contributes to advice: judging its conditions from the truth, and performing its manual steps."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import NamedTuple
+
+from model.events import happen
+from model.playbooks import update_inventory
+from model.safety import Lost, list_restartable_clusters
+from model.world import PRODUCTION, Groups, Host, World
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
+    Action,
+    Condition,
+    ManualStep,
+    When,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
+
+#: The events that repair the backup store and the path to it
+STORE_REPAIRS = ("store mounted", "store returns", "store has room", "delivery host returns")
+
+
+class Operator(NamedTuple):
+    """What only the operator knows: which hosts will never run again, and whether production should return home."""
+
+    lost: Lost = NONE
+    wants_failback: bool = False
+
+    def agrees(self, world: World, condition: Condition | None) -> bool:
+        """Return whether the condition of a way holds."""
+        if condition is None:
+            return True
+        hosts = _find_hosts(world, condition.hosts)
+        cluster = next((host.cluster for host in hosts if host.cluster), "")
+        may_return = any(self._can_bring_back(world, host) for host in hosts)
+        answers: dict[When, Callable[[], bool]] = {
+            When.MAY_RETURN: lambda: may_return,
+            When.NO_FAILOVER: lambda: may_return and not _was_replaced(world, cluster),
+            When.FAILOVER_CANCELLED: lambda: may_return,
+            When.STAYS_DOWN: lambda: not may_return,
+            When.NO_RUN_ACTIVE: lambda: True,
+            When.CLIENTS_USE: lambda: _has_clients(world, cluster),
+            When.KEEP_CLUSTER: lambda: cluster == self._choose_cluster(world),
+            When.USED_AND_KEPT: lambda: _has_clients(world, cluster) and cluster == self._choose_cluster(world),
+            When.UNUSED: lambda: not cluster or not world.clusters[cluster].written,
+            When.UNUSABLE: lambda: not world.works(cluster),
+            When.WANTS_EARLIER_DATA: lambda: False,
+            When.WANTS_FAILBACK: lambda: self.wants_failback and self.lost.isdisjoint(condition.hosts),
+            When.NOT_TESTED: lambda: False,
+        }
+        return answers[condition.when]()
+
+    def perform(self, world: World, step: ManualStep) -> World:
+        """Return the world after a manual step. An operator who is asked for a new machine has none."""
+        hosts = _find_hosts(world, step.hosts)
+        names = frozenset(host.name for host in hosts)
+        effects: dict[Action, Callable[[], World]] = {
+            Action.START: lambda: self._start(world, step.hosts),
+            Action.START_APART: lambda: self._start(world, step.hosts)._replace(service=world.service - names),
+            Action.POWER_OFF: lambda: _power_off(world, hosts),
+            Action.KEEP_OFF: lambda: _power_off(world, hosts),
+            Action.POINT_DNS: lambda: world._replace(service=names),
+            Action.ADD_TO_DNS: lambda: world._replace(service=world.service | names),
+            Action.INSTALL: lambda: world.with_hosts(*(host._replace(release=step.detail) for host in hosts)),
+            Action.ADD_TO_GROUP: lambda: _add_to_group(world, step.hosts, step.detail),
+            Action.LIST_AS_PRODUCTION: lambda: _list_as_production(world, step.hosts),
+            Action.UPDATE_INVENTORY: lambda: update_inventory(world),
+            Action.WAIT: world.started,
+            Action.REPAIR: lambda: self._repair(world, step.hosts),
+        }
+        return effects[step.action]()
+
+    def _start(self, world: World, names: Iterable[str]) -> World:
+        """Start the hosts that are not lost, or repair the network that hides them."""
+        wanted = set(names) - self.lost
+        if "store" in wanted:
+            world = happen(world, "store returns") or world
+        if not wanted.isdisjoint(PRODUCTION):
+            world = world._replace(cut=NONE)
+        return world.with_hosts(*(host._replace(up=True) for host in _find_hosts(world, sorted(wanted))))
+
+    def _repair(self, world: World, names: tuple[str, ...]) -> World:
+        """Repair the named hosts. A step that names none is about the path from DSM to the backup store."""
+        if not names:
+            return world._replace(landing_up=True).reading(frozenset("AB"))
+        return repair_store(world) if "store" in names else self._start(world, names)
+
+    def _can_bring_back(self, world: World, host: Host) -> bool:
+        is_hidden = "controller" in world.cut and host.name in PRODUCTION
+        return host.name not in self.lost and (not host.up or host.starting or is_hidden)
+
+    def _choose_cluster(self, world: World) -> str:
+        """Return the cluster to keep: one that has all writes, else the one that clients use, else the newest one."""
+        candidates = list_restartable_clusters(world, self.lost)
+
+        def rank(name: str) -> tuple[bool, bool, int]:
+            cluster = world.clusters[name]
+            has_all_writes = all(cluster.data >= world.clusters[other].data for other in candidates)
+            return has_all_writes, name == world.used(), cluster.generation
+
+        return max(candidates, key=rank, default="")
+
+
+def repair_store(world: World) -> World:
+    for event in STORE_REPAIRS:
+        world = happen(world, event) or world
+    return world.with_store("store", world.stores["store"]._replace(read_only=False))
+
+
+def _find_hosts(world: World, names: Iterable[str]) -> list[Host]:
+    machines = (world.inventory.get(name, name) for name in names)
+    return [world.hosts[machine] for machine in machines if machine in world.hosts]
+
+
+def _was_replaced(world: World, cluster: str) -> bool:
+    generation = world.clusters[cluster].generation if cluster else 0
+    return any(other.purpose and other.generation > generation for other in world.clusters.values())
+
+
+def _has_clients(world: World, cluster: str) -> bool:
+    """Return whether clients use a cluster. While no cluster serves them, the service name decides."""
+    if world.used():
+        return world.used() == cluster
+    return any(world.hosts[name].cluster == cluster for name in world.service)
+
+
+def _power_off(world: World, hosts: list[Host]) -> World:
+    return world.with_hosts(*(host._replace(up=False, starting=False) for host in hosts))
+
+
+def _add_to_group(world: World, names: tuple[str, ...], group: str) -> World:
+    field = group.removeprefix("dsm_")
+    members = tuple(dict.fromkeys([*getattr(world.groups, field), *names]))
+    unlisted = {name: name for name in names if name not in world.inventory}
+    return world._replace(groups=world.groups._replace(**{field: members}), inventory=world.inventory | unlisted)
+
+
+def _list_as_production(world: World, names: tuple[str, ...]) -> World:
+    others = [_without(group, names) for group in world.groups[1:]]
+    return _add_to_group(world._replace(groups=Groups((), *others)), names, "dsm_nodes")
+
+
+def _without(group: tuple[str, ...], names: tuple[str, ...]) -> tuple[str, ...]:
+    return tuple(name for name in group if name not in names)
