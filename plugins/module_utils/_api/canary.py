@@ -22,7 +22,10 @@ _GCM = {"alg": "AES", "mode": "GCM"}
 _NOT_HELD = (400, 404, 409, 422)
 
 _OTHER_BACKUP = "The restored data does not match the canary. Restore another backup."
-_NO_KEY = "Use the app that wrote the canary: others may not see its keys. If this is the one, restore another backup."
+_NO_KEY = (
+    "Use the app that wrote the canary, because other apps may not see its keys. If you are already using that "
+    "app, restore another backup."
+)
 
 
 class CanaryKeys:
@@ -88,7 +91,7 @@ class CanaryKeys:
             self._expect(expected)
         reasons = Reasons(
             [
-                Reason("CANARY_KEY_MISSING", f"the key {self._name(kind)['name']} is not there", _NO_KEY)
+                Reason("CANARY_KEY_MISSING", f"the key {self._name(kind)['name']} was not found", _NO_KEY)
                 for kind in self.missing
             ]
         )
@@ -97,7 +100,7 @@ class CanaryKeys:
             reasons.add(
                 "CANARY_NEVER_WRITTEN",
                 "its keys exist, but no canary was ever written",
-                "Write it on production (state: written) before the next backup.",
+                "Write the canary on production (state: written) before the next backup.",
             )
         elif not reasons and self.marker is not None:
             proofs = self._proofs(self.marker)
@@ -108,15 +111,17 @@ class CanaryKeys:
             if minimum_sequence is not None and self.marker.sequence < minimum_sequence:
                 reasons.add(
                     "CANARY_TOO_OLD",
-                    f"sequence {self.marker.sequence} was found, at least {minimum_sequence} was expected",
+                    f"found sequence {self.marker.sequence}, but expected at least {minimum_sequence}",
                     "This backup is older than expected. Restore a newer one.",
                 )
         if reasons:
             raise DsmError(
-                f"The canary {self.name} is not proved.",
+                f"The canary {self.name} failed verification.",
                 "CANARY_NOT_PROVED",
-                remedy="Stop here: do not change the node, keep its logs, and let a person decide whether to try "
-                "another backup.",
+                remedy=(
+                    "Stop here. Do not change the node, and keep its logs. An operator must decide whether to try "
+                    "another backup."
+                ),
                 reasons=reasons,
                 proofs=proofs,
             )
@@ -135,15 +140,17 @@ class CanaryKeys:
         found = self.marker
         if found is not None and found.writing == writing:
             return
-        came = "no canary was written there"
+        came = "no canary has been written there"
         if found is not None:
             came = f"writing {found.writing} was found (sequence {found.sequence}, {found.written_at})"
         raise DsmError(
-            f"Another cluster responded, or the canary {self.name} was written again: writing {writing} was expected, "
-            f"and {came}.",
+            f"Another cluster responded, or the canary {self.name} was rewritten: writing {writing} was expected, but "
+            f"{came}.",
             "CANARY_OTHER_WRITING",
-            remedy="Check which cluster this address or name points to. If it is the right one, write the canary "
-            "again and expect the new writing.",
+            remedy=(
+                "Check which cluster this address or name points to. If it is the right cluster, write the canary "
+                "again and expect the new value of writing."
+            ),
             writing=found.writing if found else None,
         )
 
@@ -176,9 +183,9 @@ class CanaryKeys:
             markers = [canary_rules.read_canary_marker(key.get("custom_metadata")) for key in keys]
         except canary_rules.CanaryError as error:
             raise DsmError(
-                f"The marker of the canary {self.name} cannot be used: {error}",
+                f"The marker for canary {self.name} cannot be used: {error}",
                 "CANARY_UNREADABLE",
-                remedy="Another tool or a newer release wrote it. Use another name for the canary.",
+                remedy="The marker was written by another tool or a newer release. Use another name for the canary.",
             ) from error
         return max((marker for marker in markers if marker), key=lambda marker: marker.sequence, default=None)
 

@@ -13,10 +13,10 @@ import typing as t
 PERMISSIONS = ("ENCRYPT", "DECRYPT", "MACGENERATE", "MACVERIFY", "SIGN", "VERIFY", "MANAGE")
 _PARTS_OF_MANAGE = {"CREATE_SOBJECTS", "UPDATE_SOBJECTS_PROFILE"}
 HOW = (
-    "in DSM add a group without a quorum policy, and an app with this group as its default group, interface REST API, "
-    f"authentication API key and permissions {', '.join(PERMISSIONS)}. Keep its API key in a vault: "
-    "ansible-vault encrypt_string --stdin-name vault_dsm_api_key >> inventory/group_vars/all/vault.yml, and let "
-    "dsm_api_key refer to it"
+    "in DSM, add a group without a quorum policy. Then add an app with that default group, the REST API interface, "
+    f"API key authentication and the permissions {', '.join(PERMISSIONS)}. Store its API key in a vault: "
+    "ansible-vault encrypt_string --stdin-name vault_dsm_api_key >> inventory/group_vars/all/vault.yml, and set "
+    "dsm_api_key to refer to that variable"
 )
 
 

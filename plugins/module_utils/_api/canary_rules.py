@@ -88,7 +88,7 @@ def read_canary_marker(metadata: Mapping[str, Any] | None) -> CanaryMarker | Non
         raise CanaryError(f"its schema is {ours.get('schema')!r}; this release supports {SCHEMA!r}")
     missing = sorted(set(_FIELDS) - set(ours))
     if missing:
-        raise CanaryError(f"it lacks {', '.join(missing)}")
+        raise CanaryError(f"it is missing {', '.join(missing)}")
     try:
         sequence = int(str(ours["sequence"]))
         parse_iso_time(str(ours["written_at"]))
@@ -101,7 +101,7 @@ def parse_iso_time(text: str) -> datetime:
     """Parse a time such as ``2026-11-22T01:02:03Z``. Raises ``ValueError`` if it has no time zone."""
     moment = datetime.fromisoformat(text.replace("Z", "+00:00").replace("z", "+00:00"))
     if moment.tzinfo is None:
-        raise ValueError(f"{text!r} has no time zone; write UTC with a Z at its end")
+        raise ValueError(f"{text!r} has no time zone; specify UTC with a trailing Z")
     return moment.astimezone(timezone.utc)
 
 

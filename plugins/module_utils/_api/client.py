@@ -89,11 +89,11 @@ class InterceptedError(ApiError):
 
     def __init__(self, asked: str, status: int, sign: str) -> None:
         super().__init__(
-            f"{asked} was answered with status {status} by a firewall or a proxy, not by DSM: {sign}",
+            f"{asked} received status {status} from a firewall or proxy, not from DSM: {sign}",
             "status" if status >= 300 else "body",
             status,
-            f"Look for the request in the log of what stands before DSM, and allow this host and the User-Agent "
-            f"{USER_AGENT} there. If nothing stands before it, check the address and the port.",
+            "Find the request in the log of the firewall or proxy in front of DSM, and configure it to allow this "
+            f"host and the User-Agent {USER_AGENT}. If there is no firewall or proxy, check the address and port.",
         )
 
 
@@ -226,10 +226,10 @@ class ApiClient:
             return None
         if response.status == 403 and b"requires approval" in response.body:
             remedy = "A quorum policy applies to this operation. Use a group without one."
-            raise ApiError(f"{asked} answered 403: this operation requires approval", "status", 403, remedy)
+            raise ApiError(f"{asked} returned 403: this operation requires approval", "status", 403, remedy)
         if not response.succeeded:
-            remedy = _STATUS_REMEDIES.get(response.status, "See the audit log of the account for the reason.")
-            raise ApiError(f"{asked} answered {response.status}", "status", response.status, remedy)
+            remedy = _STATUS_REMEDIES.get(response.status, "See the account's audit log for the reason.")
+            raise ApiError(f"{asked} returned {response.status}", "status", response.status, remedy)
         try:
             return json.loads(response.body) if response.body else None
         except ValueError as error:
@@ -245,30 +245,30 @@ class ApiClient:
         """Opens a session for an app or a local user. If it raises :class:`ApiError`, no session is left open."""
         basic = (api_key or "").strip() or base64.b64encode(f"{user}:{password}".encode()).decode()
         if not (basic.isascii() and basic.isprintable()):
-            message = "The API key has a line break inside it, or another character that no key has"
-            raise ApiError(message, "status", 401, "Copy the key from DSM again, as one line.")
+            message = "The API key contains a line break or another invalid character"
+            raise ApiError(message, "status", 401, "Copy the key from DSM again as a single line.")
         response = self.request("POST", "/sys/v1/session/auth", headers={"Authorization": "Basic " + basic})
         if sign := response.intercepted or self._refuses_everybody(response.status):
             raise InterceptedError(f"The login on {self.endpoint.label}", response.status, sign)
         if not response.succeeded:
             raise ApiError(
-                f"Logging in on {self.endpoint.label} failed with status {response.status}",
+                f"Login to {self.endpoint.label} failed with status {response.status}",
                 "status",
                 response.status,
-                _LOGIN_REMEDIES.get(response.status, "The service cannot process logins: check its health first."),
+                _LOGIN_REMEDIES.get(response.status, "The service cannot process logins. Check its health first."),
             )
         answer = response.fields()
         self._bearer = answer.get("access_token")
         try:
             if any(answer.get(field) for field in _SECOND_FACTOR):
                 raise ApiError(
-                    f"Logging in on {self.endpoint.label} requires a second factor, which is not supported here",
+                    f"Login to {self.endpoint.label} requires a second factor, which this collection does not support",
                     "second_factor",
                     response.status,
-                    "Use the API key of an app, or a local user without a second factor.",
+                    "Use an app's API key, or a local user without a second factor.",
                 )
             if not self._bearer:
-                raise ApiError(f"Logging in on {self.endpoint.label} gave no session", "body", response.status)
+                raise ApiError(f"Login to {self.endpoint.label} did not return a session", "body", response.status)
             if account_id:
                 self.select_account(account_id)
         except BaseException:
@@ -278,7 +278,7 @@ class ApiClient:
     def _refuses_everybody(self, status: int) -> str:
         """Return a sign of a firewall whose refusal of a login looks like one of DSM, or ""."""
         if status in (401, 403) and self.ask_health("plain").status == status:
-            return "the health check, which needs no credential, is refused in the same way"
+            return "the health check, which requires no credentials, was refused with the same status"
         return ""
 
     def select_account(self, account_id: str) -> None:
@@ -291,8 +291,8 @@ class ApiClient:
                 return
             if time.monotonic() >= deadline:
                 raise ApiError(
-                    f"The account {account_id} was selected on {self.endpoint.label}, but is not in use"
-                    f" {self._timeout:g} s later",
+                    f"The account {account_id} was selected on {self.endpoint.label}, but was still not active after "
+                    f"{self._timeout:g} s",
                     "timeout",
                     remedy="Check that the user is enabled in that account. If it is, increase the timeout.",
                 )
@@ -366,7 +366,7 @@ class ApiClient:
         """Return ``version``, ``server_mode`` and the rest of ``GET /sys/v1/version``. Raises :class:`ApiError`."""
         found = self.call("GET", "/sys/v1/version")
         if not isinstance(found, dict) or not isinstance(found.get("version"), str):
-            raise ApiError(f"GET /sys/v1/version on {self.endpoint.label} contains no version", "body", 200)
+            raise ApiError(f"GET /sys/v1/version on {self.endpoint.label} did not return a version", "body", 200)
         return found
 
 
@@ -380,10 +380,12 @@ def _build_tls_context(ca_path: str | None, ca_pem: str | None) -> ssl.SSLContex
         context = ssl.create_default_context(cadata=trusted or None)
     except (OSError, ValueError) as error:
         raise DsmError(
-            f"The certification authorities in {ca_path or 'ca_pem'} cannot be used: {error}",
+            f"The CA certificates in {ca_path or 'ca_pem'} cannot be used: {error}",
             "CA_UNREADABLE",
-            remedy="Set dsm_api_ca to the complete PEM file with the certificate of that authority (in a module, set "
-            "ca_path to the file on this host, or ca_pem to its content).",
+            remedy=(
+                "Set dsm_api_ca to a complete PEM file containing the CA certificate. In a module, set ca_path to "
+                "the file's path on this host, or ca_pem to its content."
+            ),
         ) from error
     # Python 3.13 rejects CAs without an extension that older scripts omit, but OpenSSL, kubectl and browsers accept
     # them. It also accepts an intermediate CA without its root CA, which older versions do not.
@@ -396,17 +398,23 @@ _PARTIAL_CHAIN = 0x80000
 #: Fields in the response to a login that still needs a second factor. Its token gives no access yet.
 _SECOND_FACTOR = ("challenge", "fido2_assertion_options", "allowed_mfa_methods")
 _STATUS_REMEDIES = {
-    401: "The session is not valid: check the credential.",
-    403: "The app or user is not allowed to do this: check its permissions in the group. If it has them, "
-    "look into the log of a firewall or proxy before DSM.",
-    404: "This object does not exist: check the name and the group of the app.",
-    409: "The name is taken, maybe in a group that this app does not see: use another name.",
+    401: "The session is not valid. Check the credential.",
+    403: (
+        "The app or user is not authorised for this operation. Check its permissions in the group. If they are "
+        "correct, check the log of any firewall or proxy in front of DSM."
+    ),
+    404: "The object does not exist. Check its name and the app's group.",
+    409: "The name is already in use, possibly in a group that this app cannot see. Use another name.",
 }
 _LOGIN_REMEDIES = {
-    401: "The credential is wrong, or belongs to another cluster. An app may also be limited to other IP addresses.",
-    403: "The credential is not allowed to log in: check that the app or user is enabled, and may log in from this "
-    "IP address. If so, look into the log of a firewall or proxy before DSM.",
-    423: "The app or user is locked: unlock it, or wait until it is unlocked.",
+    401: (
+        "The credential is wrong or belongs to another cluster. The app may also be restricted to other IP addresses."
+    ),
+    403: (
+        "The credential is not allowed to log in. Check that the app or user is enabled and may log in from this "
+        "IP address. If so, check the log of any firewall or proxy in front of DSM."
+    ),
+    423: "The app or user is locked. Unlock it, or wait until it is unlocked.",
 }
 
 
@@ -432,24 +440,24 @@ def _find_interception_sign(answer: http.client.HTTPResponse, body: bytes) -> st
     if answer.status >= 500:
         return ""
     if answer.status == 407:
-        return "a proxy asks for a login of its own"
+        return "a proxy requires authentication"
     if 300 <= answer.status <= 399:
-        return "it is a redirection"
+        return "the response is a redirect"
     if body.lstrip().startswith(b"<"):
-        return "it is a web page"
-    return next((f"it has the header {name}" for name in _OWN_RESPONSE if answer.getheader(name)), "")
+        return "the response is a web page"
+    return next((f"the response has the header {name}" for name in _OWN_RESPONSE if answer.getheader(name)), "")
 
 
-_NO_SERVICE = "Check that the DSM service is up and that no proxy or firewall is in between."
+_NO_SERVICE = "Check that the DSM service is running and that no proxy or firewall is blocking the connection."
 _NO_API = "Check the host and port. Something other than the DSM API may be listening there."
 _BROKEN = (ssl.SSLEOFError, ssl.SSLZeroReturnError, ConnectionError, http.client.IncompleteRead)
 #: Exceptions, the kind of failure that they mean, its description and its remedy. The first match counts.
 _FAILURES: tuple[tuple[Any, str, str, str], ...] = (
     (ConnectionRefusedError, "refused", "the connection was refused", _NO_SERVICE),
-    (_BROKEN, "reset", "the connection broke", _NO_SERVICE),
-    (ssl.SSLError, "tls", "no TLS connection could be made", _NO_API),
-    ((socket.timeout, TimeoutError), "timeout", "no response in time", _NO_SERVICE),
-    (socket.gaierror, "unresolved", "the name does not resolve", "Check the name and the resolver of this host."),
+    (_BROKEN, "reset", "the connection was interrupted", _NO_SERVICE),
+    (ssl.SSLError, "tls", "the TLS connection failed", _NO_API),
+    ((socket.timeout, TimeoutError), "timeout", "the request timed out", _NO_SERVICE),
+    (socket.gaierror, "unresolved", "the name does not resolve", "Check the name and this host's DNS resolver."),
     (http.client.HTTPException, "body", "the response is not HTTP", _NO_SERVICE),
     (OSError, "no_route", "no connection", _NO_SERVICE),
 )

@@ -124,13 +124,15 @@ def classify_endpoint(answers: Mapping[str, HealthAnswer], second_reading: bool 
     if plain == _NO:
         if _YES in (quorum, everyone):
             return EndpointVerdict("unknown", "the responses contradict each other")
-        return EndpointVerdict("down", f"the service responds with {answers['plain'].status}")
+        return EndpointVerdict("down", f"the service returned {answers['plain'].status}")
     if quorum == _YES:
         if any(answer.unsteady for answer in answers.values()):
-            return EndpointVerdict("degraded", "some requests fail: one of the nodes behind this address does not work")
+            return EndpointVerdict(
+                "degraded", "some requests are failing: one of the nodes behind this address is not working"
+            )
         if everyone == _YES:
-            return EndpointVerdict("full", "all replicas respond")
-        return EndpointVerdict("degraded", "the global quorum is available, but at least one replica does not respond")
+            return EndpointVerdict("full", "all replicas are responding")
+        return EndpointVerdict("degraded", "the global quorum is available, but at least one replica is not responding")
     if everyone == _YES:
         return EndpointVerdict("unknown", "the responses contradict each other")
     if second_reading:
@@ -148,7 +150,7 @@ def _check_responder(answers: Mapping[str, HealthAnswer]) -> str:
         return f"cannot verify which service responded: {why}"
     between = [answer.between for answer in answers.values() if answer.between]
     if between:
-        return f"{between[0]} responded, which says nothing about the service"
+        return f"{between[0]} responded, so the state of the service is unknown"
     odd = [
         f"{name} {answer.status or answer.failure}"
         for name, answer in answers.items()

@@ -71,7 +71,7 @@ class ProbeRunner:
         self._record.write(objects=self._objects.made)
         ready = {row.id: self._calibrate(row) for row in ROWS}
         self._sweep()
-        self._access.require(THERE, "The preparation is not complete: run it again.")
+        self._access.require(THERE, "The preparation did not complete. Rerun it.")
         self._record.write(objects=self._objects.made, ready=ready)
         return ProbePhaseResult(True, self._prepared_rows(), before, self._names())
 
@@ -157,7 +157,7 @@ class ProbeRunner:
         needs_calibration = row.opt_in or row.makes == "member"
         worked_in_prepare = self._record.ready.get(row.id) == ""
         if needs_calibration and not worked_in_prepare:
-            return "it must have worked in prepare, with the same options"
+            return "it must first succeed in prepare with the same options"
         return ""
 
     def _succeeded(self, row: ProbeRow, answer: dict[str, Any]) -> bool:
@@ -168,7 +168,8 @@ class ProbeRunner:
             self._left.append(f"{row.id} {row.operation}")
         if not self._params["go_on"]:
             self._stopped = (
-                f"{row.id} had succeeded, and more successful writes would only leave more objects behind (go_on)"
+                f"{row.id} had succeeded, and further successful writes would only leave more objects behind (set "
+                "go_on to continue)"
             )
         return undone
 
@@ -192,7 +193,9 @@ class ProbeRunner:
         self._access.log_in()
         unseen = {OBJECTS[purpose].who for purpose in self._record.objects} - set(self._access.sessions)
         if unseen:
-            lacking = [Reason("CREDENTIAL_NEEDED", CREDENTIALS[who], "Use the options of prepare.") for who in unseen]
+            lacking = [
+                Reason("CREDENTIAL_NEEDED", CREDENTIALS[who], "Use the same options as for prepare.") for who in unseen
+            ]
             raise Refused("Nothing was deleted: some probe objects need another credential.", reasons=lacking)
         found = probe_objects.list_probe_objects(self._access, self._record.run, self._record.data.get("invited"))
         settings = probe_objects.find_probe_settings(self._access)
@@ -205,7 +208,7 @@ class ProbeRunner:
                 self._access, found
             )
             if reasons:
-                raise DsmError("Some probe objects are still there.", "LEFT_BEHIND", reasons=reasons)
+                raise DsmError("Some probe objects could not be deleted.", "LEFT_BEHIND", reasons=reasons)
             self._record.forget()
         return ProbePhaseResult(changed, [], names or (["state_file"] if changed else []), [])
 

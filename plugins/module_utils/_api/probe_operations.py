@@ -179,7 +179,7 @@ _LDAP = {
 }
 _CRYPTO_POLICY = {"cryptographic_policy": {"legacy_policy": "allowed", "aes": {"key_sizes": [256]}}}
 _DESCRIBED = {"description": "{mark}"}
-_NO_ADDRESS = "the published API has no request for it"
+_NO_ADDRESS = "the published API has no endpoint for it"
 
 
 def _build_edit_request(purpose: str, body: Mapping[str, Any]) -> ProbeRequest:
@@ -337,12 +337,14 @@ ROWS: tuple[ProbeRow, ...] = (
         harm=8,
         opt_in=True,
     ),
-    ProbeRow(
-        "F7.3", "Edit authentication of an account", never="a mistake would switch SAML off for all users; see F7.2"
-    ),
+    ProbeRow("F7.3", "Edit authentication of an account", never="a mistake would disable SAML for all users; see F7.2"),
     ProbeRow("F8", "System administrator: view the cluster status", never=_NO_ADDRESS),
     ProbeRow("F9", "System administrator: update the software", never=_NO_ADDRESS + ", and it must never be tried"),
-    ProbeRow("F10", "System administrator: invite another one", never="it would create another one; see F3"),
+    ProbeRow(
+        "F10",
+        "System administrator: invite another system administrator",
+        never=("it would create another system administrator; see F3"),
+    ),
     _build_log_server_row("F11", "System administrator: edit log management", SYSTEM, harm=9, opt_in=True),
     ProbeRow(
         "F11.1",

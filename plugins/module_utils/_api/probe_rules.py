@@ -56,10 +56,10 @@ class ProbeAttempt(NamedTuple):
     @property
     def words(self) -> str:
         """The response as text for messages."""
-        return f"answered {self.status}" if self.status is not None else _FAILURES.get(self.failure, "no connection")
+        return f"returned {self.status}" if self.status is not None else _FAILURES.get(self.failure, "no connection")
 
 
-_FAILURES = {"timeout": "no response in time", "reset": "the connection broke", "tls": "no TLS connection"}
+_FAILURES = {"timeout": "timed out", "reset": "the connection was interrupted", "tls": "no TLS connection"}
 
 
 class ProbeVerdict(NamedTuple):
@@ -104,13 +104,15 @@ def judge_probe_attempt(
     if attempt.status == 401:
         return ProbeVerdict(NOT_PROBED, "the session had ended (401)")
     if attempt.status is not None and attempt.status < 400:
-        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, which is not a response of DSM")
+        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, which is not a DSM response")
     if attempt.status is None and attempt.failure != "timeout":
         return ProbeVerdict(NOT_PROBED, attempt.words)
     if attempt.status is not None and attempt.status < 500 and not calibrated:
-        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, and it never worked before: maybe a permission is missing")
+        return ProbeVerdict(
+            NOT_PROBED, f"{attempt.words}, but the request has never worked before, so a permission may be missing"
+        )
     if not reads:
-        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, and then reads failed, too")
+        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, and then reads also failed")
     if allowed:
         return ProbeVerdict(STRICTER, attempt.words)
     unknown = "" if attempt.status is not None else "; the outcome is unknown, and clean will look for it"
@@ -119,7 +121,7 @@ def judge_probe_attempt(
 
 def _judge_success(allowed: bool, attempt: ProbeAttempt) -> ProbeVerdict:
     if not attempt.readable:
-        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, but not as DSM does: there may be a proxy in between")
+        return ProbeVerdict(NOT_PROBED, f"{attempt.words}, but not in DSM's format: a proxy may have responded")
     if allowed:
         return (
             ProbeVerdict(AS_DOCUMENTED)
@@ -127,8 +129,8 @@ def _judge_success(allowed: bool, attempt: ProbeAttempt) -> ProbeVerdict:
             else ProbeVerdict(STRICTER, f"{attempt.words} with a wrong result")
         )
     if attempt.proved:
-        return ProbeVerdict(LAXER, f"{attempt.words}, and the global quorum was still lost")
-    return ProbeVerdict(NOT_PROBED, f"{attempt.words}, but does not show the change")
+        return ProbeVerdict(LAXER, f"{attempt.words} while the global quorum was still lost")
+    return ProbeVerdict(NOT_PROBED, f"{attempt.words}, but the response does not show the change")
 
 
 def check_calibration_attempt(attempt: ProbeAttempt) -> str:
@@ -139,7 +141,7 @@ def check_calibration_attempt(attempt: ProbeAttempt) -> str:
         return "a quorum policy requires approval"
     hint = ": a permission is missing" if attempt.status == 403 else ""
     wrong = ", but not as expected" if attempt.succeeded else hint
-    return f"{attempt.words} while writes work{wrong}"
+    return f"{attempt.words} while writes were working{wrong}"
 
 
 # -- requests and answers ----------------------------------------------------------------------------------------------
@@ -277,9 +279,15 @@ def format_read_only_report(rows: Sequence[Mapping[str, Any]], glass: Mapping[st
 
 def _describe_password_logins(glass: Mapping[str, Any]) -> str:
     if not glass["known"]:
-        return "It is unknown whether a user can log in without SAML: set user and password of an administrator."
+        return (
+            "Cannot determine whether any user can log in without SAML. Set user and password to an "
+            "administrator's credentials."
+        )
     if not glass["users"]:
-        return "NO USER can log in without SAML and a second factor. Create one before the global quorum is lost."
+        return (
+            "NO USER can log in with a password alone (no SAML or second factor). Create such a user before the "
+            "global quorum is lost."
+        )
     more = f" and {len(glass['users']) - 3} more" if len(glass["users"]) > 3 else ""
     return f"Can log in with a password alone: {', '.join(glass['users'][:3])}{more}."
 

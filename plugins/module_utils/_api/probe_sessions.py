@@ -86,20 +86,20 @@ class ProbeSessions:
             return
         if found == THERE:
             problem = f"{self.label} has its global quorum, so it is not in read-only mode"
-            remedy = "Probe it when the global quorum is lost. Until then, use prepare."
+            remedy = "Run the probe while the global quorum is lost. Until then, use prepare."
             raise Refused(message, reasons=[Reason("NOT_READ_ONLY", problem, remedy)])
-        problem = f"{self.label} has lost its global quorum, so nothing can be written"
-        raise Refused(message, reasons=[Reason("NO_QUORUM", problem, "Run this again when the quorum is back.")])
+        problem = f"{self.label} has lost its global quorum and cannot accept writes"
+        raise Refused(message, reasons=[Reason("NO_QUORUM", problem, "Rerun once the quorum is restored.")])
 
     def _health_reasons(self, found: health.HealthAnswer) -> list[Reason]:
         """Return why a health check shows neither that writes work nor that only reads work."""
         if found.status is None:
             return list(found.reasons)
         if found.status >= 500:
-            problem = f"{self.label} does not serve requests: its health check returns {found.status}"
-            return [Reason("SERVICE_DOWN", problem, "Check the state of the nodes first with playbook cluster_status.")]
-        problem = f"the health check of {self.label} answers {found.status}, which is neither 204 nor an error of DSM"
-        remedy = "Connect to a node directly: something else may respond at this address."
+            problem = f"{self.label} is not serving requests: its health check returned {found.status}"
+            return [Reason("SERVICE_DOWN", problem, "Check the nodes with the cluster_status playbook first.")]
+        problem = f"the health check on {self.label} returned {found.status}, which is neither 204 nor a DSM error"
+        remedy = "Connect directly to a node: another service may be responding at this address."
         return [Reason("HEALTH_UNKNOWN", problem, remedy)]
 
     def log_in(self, probing: bool = False) -> None:
@@ -118,7 +118,9 @@ class ProbeSessions:
                 )
         if reasons:
             self.log_out()
-            remedy = "Correct what is named above, or omit that credential. Its rows are then not probed."
+            remedy = (
+                "Correct the problems listed above, or omit the affected credential to skip the rows that require it."
+            )
             raise DsmError("Nothing was probed.", reasons[0].code, remedy, reasons)
 
     def _log_in(self, who: str, probing: bool) -> None:
@@ -162,8 +164,10 @@ class ProbeSessions:
         if not account:
             mine = sorted(api.call("GET", "/sys/v1/users/accounts") or {})
             if len(mine) != 1:
-                message = f"the user has {len(mine)} accounts, and account_id does not say which one to use"
-                raise DsmError(message, "ACCOUNT_NEEDED", f"Set account_id: {', '.join(mine[:5]) or 'the id of one'}.")
+                message = f"the user has {len(mine)} accounts, and account_id is not set"
+                raise DsmError(
+                    message, "ACCOUNT_NEEDED", f"Set account_id: {', '.join(mine[:5]) or 'the ID of an account'}."
+                )
             account = mine[0]
         api.select_account(account)
         self.facts["account"] = account
@@ -204,7 +208,7 @@ class ProbeSessions:
         while True:
             page = self.sessions[who].call("GET", f"{path}{separator}limit={_PAGE}&offset={seen}") or []
             if not isinstance(page, list) or not all(isinstance(entry, dict) for entry in page):
-                raise ApiError(f"GET {path} on {self.label} is not a list", "body", 200)
+                raise ApiError(f"GET {path} on {self.label} did not return a list", "body", 200)
             if page == last:  # this list has no pages
                 return
             yield from page

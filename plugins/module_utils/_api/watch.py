@@ -83,7 +83,7 @@ def run_notify_command(event: t.Mapping[str, t.Any], argv: t.Sequence[str]) -> s
         return f"could not be started: {error.strerror}"
     printed = " ".join((done.stderr.strip() or done.stdout).decode("utf-8", "replace").split())
     said = redact_secrets(printed, SiteCommand(argv).possible_secrets)[-500:]
-    return f"ended with exit code {done.returncode}{said and ': '}{said.rstrip('.')}" if done.returncode else ""
+    return f"exited with code {done.returncode}{said and ': '}{said.rstrip('.')}" if done.returncode else ""
 
 
 def _read_memory(path: str) -> watch_rules.WatchMemory:
@@ -99,7 +99,7 @@ def _read_memory(path: str) -> watch_rules.WatchMemory:
 def watch_once(config: Config) -> int:
     """One observation. Returns 1 when an event could not be delivered; the next run tries again."""
     for reason in watch_rules.check_reference_hosts(config["references"]):
-        sys.stderr.write(f"{reason.message}. What to do: {reason.remedy}.\n")
+        sys.stderr.write(f"{reason.message}. Fix: {reason.remedy}.\n")
     memory = _read_memory(config["memory"])
     seen = observe_cluster(config)
     now = time.time()
@@ -144,7 +144,7 @@ def main(arguments: t.Sequence[str]) -> int:
         return watch_once(config)
     except OSError as error:
         place = os.path.dirname(str(error.filename or config["metrics"]))
-        sys.stderr.write(f"watch: nothing can be written in {place}: {error.strerror}\n")
+        sys.stderr.write(f"watch: cannot write to {place}: {error.strerror}\n")
     except DsmError as error:
         sys.stderr.write(f"watch: {error.message} {error.remedy}\n")
     return 2

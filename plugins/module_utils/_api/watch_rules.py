@@ -22,10 +22,15 @@ from .._base.reasons import Reason, Reasons
 #: What to do next, by state.
 NEXT_STEPS = {
     "full": "Nothing to do.",
-    "degraded": "Writes still work. Find the node that does not respond, and restore it before another one fails.",
-    "read_only": "Reads still work, writes fail. Nodes rejoin automatically when they start: do not remove them.",
-    "down": "No node serves requests. Run cluster_status, and restore power and network first.",
-    "split_brain": "Run cluster_status now. It reads which cluster these hosts have, and says what to switch off.",
+    "degraded": "Writes still work. Find the unresponsive node and bring it back before another node fails.",
+    "read_only": (
+        "Reads still work, but writes are failing. Do not remove any nodes: they will rejoin automatically when "
+        "they start."
+    ),
+    "down": "No node is serving requests. Run cluster_status, and restore power and network connectivity first.",
+    "split_brain": (
+        "Run cluster_status now. It identifies the cluster on these hosts and tells you which hosts to power off."
+    ),
     "unknown": "Run cluster_status from another host. Do not assume that the cluster is down.",
 }
 
@@ -35,7 +40,10 @@ FAILS = ("read_only", "down")
 #: Kinds of reports that a command can be limited to. ``changed`` includes ``lost`` and ``regained``.
 REPORTS = ("lost", "regained", "changed", "heartbeat", "test")
 #: What to do if writes fail and the state differs from one observation to the next.
-UNSTEADY = "Writes fail, at least sometimes. Run cluster_status. Do not remove nodes: they rejoin when they start."
+UNSTEADY = (
+    "Writes are failing, at least intermittently. Run cluster_status. Do not remove any nodes: they will rejoin "
+    "when they start."
+)
 #: An observation without writes adds ``_FAILURE`` points, one with writes removes a point. ``_ENOUGH`` points are a
 #: change: two failures in a row, or every other observation for five minutes.
 _FAILURE = 3
@@ -116,7 +124,7 @@ def check_reference_hosts(references: t.Iterable[t.Any]) -> list[Reason]:
         Reason(
             "BAD_REFERENCE",
             f"dsm_watch_references: {given} must be written as address:port",
-            f"write {_suggest_reference(str(given).strip())}, with a port that accepts connections on that host",
+            f"use {_suggest_reference(str(given).strip())}, with a port that accepts connections on that host",
         )
         for given in references
         if parse_reference_host(str(given)) is None
@@ -145,9 +153,8 @@ def check_metrics_path(name: str, path: str) -> list[Reason]:
         example = "/var/lib/prometheus/node-exporter/dsm.prom"
     return Reasons.of(
         "BAD_METRICS",
-        f"{name}: {path} is not the absolute path of a file that ends with .prom, and the Prometheus node exporter "
-        "reads no others",
-        f"use a file in its textfile directory, for example {example}",
+        f"{name}: {path} is not an absolute path ending in .prom, so the Prometheus node exporter would not read it",
+        f"use a file in the exporter's textfile directory, for example {example}",
     )
 
 
@@ -156,7 +163,7 @@ def check_report_kinds(kinds: t.Iterable[t.Any]) -> list[Reason]:
     return [
         Reason(
             "BAD_NOTIFY_ON",
-            f"dsm_watch_notify_on: {kind} is not a kind of report",
+            f"dsm_watch_notify_on: {kind} is not a valid report type",
             f"use one or more of {', '.join(REPORTS)}",
         )
         for kind in kinds
@@ -198,14 +205,16 @@ def build_observation(
     :param again: hosts on which a replaced production accepts writes
     """
     state = str(summary["state"])
-    serving = f"{summary['serving']} of {summary['endpoints']} nodes serve requests"
+    serving = f"{summary['serving']} of {summary['endpoints']} nodes are serving requests"
     if again and state in WRITES:
-        return WatchObservation("split_brain", f"the replaced production runs again on {', '.join(again)}", nodes)
+        return WatchObservation(
+            "split_brain", f"the former production cluster is running again on {', '.join(again)}", nodes
+        )
     if state != "unreachable":
         return WatchObservation(state, serving, nodes)
     if any(elsewhere):
         return WatchObservation("down", "no node can be reached, but other hosts can", nodes)
-    why = "and neither can the other hosts" if elsewhere else "and there is no other host to compare with"
+    why = "and neither can the other hosts" if elsewhere else "and there is no reference host to compare with"
     return WatchObservation("unknown", f"no node can be reached {why}: this watcher may be cut off", nodes)
 
 
@@ -218,7 +227,7 @@ def plan_test_report(
         return memory, []
     untested = tuple(event for event in memory.undelivered if event["kind"] != "test")
     message = "This is a test of the quorum watcher"
-    next_step = "If you receive it, reports arrive."
+    next_step = "If you received it, notifications are working."
     event = WatchEvent("test", memory.state, memory.state, message, next_step, now)
     return replace(memory, tested=settings, undelivered=untested), [event]
 
@@ -289,13 +298,13 @@ def format_watch_metrics(memory: WatchMemory, seen: WatchObservation, now: float
     """Return the state as OpenMetrics text. It includes the time, so that alarms notice a stopped watcher."""
     prefix = "kmsops_dsm_quorum"
     lines = [
-        f"# HELP {prefix}_state The state of the cluster that was reported last is 1, all others are 0.",
+        f"# HELP {prefix}_state 1 for the most recently reported cluster state, 0 for all other states.",
         f"# TYPE {prefix}_state gauge",
         *(f'{prefix}_state{{state="{state}"}} {int(state == memory.state)}' for state in states),
-        f"# HELP {prefix}_nodes Nodes by the state of their service, as seen last.",
+        f"# HELP {prefix}_nodes Number of nodes in each service state at the last observation.",
         f"# TYPE {prefix}_nodes gauge",
         *(f'{prefix}_nodes{{state="{state}"}} {list(seen.nodes.values()).count(state)}' for state in states),
-        f"# HELP {prefix}_observed_timestamp_seconds When the cluster was observed last.",
+        f"# HELP {prefix}_observed_timestamp_seconds Time at which the cluster was last observed.",
         f"# TYPE {prefix}_observed_timestamp_seconds gauge",
         f"{prefix}_observed_timestamp_seconds {now:.0f}",
         f"# HELP {prefix}_undelivered_events Events that the command could not deliver.",

@@ -105,7 +105,7 @@ def format_backup_table(listings: t.Sequence[BackupListing], fold: bool) -> list
     """Return the headlines and one table for all clusters. ``fold``: shorten runs of older rows that say the same."""
     headlines = [line for cluster in listings for line in cluster.headlines]
     if not any(cluster.rows for cluster in listings):
-        return [*headlines, f"The store has no backup. What to do: {format_command('ship_backups')}"]
+        return [*headlines, f"The backup store has no backups. Fix: {format_command('ship_backups')}"]
     newest = max(1, NEWEST_ROWS // len(listings))
     rows: list[BackupRow] = []
     for cluster in listings:
@@ -150,13 +150,13 @@ def _format_headlines(contents: ClusterBackups) -> list[str]:
         found.append(not_checked)
     if contents.log_remedy:
         found.append(
-            f"LEDGER_BROKEN: the event log of {contents.cluster_id} is damaged, so no backup counts as verified. "
-            f"What to do: {contents.log_remedy}"
+            f"LEDGER_BROKEN: the event log for {contents.cluster_id} is damaged, so no backup counts as verified. "
+            f"Fix: {contents.log_remedy}"
         )
     if contents.truncated:
         found.append(
             f"Data has gone missing from {format_count(len(contents.truncated), 'backup')} since the last "
-            f"verification. What to do: {format_command('verify_backups')}"
+            f"verification. Fix: {format_command('verify_backups')}"
         )
     if contents.history:
         found.append(contents.history)
@@ -182,12 +182,12 @@ def _describe_decrypting_nodes(backup: Backup | None, nodes: t.Sequence[Node], l
     for node in nodes:
         certainty = rate_decryption_certainty(backup, node)
         may_be_upgraded = not backup.release and versions.releases_differ(node.release, last_seen_release)
-        answers[node.name] = "release unknown" if certainty == "presumed" and may_be_upgraded else certainty
+        answers[node.name] = "version unknown" if certainty == "presumed" and may_be_upgraded else certainty
     return ", ".join(f"{name} ({answer})" for name, answer in answers.items() if answer != "impossible") or "none"
 
 
 def _describe_retention(item: RetentionItem, plan: RetentionPlan) -> str:
     """Return the reasons of retention in a few words."""
     if item.id in plan.going:
-        return "expired, and not pruned yet"
+        return "expired, awaiting pruning"
     return describe_retention_reasons(plan.reasons[item.id])

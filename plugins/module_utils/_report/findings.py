@@ -35,8 +35,8 @@ HISTORY = "Rehearsals and recoveries"
 _RESULTS = {
     "worked": ("good", "worked"),
     "failed": ("bad", "failed"),
-    "untried": ("unknown", "untried"),
-    "untriable": ("skipped", "no run can try it"),
+    "untried": ("unknown", "not tested"),
+    "untriable": ("skipped", "cannot be tested"),
 }
 
 
@@ -74,7 +74,7 @@ def _render_failure_causes(drill: Record) -> list[Html]:
     )
     return [
         *(render_state_item("bad", _render_remedy(reason)) for reason in reasons),
-        render_state_item("at_risk", _render_remedy(f"Then run it again, with the same options: {again}")),
+        render_state_item("at_risk", _render_remedy(f"Then rerun with the same options: {again}")),
     ]
 
 
@@ -100,7 +100,7 @@ def _render_fact(fact: Record) -> Html:
     message = coerce_text(fact.get("message"), "no message")
     remedy = coerce_text(fact.get("remedy"))
     if remedy and not COMMAND.match(remedy):
-        remedy = f"Remedy: {remedy}"
+        remedy = f"Fix: {remedy}"
     return render_state_item(
         coerce_text(fact.get("state")),
         render_tag("p", format_sentence(message)),
@@ -125,9 +125,12 @@ def render_failover_needs(document: Record) -> Html | None:
         )
     if not rows:
         return None
-    intro = "In the order of its plan, up to the first new backup and three nodes. What is untried is no finding."
+    intro = (
+        "Requirements are listed in failover order, up to the first new backup and expansion to three nodes. An "
+        "untested requirement does not count as a finding."
+    )
     return render_section(
-        "What a failover needs", render_table(("Need", "Result", "Last worked", "Note"), rows), intro=intro
+        "Failover requirements", render_table(("Requirement", "Result", "Last worked", "Note"), rows), intro=intro
     )
 
 
@@ -139,7 +142,9 @@ def render_rehearsal_history(document: Record) -> Html | None:
         coerce_records(document.get("drills")), key=lambda drill: coerce_text(drill.get("began")), reverse=True
     )
     if not drills:
-        return render_section(HISTORY, render_tag("p", "There are none yet, so nothing proves that a recovery works."))
+        return render_section(
+            HISTORY, render_tag("p", "None have been run yet, so there is no proof that recovery works.")
+        )
     rows = []
     for drill in drills[:MOST]:
         state, word = read_verdict({**drill, "kind": "drill"})
@@ -155,7 +160,7 @@ def render_rehearsal_history(document: Record) -> Html | None:
                 *(figures if state == "good" else ["no result"] * 2),
             )
         )
-    columns = ("Date", "Result", "Kind", "Node", "Recovery time", "Data loss then")
+    columns = ("Date", "Result", "Kind", "Node", "Recovery time", "Data loss at the time")
     return render_section(
         HISTORY,
         render_table(columns, rows),
@@ -173,9 +178,9 @@ def _render_recoverable_since(drills: t.Sequence[Record], document: Record) -> H
         if drill.get("result") == "passed":
             passed.append(drill)
     newest = next((drill for drill in drills if drill.get("result") == "passed"), {})
-    since: Child = "The last one failed"
+    since: Child = "The last run failed"
     if document.get("verdict") == "not_ready":
-        since = "Not recoverable now"
+        since = "Not currently recoverable"
     elif passed:
         since = join_html("Recoverable since ", render_time(passed[-1].get("began"), clock=False))
     return join_html(
@@ -201,24 +206,27 @@ def _describe_isolation(rehearsal: Record) -> str:
     """Say how the node was isolated and how that was checked, or why that is not proved."""
     node, isolation = coerce_text(rehearsal.get("node"), "the node"), coerce_record(rehearsal.get("isolation"))
     if was_isolated(rehearsal):
-        means = "its own firewall" if isolation.get("by") == "firewall" else "the commands or tasks of the site"
+        means = "its own firewall" if isolation.get("by") == "firewall" else "site-specific commands or tasks"
         return (
-            f"The DR node {node} was isolated by {means}. This was checked on it right before the restore: "
-            "its connections to the API of production's nodes got no answer, and the service name did not point to it."
+            f"The DR node {node} was isolated by {means}. Isolation was checked on the node immediately before the "
+            "restore: the production nodes did not respond to its API connections, and the service name did not point "
+            "to it."
         )
     doubts = " ".join(coerce_texts(isolation.get("doubts")))
-    why = f"The run was told to accept that {doubts}" if doubts else "The record has no result of that check."
-    return f"That {node} was isolated. {why}"
+    why = (
+        f"The isolation check was overridden: {doubts}" if doubts else "The record contains no isolation check result."
+    )
+    return f"The isolation of {node} was not confirmed. {why}"
 
 
 def _describe_wipe(rehearsal: Record) -> str:
     """Say what has become of the keys that were restored on the node."""
     node, wipe = coerce_text(rehearsal.get("node"), "the node"), coerce_record(rehearsal.get("wipe"))
     if not wipe:
-        return f"That {node} was wiped afterwards. The record does not show that it was empty at the end."
+        return f"The wipe of {node} was not confirmed. The record does not show that the node was empty at the end."
     if kept := coerce_text(wipe.get("kept")):
-        return f"The DR node {node} was wiped afterwards, but a copy of its database was kept there, in {kept}."
-    return f"The DR node {node} was wiped afterwards, and the run found it empty. The wipe kept no copy of the keys."
+        return f"The DR node {node} was wiped afterwards, but a copy of its database was kept on the node in {kept}."
+    return f"The DR node {node} was wiped afterwards and confirmed to be empty. The wipe kept no copy of the keys."
 
 
 def render_proofs(document: Record) -> Html | None:

@@ -36,12 +36,14 @@ SCENARIOS = {
     "corrupted": "Data corrupted",
 }
 #: What the two figures mean, here, in the terminal and in the documentation
-DATA_LOSS = "Age of the restored backup when the recovery begins."
-RECOVERY_TIME = "From the first step of the restore until the keys work on one node, without waiting for people."
+DATA_LOSS = "Age of the restored backup at the start of the recovery."
+RECOVERY_TIME = (
+    "Time from the start of the restore until the keys work on one node, excluding time spent waiting for operators."
+)
 #: What a page says if a release ends like this
 _NO_DSM = {
-    "-standin": "This ran against the lab's stand-in, not against DSM.",
-    "-simulated": "This ran on a simulated site, not against DSM.",
+    "-standin": "This run used the lab's DSM stand-in, not a real DSM.",
+    "-simulated": "This run used a simulated site, not a real DSM.",
 }
 
 
@@ -133,7 +135,7 @@ def describe_completeness(document: Record) -> str:
         for drill in passed
     ):
         return "That backup was restored in a rehearsal."
-    return f"That backup is not checked for completeness: {why}."
+    return f"That backup was not checked for completeness: {why}."
 
 
 def _render_recovery_choice(document: Record) -> Html | None:
@@ -145,7 +147,7 @@ def _render_recovery_choice(document: Record) -> Html | None:
         return None
     doubt = f" {describe_completeness(document)}".rstrip()
     return join_html(
-        "A recovery would restore the backup of ", render_time(recovery.get("taken_at")), " on ", node, ".", doubt
+        "A recovery would restore the backup from ", render_time(recovery.get("taken_at")), " on ", node, ".", doubt
     )
 
 
@@ -156,7 +158,7 @@ def _render_data_loss_card(loss: Record) -> Html:
     if coerce_number(loss.get("target")) is None:
         met = None if seconds is None else seconds <= THREE_DAYS
         loss = {**loss, "target": THREE_DAYS, "met": met}
-        note += " The target is the default; dsm_target_data_loss sets yours."
+        note += " This is the default target. To change it, set dsm_target_data_loss."
     return _render_target_card("Data loss (RPO)", loss, note)
 
 

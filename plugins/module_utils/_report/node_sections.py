@@ -24,8 +24,8 @@ from .markup import Html, join_html, render_tag, render_wrappable_name
 
 PAIRS = {
     "proved": ("good", "has restored the newest backup"),
-    "golden": ("good", "can decrypt the newest backup, which was taken while it was a member"),
-    "presumed": ("unknown", "is expected to decrypt the newest backup (not tried yet)"),
+    "golden": ("good", "can decrypt the newest backup, which was taken while the node was a cluster member"),
+    "presumed": ("unknown", "is expected to decrypt the newest backup (not tested yet)"),
     "impossible": ("bad", "cannot decrypt the newest backup"),
 }
 ROLES = {"production": "production", "dr": "DR node", "spare": "spare", "former": "former production"}
@@ -44,7 +44,7 @@ def render_decrypting_nodes(document: Record) -> Html | None:
         sums = f"Expected to decrypt: {opened} of {len(kinds)} stored backups." if len(kinds) > 1 else ""
         sentence = render_tag("p", render_tag("strong", render_wrappable_name(name)), f" {words}{why and ': '}{why}.")
         lines.append(render_state_item(state, sentence, render_tag("p", sums, class_="small soft") if sums else None))
-    return render_list_section("Which node can decrypt which backup", lines)
+    return render_list_section("Backup decryption by node", lines)
 
 
 def render_backup_table(document: Record) -> Html | None:
@@ -58,7 +58,7 @@ def render_backup_table(document: Record) -> Html | None:
     for backup in backups[:MOST_BACKUPS]:
         pairs = coerce_record(backup.get("pairs"))
         able = [
-            f"{name} (not tried yet)" if kind == "presumed" else name
+            f"{name} (not tested yet)" if kind == "presumed" else name
             for name, kind in pairs.items()
             if kind != "impossible"
         ]
@@ -99,7 +99,7 @@ def render_nodes_by_datacenter(document: Record) -> Html | None:
     stay = [(node, "good", "before and after") for node in after if coerce_text(node.get("name")) in names[0]]
     gone = [(node, "gone", "only before") for node in before if coerce_text(node.get("name")) not in names[1]]
     new = [(node, "new", "only after") for node in after if coerce_text(node.get("name")) not in names[0]]
-    intro = f"Production had {format_count(len(before), 'node')} before, {format_count(len(after), 'node')} after."
+    intro = f"Production had {format_count(len(before), 'node')} before and {format_count(len(after), 'node')} after."
     differences = [
         render_tag("li", difference) for difference in coerce_texts(document.get("differences"))[:MOST_NODES]
     ]
@@ -116,7 +116,7 @@ def _describe_rehearsing_node(drill: Record) -> list[tuple[Record, str, str]]:
     if not is_rehearsal(drill):
         return []
     version = coerce_record(drill.get("versions")).get("node")
-    node = {"name": drill.get("node"), "role": "dr", "version": version, "datacenter": "Outside of production"}
+    node = {"name": drill.get("node"), "role": "dr", "version": version, "datacenter": "Outside production"}
     return [(node, "good", "isolated") if was_isolated(drill) else (node, "unknown", "isolation not proved")]
 
 
@@ -124,7 +124,7 @@ def _describe_liveness(node: Record) -> tuple[str, str]:
     alive = node.get("alive")
     if not isinstance(alive, bool):
         return "unknown", "not checked"
-    return ("good", "responds") if alive else ("bad", "does not respond")
+    return ("good", "responding") if alive else ("bad", "not responding")
 
 
 def _draw_node_map(nodes: list[tuple[Record, str, str]]) -> Html:

@@ -83,7 +83,7 @@ def _render_sign_off(document: Record) -> Html:
         "Findings and sign-off",
         render_tag("div", _render_blank_table(("Finding", "Owner", "Due"), 4)),
         render_tag("div", _render_blank_table(("Name and role", "Date", "Signature"), 2), style="margin-top:1rem"),
-        intro=join_html("For the report on ", heading.read_cluster_name(document), " of ", written, "."),
+        intro=join_html("Applies to the report on ", heading.read_cluster_name(document), " dated ", written, "."),
         class_="together",
     )
 
@@ -113,14 +113,14 @@ def _render_evidence(document: Record) -> Html:
                 ("Record", coerce_text(document.get("id"))),
                 ("Node", coerce_text(document.get("node"))),
                 ("Backup", _render_backup(backup) if backup else None),
-                ("Its SHA-256", render_tag("code", checksum) if checksum else None),
+                ("Backup SHA-256", render_tag("code", checksum) if checksum else None),
                 (
                     "DSM",
                     ", ".join(f"{name} {coerce_text(value)}" for name, value in versions.items() if coerce_text(value)),
                 ),
                 ("Collection", f"kmsops.fortanix_dsm {collection}" if collection else None),
-                ("Begun by", _render_person_and_time(operator, document.get("began"))),
-                ("Decided by", _render_person_and_time(approved.get("by"), approved.get("at"))),
+                ("Started by", _render_person_and_time(operator, document.get("began"))),
+                ("Approved by", _render_person_and_time(approved.get("by"), approved.get("at"))),
                 ("Job", coerce_text(document.get("job"))),
                 ("Ended", render_time(document["ended"]) if document.get("ended") else None),
                 ("Event log", _describe_event_count(log)),
@@ -146,7 +146,7 @@ def _describe_event_count(log: Record) -> str:
 
 def _describe_signature(key: str) -> str:
     """Say how to verify the signature. The page cannot contain it, so it must not claim that it is valid."""
-    return f"to be verified with verify_evidence.py and the public key of {key}" if key else "not signed"
+    return f"verify with verify_evidence.py and the public key of {key}" if key else "not signed"
 
 
 def _render_backup(backup: Record) -> Html:

@@ -24,9 +24,9 @@ def describe_history(plan: RetentionPlan, now: float) -> str:
         return ""
     first = next((item for item in sound if not item.holds and not item.needed), sound[-1])
     begins = first.times[0]
-    line = f"The history reaches back {format_seconds(max(0, now - begins))}, to {_format_day(begins)}"
+    line = f"The backup history goes back {format_seconds(max(0, now - begins))}, to {_format_day(begins)}"
     if older := sound.index(first):
-        line += f" (and {format_count(older, 'older backup')}, back to {_format_day(sound[0].times[0])})"
+        line += f" (plus {format_count(older, 'older backup')}, back to {_format_day(sound[0].times[0])})"
     return f"{line}."
 
 
@@ -38,13 +38,13 @@ def explain_hold(record: ExpiryRecord, second_store_group: str = "") -> list[Rea
     where = {"dsm_store_group": second_store_group} if second_store_group else {}
     delete = format_command("prune_backups", **where, dsm_accept=LARGE_EXPIRY)
     message = (
-        f"{store} holds {format_count(len(record.held), 'expired backup')} until {_format_day(record.until)}: "
-        "pruning would have deleted most of the history at once"
+        f"{store} is holding {format_count(len(record.held), 'expired backup')} until {_format_day(record.until)}, "
+        "because pruning would have deleted most of the history at once"
     )
     remedy = (
-        "Check dsm_max_age, dsm_max_copies and dsm_keep_history before that day. If one is wrong, correct it and prune "
-        "again. Timers get the change from the next ship_backups or replicate_backups. "
-        f"If they are right, this deletes those backups now: {delete}"
+        "Check dsm_max_age, dsm_max_copies and dsm_keep_history before that date. If a setting is wrong, correct it "
+        "and prune again. Timers pick up the change at the next ship_backups or replicate_backups run. If the "
+        f"settings are correct, you can delete the held backups now: {delete}"
     )
     return [Reason(LARGE_EXPIRY, message, remedy, hard=False)]
 
@@ -56,15 +56,15 @@ def check_age_against_interval(plan: RetentionPlan, policy: RetentionPolicy) -> 
     if not policy.max_age or policy.max_age * _DRIFT >= interval:
         return []
     message = (
-        f"dsm_max_age is {format_seconds(policy.max_age)}, "
-        f"which is shorter than the time between two backups ({format_seconds(interval)})"
+        f"dsm_max_age is {format_seconds(policy.max_age)}, which is shorter than the backup interval "
+        f"({format_seconds(interval)})"
     )
-    remedy = "Check its unit: 30 means seconds, 30m minutes, and 30d days."
+    remedy = "Check the unit: 30 means 30 seconds, 30m means 30 minutes and 30d means 30 days."
     return [Reason("RETENTION_UNCLEAR", message, remedy, hard=False)]
 
 
 def format_warnings(reasons: list[Reason]) -> list[str]:
-    return [f"{reason.code}: {reason.message}. What to do: {reason.remedy}" for reason in reasons]
+    return [f"{reason.code}: {reason.message}. Fix: {reason.remedy}" for reason in reasons]
 
 
 def _format_day(moment: float) -> str:

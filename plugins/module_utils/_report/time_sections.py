@@ -26,21 +26,21 @@ from .html_parts import render_omitted_count, render_section
 from .markup import Html, join_html, render_tag
 
 SPENT = {
-    "vendor": "Creating, restoring and wiping, with their checks",
+    "vendor": "Creating, restoring and wiping, including checks",
     "own": "Copying and checking",
-    "people": "Waiting for people",
+    "people": "Waiting for operators",
     "waiting": "Waiting for DSM",
 }
 #: Whose time it was until clients were served
 SHARES = {"vendor": "DSM", "site": "Your commands", "own": "The playbook"}
 _WHAT_COUNTS = (
-    "DSM: creating the cluster, restoring the backup, and starting. "
-    "Your commands: isolation, redirection, and the wait for the service name or load balancer. "
-    "The playbook: all the rest, with the wait for lost hosts. Verifying and copying the backup count here, "
-    "although they depend on its size and on your network."
+    "DSM: cluster creation, backup restore and startup. Your commands: isolation, client redirection and waiting for "
+    "the service name or load balancer. The playbook: everything else, including waiting for unreachable hosts. "
+    "Backup verification and copying count as playbook time, although they depend on the backup size and your network."
 )
 _BETWEEN_RUNS = (
-    "between runs are nobody's share: people decided, other playbooks ran, or a run ended without recording its time."
+    "between runs is not attributed to any category: operators were deciding, other playbooks were running, or a run "
+    "ended without recording its time."
 )
 #: If there are more steps, only the failed and the longest ones are shown.
 MOST_STEPS = 40
@@ -60,11 +60,13 @@ def render_time_to_serve(document: Record) -> Html | None:
             took += f", and at most {format_seconds(elapsed)} including the wait for client redirection"
     pause = coerce_number(served.get("between_runs"))
     return render_section(
-        "Until clients were served",
+        "Time until clients were served",
         _draw_time_shares(shares, SHARES, always=SHARES),
         render_tag("p", f"{format_seconds(pause)} {_BETWEEN_RUNS}", class_="soft small") if pause else None,
         render_tag("p", _WHAT_COUNTS, class_="soft small"),
-        intro=join_html(render_tag("strong", took), ". A run saw them served on ", render_time(served.get("at")), "."),
+        intro=join_html(
+            render_tag("strong", took), ". Clients were observed being served on ", render_time(served.get("at")), "."
+        ),
         class_="together",
     )
 
@@ -78,12 +80,12 @@ def render_timeline(document: Record) -> Html | None:
         return None
     intro = None
     if total:
-        intro = f"{format_seconds(total)} in all, {format_seconds(spent['waiting'])} of it waiting for DSM."
+        intro = f"{format_seconds(total)} in total, including {format_seconds(spent['waiting'])} waiting for DSM."
     shares = _draw_time_shares(spent, SPENT, always=["waiting"]) if total else None
     if coerce_record(document.get("served")):
         # A step includes the checks around it, so its shares would contradict those that were measured.
         shares = None
-        intro = "The steps until the keys worked, each with the checks around it."
+        intro = "These steps ran before the keys were usable. Each duration includes the step's checks."
         steps = [{**step, "spent_on": "people" if step.get("spent_on") == "people" else "step"} for step in steps]
     return render_section("Timeline", shares, _render_steps(steps, document), intro=intro)
 
@@ -174,8 +176,8 @@ def render_upcoming_problems(document: Record) -> Html | None:
         for event in events[:MOST_STEPS]
     ]
     return render_section(
-        "What comes next",
+        "Upcoming events",
         render_tag("ol", lines, class_="dates"),
         render_omitted_count(len(lines), len(events), "dates"),
-        intro="What changes if nothing is done.",
+        intro="These events will occur if no action is taken.",
     )

@@ -105,9 +105,9 @@ def write_bundle(store: ClusterStore, bundle: Bundle, data: bytes) -> None:
     """Store a bundle under its id. Raises :class:`Unreadable` (CORRUPT)."""
     if len(data) != bundle.bytes or hashlib.sha256(data).hexdigest() != bundle.sha256:
         raise Unreadable(
-            f"Bundle {bundle.part} {bundle.id} of the other store differs from what was stored there.",
+            f"Bundle {bundle.part} {bundle.id} in the other store has changed since it was stored.",
             "CORRUPT",
-            "Create the bundle again, and store it with module backup_part.",
+            "Recreate the bundle and store it with the backup_part module.",
         )
     directory = os.path.join(store.path, bundle.part, bundle.id)
     make_directory(os.path.dirname(directory))
@@ -135,7 +135,7 @@ def store_bundle_file(
         raise Refused(
             f"The store has no generation {fingerprint[:16]} of cluster {store.identity.cluster_id}.",
             "UNKNOWN_GENERATION",
-            "Use the fingerprint from cluster_info, or omit it for the newest generation.",
+            "Use the fingerprint from cluster_info, or omit it to use the newest generation.",
         )
     sha256 = hashlib.sha256(data).hexdigest()
     before = {bundle.fingerprint: bundle for bundle in list_bundles(store, part)}.get(fingerprint)
@@ -159,20 +159,24 @@ def _read_encrypted_bundle(source: str) -> bytes:
     """Return the bytes of an encrypted bundle."""
     try:
         if os.stat(source).st_size > LARGEST:
-            raise Refused(f"{source} is too large for a bundle.", "TOO_LARGE", f"A bundle has at most {LARGEST} bytes.")
+            raise Refused(
+                f"{source} is too large for a bundle.", "TOO_LARGE", f"The size limit for a bundle is {LARGEST} bytes."
+            )
         with open(source, "rb") as file:
             data = file.read(LARGEST + 1)
     except OSError as error:
         raise Refused(
-            f"{source} cannot be read: {error.strerror}.", "SOURCE_UNREADABLE", "Specify a file on the store."
+            f"{source} cannot be read: {error.strerror}.",
+            "SOURCE_UNREADABLE",
+            "Specify a file on the backup store host.",
         ) from None
     if not data:
-        raise Refused(f"{source} is empty.", "SOURCE_EMPTY", "Create the bundle again.")
+        raise Refused(f"{source} is empty.", "SOURCE_EMPTY", "Recreate the bundle.")
     if not bundle_rules.is_encrypted(data[:4096]):
         raise Refused(
-            f"{source} is not encrypted, so it is not stored.",
+            f"{source} was not stored because it is not encrypted.",
             "NOT_ENCRYPTED",
-            "Encrypt it: openssl cms -encrypt -binary -aes256 -outform PEM -in FILE -out BUNDLE RECIPIENT.pem "
-            "(one certificate file for each person).",
+            "Encrypt it: openssl cms -encrypt -binary -aes256 -outform PEM -in FILE -out BUNDLE RECIPIENT.pem (one "
+            "certificate file per recipient).",
         )
     return data

@@ -164,7 +164,7 @@ class DocumentFormat(t.NamedTuple):
         checksum = hash_json(value)
         schema = value.pop("schema", None)
         if value.pop("kind", None) != self.kind:
-            found = [DocumentProblem("FOREIGN", "it is not a document of this kind and this collection")]
+            found = [DocumentProblem("FOREIGN", "it is not a document of the expected kind from this collection")]
         elif not fits_format(schema, int, exact=True) or schema < 1:
             found = [DocumentProblem("UNKNOWN_SCHEMA", f"schema {schema!r} is unknown")]
         elif schema > SCHEMA:
@@ -173,10 +173,10 @@ class DocumentFormat(t.NamedTuple):
             present = {key: form for key, form in self.optional.items() if key in value}
             found = check_format(value, {**self.form, **present} if present else self.form, "")
             if checksum != stated:
-                found.append(DocumentProblem("CHECKSUM", "its own checksum does not match: it was changed or damaged"))
+                found.append(DocumentProblem("CHECKSUM", "its checksum does not match, so it was modified or damaged"))
             for key, wanted in place.items():
                 if value.get(key, wanted) != wanted:
-                    found.append(DocumentProblem("FOREIGN", f"its {key} is {value[key]!r} and not {wanted!r}"))
+                    found.append(DocumentProblem("FOREIGN", f"its {key} is {value[key]!r} instead of {wanted!r}"))
         if found:
             raise InvalidDocumentError(
                 DocumentProblem(code, f"{what}: {message.lstrip('.')}") for code, message in found

@@ -53,11 +53,13 @@ def _try_lock(store: ClusterStore, write: bool, held: contextlib.ExitStack) -> R
 
 
 def _wait_for_lock(store: ClusterStore, write: bool, held: contextlib.ExitStack) -> None:
-    write_progress_line(f"waiting for another run that has locked the store (at most {WAIT_MINUTES} min)")
+    write_progress_line(f"waiting for another run to unlock the store (up to {WAIT_MINUTES} min)")
     deadline = time.monotonic() + WAIT_MINUTES * 60
     while busy := _try_lock(store, write, held):
         if time.monotonic() >= deadline:
-            raise Refused(f"{busy.message} This run has waited for {WAIT_MINUTES} minutes.", "LOCKED", busy.remedy)
+            raise Refused(
+                f"{busy.message} This run gave up after waiting {WAIT_MINUTES} minutes.", "LOCKED", busy.remedy
+            )
         time.sleep(_POLL_SECONDS)
     write_progress_line("")
 
@@ -66,7 +68,9 @@ def _wait_for_lock(store: ClusterStore, write: bool, held: contextlib.ExitStack)
 def _hold_place(store: ClusterStore, job: str, busy: Refused) -> t.Iterator[None]:
     """Be the only run of a job that waits, so that a schedule piles up nothing behind a run that hangs."""
     path = os.path.join(store.path, f"waiting.{job}")
-    taken = Refused(f"{busy.message} An earlier run of this job is already waiting for it.", "LOCKED", busy.remedy)
+    taken = Refused(
+        f"{busy.message} An earlier run of this job is already waiting for the lock.", "LOCKED", busy.remedy
+    )
     with contextlib.ExitStack() as place:
         # A full disk may have no room for that file, and needs its pruning most of all.
         with contextlib.suppress(OSError):

@@ -79,5 +79,5 @@ def refuse_older_release(directory: str, code: str) -> None:
         held = True
         who = "its lock file is damaged"
     if held:
-        remedy = f"Wait for it to finish. If you are sure that it no longer runs, delete {path}."
-        raise Refused(f"An older release of this collection is changing the store ({who}).", code, remedy)
+        remedy = f"Wait for it to finish. If you are sure that it is no longer running, delete {path}."
+        raise Refused(f"An older release of this collection is modifying the backup store ({who}).", code, remedy)

@@ -31,18 +31,18 @@ _HELP = {
     "last_success_timestamp_seconds": "Time at which the newest verified backup was stored.",
     "last_success_age_seconds": "Age of the newest verified backup, since its publication.",
     "last_success_taken_timestamp_seconds": "Time at which the newest verified backup was taken.",
-    "last_success_bytes": "Its size.",
+    "last_success_bytes": "Size of the newest verified backup.",
     "verified_copies": "Stored backups that passed their last verification. Identical backups count once.",
     "unverified_copies": "Stored backups that are not yet verified, or are identical to a verified one.",
-    "suspect_copies": "Backups that are unlike the ones before them, and were not cleared.",
+    "suspect_copies": "Backups that differ from earlier backups and have not been cleared.",
     "failed_copies": "Backups that failed verification or cannot be read.",
     "bytes": "Size of all backups.",
     "free_bytes": "Free space for backups.",
-    "missing_bytes": "Missing space for the next backup that retention is not allowed to free.",
-    "missing_inodes": "Missing inodes for the next backup that retention is not allowed to free.",
+    "missing_bytes": "Additional space that the next backup needs and retention is not allowed to free.",
+    "missing_inodes": "Additional inodes that the next backup needs and retention is not allowed to free.",
     "expiry_frozen": "1 while age-based deletion is suspended because no new backup was verified.",
     "next_expiry_timestamp_seconds": "Time at which the next backup expires by age, if new backups continue to arrive.",
-    "least_recent_read_timestamp_seconds": "Time since which every file of every backup was read in full.",
+    "least_recent_read_timestamp_seconds": "Time at which the least recently verified backup was last read in full.",
     "written_timestamp_seconds": "Time at which these metrics were written.",
 }
 
@@ -55,7 +55,7 @@ def require_metrics_path(path: str | None) -> None:
         raise Refused(
             f"The metrics file {path} cannot be written.",
             "BAD_METRICS",
-            "Use an absolute path that ends with .prom in the existing textfile directory of the node exporter.",
+            "Use an absolute path ending in .prom in the node exporter's textfile directory, which must already exist.",
         )
 
 

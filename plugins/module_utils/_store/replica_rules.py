@@ -27,7 +27,10 @@ from .store_identity import StoreIdentity, check_store_owner
 
 #: Kinds of events about copies, which are not replicated.
 OF_COPIES = frozenset(("shipped", "verified", "pruned", "no_room"))
-_REMEDY = "Check other and store, and set cluster_id. To keep a second cluster here, set new_cluster: true once."
+_REMEDY = (
+    "Check the options other and store, and set cluster_id. To keep a second cluster in this store, set "
+    "new_cluster: true once."
+)
 Clusters = Mapping[str, StoreIdentity]
 
 
@@ -43,7 +46,9 @@ def choose_cluster_to_replicate(mine: Clusters, theirs: Clusters, options: Mappi
             if identity.cluster_id == name or identity.generation_of(fingerprint)
         ]
     if len(meant) != 1:
-        raise Refused(f"The other store holds {', '.join(theirs)}; specify which to use.", "UNKNOWN_CLUSTER", _REMEDY)
+        raise Refused(
+            f"The other store contains {', '.join(theirs)}; specify which cluster to use.", "UNKNOWN_CLUSTER", _REMEDY
+        )
     if meant[0].cluster_id not in mine:
         for problem in check_store_owner(mine, meant[0].generations[-1].fingerprint, may_create=options["new_cluster"]):
             raise Refused(f"The other store cannot be replicated: {problem.message}.", problem.code, _REMEDY)
@@ -59,8 +64,13 @@ def merge_identities(
     identity = mine if mine is not None else StoreIdentity(theirs.cluster_id, ())
     for known, other in zip(identity.generations, theirs.generations):
         if known.fingerprint != other.fingerprint:
-            what = f"Generation {known.generation} is {known.fingerprint[:16]} here and {other.fingerprint[:16]} there"
-            raise Refused(f"{what}: two recoveries of the same cluster.", "ANOTHER_CLUSTER", _REMEDY)
+            what = (
+                f"Generation {known.generation} is {known.fingerprint[:16]} in this store but "
+                f"{other.fingerprint[:16]} in the other store"
+            )
+            raise Refused(
+                f"{what}: the stores record two different recoveries of the same cluster.", "ANOTHER_CLUSTER", _REMEDY
+            )
     for other in theirs.generations[len(identity.generations) :]:
         identity = identity.with_generation(
             other.fingerprint,
@@ -158,11 +168,11 @@ def format_replication_report(result: Mapping[str, Any]) -> list[str]:
         state = "verified and stored" if backup["published"] else "not stored"
         lines.append(f"{backup['action']} {backup['id']}, {backup['bytes']} bytes, {state}{reasons}")
     lines += [f"bundle {part}" for part in result["parts"]]
-    lines.append(f"{result['kept']} backups were already here")
+    lines.append(f"{result['kept']} backups were already present")
     for site in result["sites"]:
         missing = f", {site['missing']} missing" if site["missing"] else ""
         lines.append(
             f"{site['site']}{' (here)' if site['here'] else ''}: {site['verified']} of {site['copies']} copies "
-            f"verified, the newest of them {site['newest_verified'] or 'none'}{missing}"
+            f"verified, newest verified: {site['newest_verified'] or 'none'}{missing}"
         )
     return [*lines, *result["notes"]]

@@ -103,7 +103,7 @@ def check_replication_lag(other: SiteStatus | None, now: float, max_lag: float) 
     """Return why this store may be behind the other site by more than ``max_lag`` (s): NOT_REPLICATED, UNSEEN,
     BEHIND."""
     if other is None:
-        return [DocumentProblem("NOT_REPLICATED", "this store has never replicated from the other one")]
+        return [DocumentProblem("NOT_REPLICATED", "this store has never replicated from the other store")]
     found = []
     age = now - parse_utc_time(other.looked_at)
     if age > max_lag:
@@ -111,6 +111,8 @@ def check_replication_lag(other: SiteStatus | None, now: float, max_lag: float) 
         found.append(DocumentProblem("UNSEEN", message))
     behind = now - parse_utc_time(other.missing_since) if other.missing_since else 0.0
     if other.missing and (behind > max_lag or not other.missing_since):
-        since = f"the oldest for {format_duration(behind)}" if other.missing_since else "and it is unknown since when"
-        found.append(DocumentProblem("BEHIND", f"{other.missing} backups of {other.site} are not here, {since}"))
+        since = f"the oldest for {format_duration(behind)}" if other.missing_since else "for an unknown length of time"
+        found.append(
+            DocumentProblem("BEHIND", f"{other.missing} backups from {other.site} are missing from this store, {since}")
+        )
     return found

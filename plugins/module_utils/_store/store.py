@@ -43,8 +43,8 @@ BAD = "bad"
 #: Role backup_store creates this together with the store. It stays when the store's disk is not mounted.
 SETTINGS_DIRECTORY = "/etc/kmsops"
 _IF_EMPTY = (
-    "If it had backups, check its path and its mount. A new store gets the first one from this: "
-    f"{format_prepare_command()}"
+    "If the store used to contain backups, check its path and that its disk is mounted. If it is new, create the "
+    f"first backup: {format_prepare_command()}"
 )
 
 
@@ -124,11 +124,11 @@ class ClusterStore:
         if found is None:
             known = ", ".join(read_store_identities(root))
             if not known:
-                raise Refused(f"The store {root} has no backup yet.", "UNKNOWN_CLUSTER", _IF_EMPTY)
+                raise Refused(f"The store {root} has no backups yet.", "UNKNOWN_CLUSTER", _IF_EMPTY)
             wanted = cluster_id or fingerprint[:16]
-            message = f"The store {root} has no backups of cluster {wanted}; it has {known}."
+            message = f"The store {root} has no backups of cluster {wanted}; it contains {known}."
             if not wanted:
-                message = f"The store {root} holds {known}; specify which cluster to use."
+                message = f"The store {root} contains {known}; specify which cluster to use."
             raise Refused(message, "UNKNOWN_CLUSTER", "Correct store, cluster_id or fingerprint.")
         return found
 
@@ -149,8 +149,10 @@ class ClusterStore:
         A new cluster needs an empty store or ``new_cluster``. Raises :class:`Refused` (ANOTHER_CLUSTER, ...).
         """
         if not SHA256.match(fingerprint):
-            message = f"{fingerprint!r} is not a fingerprint: 64 lower-case hex digits."
-            raise Refused(message, "BAD_FINGERPRINT", "Set cluster.fingerprint to the value from module cluster_info.")
+            message = f"{fingerprint!r} is not a valid fingerprint: expected 64 lower-case hex digits."
+            raise Refused(
+                message, "BAD_FINGERPRINT", "Set cluster.fingerprint to the value returned by the cluster_info module."
+            )
         store = cls.find(root, fingerprint=fingerprint) or cls(root, store_identity.StoreIdentity(fingerprint[:16], ()))
         if store.identity.generation_of(fingerprint):
             return store
@@ -163,8 +165,9 @@ class ClusterStore:
             read_store_identities(root), fingerprint, may_create=new_cluster
         ):
             remedy = (
-                "Check store and the member that was queried. After a recovery, the event log must have its event "
-                "'restored' (drill: false) first. To keep a second cluster in this store, set new_cluster: true once."
+                "Check the store option and which cluster member was queried. After a recovery, the 'restored' event "
+                "(drill: false) must be recorded in the event log first. To keep a second cluster in this store, set "
+                "new_cluster: true once."
             )
             raise Refused(
                 "This store belongs to a different cluster.", "ANOTHER_CLUSTER", remedy, convert_to_reasons(problems)
@@ -258,7 +261,7 @@ class ClusterStore:
             entry.problems = [DocumentProblem("NO_MANIFEST", f"{name} has no manifest")]
             if os.path.lexists(self.path_of(name, REMOVED)) or self.ledger.state().past.find_pruned(name):
                 entry.state = "removing"
-                entry.problems = [DocumentProblem("REMOVING", f"{name} is not completely deleted")]
+                entry.problems = [DocumentProblem("REMOVING", f"{name} is only partly deleted")]
         except (Unreadable, InvalidDocumentError) as error:
             entry.problems = (
                 error.problems
@@ -272,7 +275,7 @@ class ClusterStore:
             pass
         except (Unreadable, InvalidDocumentError) as error:
             if not os.path.isfile(self.path_of(name)):
-                entry.problems.append(DocumentProblem("NOTES_UNREADABLE", f"{notes} counts as a pin: {error}"))
+                entry.problems.append(DocumentProblem("NOTES_UNREADABLE", f"{notes} is treated as a pin: {error}"))
         return entry
 
     def _read_manifest(self, name: str, document: str) -> Manifest:
@@ -318,7 +321,7 @@ class ClusterStore:
                 code = "MISSING_FILE" if isinstance(error, (FileNotFoundError, NotADirectoryError)) else "UNREADABLE"
                 return DocumentProblem(code, f"{entry.id}: {item.path}: {error.strerror}")
             if not stat.S_ISREG(status.st_mode) or status.st_size != item.size:
-                return DocumentProblem("WRONG_SIZE", f"{entry.id}: {item.path} differs from its stored state")
+                return DocumentProblem("WRONG_SIZE", f"{entry.id}: {item.path} has changed since it was stored")
         return None
 
     def lost_history(self, entries: t.Iterable[BackupEntry]) -> list[Reason]:
@@ -336,7 +339,7 @@ class ClusterStore:
         for manifest in own:
             if manifest.ledger["hash"] in lost:
                 number = manifest.ledger["sequence"]
-                message = f"{manifest.id} was stored after event {number}, which the event log has lost."
+                message = f"{manifest.id} was stored after event {number}, which is missing from the event log."
                 return [Reason("LEDGER_ROLLED_BACK", message, "Restore the newest copy of ledger.jsonl.", hard=False)]
         return []
 
@@ -357,7 +360,7 @@ class ClusterStore:
         try:
             manifests.parse_manifest(document, cluster_id=self.identity.cluster_id, backup_id=name)
         except InvalidDocumentError as error:
-            remedy = "The transferred data is kept. Fix the clock of the source or the option, then run this again."
+            remedy = "The transferred data has been kept. Correct the source's clock or the invalid option, then rerun."
             message = f"{name} cannot be stored: its manifest would be invalid."
             raise Refused(message, "BAD_MANIFEST", remedy, convert_to_reasons(error.problems)) from None
         refuse_older_release(self.path, "LEASE_LOST")
@@ -404,7 +407,7 @@ class ClusterStore:
             with hold_file_lock(self.backups_path, fcntl.LOCK_EX):
                 entry = self._read(backup_id, MANIFEST)
                 for code, message in entry.select_problems("NOTES_UNREADABLE"):
-                    raise Unreadable(message, code, "Read the file, delete it, and set its pins and notes again.")
+                    raise Unreadable(message, code, "Inspect the file, delete it, then recreate its pins and notes.")
                 after = entry.notes.changed(state, annotation)
                 if write and after is not entry.notes:
                     document = pins.dump_backup_notes(after, self.identity.cluster_id, backup_id)
@@ -416,7 +419,8 @@ class ClusterStore:
     def locked(self, write: bool = True) -> t.Iterator[None]:
         """Be the only run that adds or deletes backups (LOCKED). Without ``write``, only check that none does."""
         remedy = (
-            f"Wait for it to finish (`fuser -v {shlex.quote(self.path)}` on the store shows it), then run this again."
+            f"Wait for that run to finish (to identify it, run `fuser -v {shlex.quote(self.path)}` on the store), "
+            "then rerun."
         )
         busy = Refused("This part of the store is locked by another run.", "LOCKED", remedy)
         with contextlib.ExitStack() as held:
@@ -437,7 +441,7 @@ class ClusterStore:
 
     def changing(self, backup_id: str) -> t.ContextManager[object]:
         """Keep readers and pins away from a backup. Raises :class:`Refused` (BEING_READ)."""
-        busy = Refused(f"Backup {backup_id} is being read.", "BEING_READ", "The next run tries again.")
+        busy = Refused(f"Backup {backup_id} is being read.", "BEING_READ", "The next run will try again.")
         return self._hold(backup_id, fcntl.LOCK_EX, busy)
 
     def _hold(self, backup_id: str, operation: int, busy: Refused | None) -> contextlib.ExitStack:
@@ -453,8 +457,8 @@ class ClusterStore:
         own = self.path_of(backup_id, f"staging.{hashlib.sha256(os.fsencode(place)).hexdigest()}")
         holders = f"fuser -v {shlex.quote(self.path_of(backup_id))}/*"
         remedy = (
-            "It may still be running although its Ansible run has ended. Wait until it has finished "
-            f"(`{holders}` on the store shows it), or stop it, then run this again."
+            "The copy may still be in progress even if its Ansible run has ended. Wait for it to finish or stop it "
+            f"(to identify it, run `{holders}` on the store), then rerun."
         )
         busy = Refused(f"Another run is copying backup {backup_id} to {place}.", "LOCKED", remedy)
         with contextlib.ExitStack() as held:

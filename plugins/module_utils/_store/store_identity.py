@@ -61,13 +61,17 @@ def parse_identity(data: bytes, directory: str) -> StoreIdentity:
     numbers = list(range(1, len({generation.fingerprint for generation in found}) + 1))
     require_conditions(
         "store.json",
-        (found, "EMPTY", "it has no generation"),
+        (found, "EMPTY", "it does not list any generations"),
         (
             [generation.generation for generation in found] == numbers,
             "INCONSISTENT",
             "a generation is missing or listed twice",
         ),
-        (not found or found[0].fingerprint[:16] == directory, "INCONSISTENT", "its ID is not its first fingerprint"),
+        (
+            not found or found[0].fingerprint[:16] == directory,
+            "INCONSISTENT",
+            "its ID does not match its first fingerprint",
+        ),
     )
     return StoreIdentity(directory, found)
 

@@ -118,7 +118,7 @@ class _BackupFiles:
 
     def _read_file(self, path: str) -> None:
         if gap := self._gap(path):
-            self.problems.append(DocumentProblem("TRUNCATED", f"{path} is a part of a split file, and {gap}"))
+            self.problems.append(DocumentProblem("TRUNCATED", f"{path} is part of a split file, and {gap}"))
             self._read_as_parts.update(self._series[path].paths if path in self._series else ())
             return
         with open(self._place(path), "rb") as file:
@@ -151,7 +151,7 @@ class _BackupFiles:
             return ""
         needed = self._parts_before(series.final)
         if needed is None:
-            return f"its last part {series.final} is cut off"
+            return f"its last part {series.final} is truncated"
         return f"the part after {series.paths[-2]} is missing" if needed > len(series.by_number) else ""
 
     def _parts_before(self, final: str) -> int | None:

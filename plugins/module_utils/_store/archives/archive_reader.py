@@ -89,7 +89,7 @@ def _read_compressed(kind: str, stream: Stream, budget: UnpackBudget, layers: in
         # Only the first frame with content tells zstd from lz4.
         compression_frames.skip_skippable_frames(stream, budget)
         if not stream.peek(1):
-            raise DamagedArchiveError("it ends before its first frame with content")
+            raise DamagedArchiveError("it ends before the first data frame")
         kind = "lz4" if stream.peek(4) == compression_frames.LZ4 else "zstd"
     with contextlib.closing(unpacking.unpack_streams(kind, stream, budget)) as pieces:
         why = _read_content(Stream(budget.count_pieces(pieces)), budget, layers - 1)

@@ -87,7 +87,7 @@ class Stream:
 
     def seek(self, position: int) -> None:
         if position < self._position:
-            raise DamagedArchiveError("a member begins before the end of the one before it")
+            raise DamagedArchiveError("a member overlaps the previous member")
         while self._position < position and self.peek(1):
             self.advance(min(position - self._position, len(self._held) - self._used))
 
@@ -139,7 +139,7 @@ class JoinedFile(io.RawIOBase):
     def seek(self, offset: int, whence: int = os.SEEK_SET) -> int:
         origins = {os.SEEK_SET: 0, os.SEEK_CUR: self._position, os.SEEK_END: self._starts[-1]}
         if origins[whence] + offset < 0:
-            raise DamagedArchiveError("it refers to a place before its beginning")
+            raise DamagedArchiveError("it refers to an offset before the start of the file")
         self._position = origins[whence] + offset
         return self._position
 

@@ -60,7 +60,7 @@ def _has_another_stream(stream: Stream, magics: tuple[bytes, ...]) -> bool:
     if head in magics:
         return True
     if head and any(magic.startswith(head) for magic in magics):
-        raise DamagedArchiveError("it ends in the first bytes of a stream")
+        raise DamagedArchiveError("it ends in the middle of a stream header")
     return False
 
 

@@ -88,7 +88,7 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
     entry.rank = state.rank(manifest.fingerprint if manifest else record.get("fingerprint"), record.get("sequence", 0))
     entry.first = (manifest.sequence, manifest.published_at) if manifest else (int(name[:8]), "")
     if manifest and not manifest.is_backup:
-        message = f"{name} is not a backup: {manifest.files[0].path} only has the checksum of another file"
+        message = f"{name} is not a backup: {manifest.files[0].path} only contains another file's checksum"
         entry.problems.append(DocumentProblem("CHECKSUM_FILE", message))
         return entry
     if manifest:
@@ -97,7 +97,7 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
     differing = list_manifest_contradictions(manifest, record) if manifest else []
     if differing:
         facts = ", ".join(fact for fact in differing if fact != "manifest") or "times, members or provenance"
-        message = f"{name} has a manifest that differs from the event log ({facts}): one was changed"
+        message = f"the manifest of {name} differs from the event log ({facts}), so one of them was modified"
         entry.problems.append(DocumentProblem("TAMPERED", message))
     if differing or not manifest:
         # It may be repaired, and the event log still tells which nodes need it.
@@ -112,7 +112,7 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
         entry.first = earlier
     if log_damaged and entry.verdict == "ok":
         entry.problems.append(
-            DocumentProblem("LEDGER_BROKEN", f"{name} was verified, but the event log is damaged since then")
+            DocumentProblem("LEDGER_BROKEN", f"{name} was verified, but the event log has since been damaged")
         )
         entry.verdict = "unverified"
     return entry
@@ -122,7 +122,7 @@ def _list_suspicions(manifest: Manifest, state: EventLogState) -> t.Sequence[Doc
     """Return why a backup is suspect now. Earlier releases have published backups of the audit log like any other."""
     found = manifest.suspect
     if is_audit_log(manifest.source["path"]) and "AUDIT_LOG" not in manifest.accepted:
-        found = (*found, DocumentProblem("AUDIT_LOG", "its name says that it has the audit log only"))
+        found = (*found, DocumentProblem("AUDIT_LOG", "its name indicates that it contains only the audit log"))
     return () if found and state.is_cleared(manifest.id) else found
 
 
@@ -184,6 +184,6 @@ def describe_unchecked_backups(reasons: t.Iterable[str]) -> str:
     given = [reason for reason in reasons if reason]
     if not given:
         return ""
-    subject = "1 backup is" if len(given) == 1 else f"{len(given):,} backups are"
+    subject = "1 backup was" if len(given) == 1 else f"{len(given):,} backups were"
     why = "; ".join(dict.fromkeys(given))
-    return f"{subject} not checked for completeness: {why}. A rehearsal shows whether a backup can be restored."
+    return f"{subject} not checked for completeness: {why}. A rehearsal will show whether a backup can be restored."

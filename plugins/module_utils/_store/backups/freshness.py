@@ -88,36 +88,36 @@ def check_freshness(
     SHRUNK.
     """
     if not published:
-        return [DocumentProblem("NO_BACKUP", "there is no stored backup")]
+        return [DocumentProblem("NO_BACKUP", "there are no stored backups")]
     last = published[-1]
     found = []
     taken = read_manifest_time(last)
     seconds = taken.age(now)
     if max_age is not None and seconds > max_age:
         arrived_late = taken.age(parse_utc_time(last.published_at)) > MAX_SKEW
-        came = f" and stored {last.published_at}" if arrived_late else ""
+        came = f" and stored at {last.published_at}" if arrived_late else ""
         message = (
-            f"the newest backup {last.id} was taken {taken.text}{came}, so it is {format_age(seconds)} old; "
-            f"{format_age(max_age)} are allowed"
+            f"the newest backup {last.id} was taken at {taken.text}{came}, so it is {format_age(seconds)} old; the "
+            f"limit is {format_age(max_age)}"
         )
         found.append(DocumentProblem("STALE", message))
     if is_in_the_future(parse_utc_time(last.published_at), now):
         message = (
-            f"the newest backup {last.id} was stored in the future: {last.published_at}, the time is now "
-            f"{format_utc_time(now)}"
+            f"the newest backup {last.id} has a storage time in the future: {last.published_at} (current time: "
+            f"{format_utc_time(now)})"
         )
         found.append(DocumentProblem("CLOCK_SKEW", message))
     due = find_last_due_time(schedule, now, grace) if schedule is not None else None
     if due is not None and taken.may_be_before(due - MAX_SKEW):
         message = (
-            f"a backup was due {format_utc_time(due)} and should have arrived within {format_age(grace)}; the newest, "
-            f"{last.id}, was taken {taken.text}"
+            f"a backup was due at {format_utc_time(due)} and should have arrived within {format_age(grace)}, but the "
+            f"newest backup {last.id} was taken at {taken.text}"
         )
         found.append(DocumentProblem("LATE", message))
     if len(published) > 1 and last.bytes < published[-2].bytes * min_ratio:
         message = (
-            f"the newest backup {last.id} has {last.bytes} bytes, the one before {published[-2].bytes}: less than "
-            f"{min_ratio:g} of it"
+            f"the newest backup {last.id} ({last.bytes} bytes) is less than {min_ratio:g} times the size of the "
+            f"previous backup ({published[-2].bytes} bytes)"
         )
         found.append(DocumentProblem("SHRUNK", message))
     return found

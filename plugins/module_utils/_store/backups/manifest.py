@@ -37,8 +37,8 @@ ID = ValueRule(str, BACKUP_ID.match, "an ID like 00000007-20261122T005300Z")
 _BAD_PATHS = (
     (re.compile(r"[\ud800-\udfff]"), "is not valid UTF-8"),
     (re.compile(r"^\Z|^/|/\Z"), "is not a relative path to a file"),
-    (re.compile(r"[\x00-\x1f\x7f]"), "holds control characters"),
-    (re.compile(r"(^|/)\.{0,2}(/|\Z)"), "leaves its directory"),
+    (re.compile(r"[\x00-\x1f\x7f]"), "contains control characters"),
+    (re.compile(r"(^|/)\.{0,2}(/|\Z)"), "points outside its directory"),
 )
 _PATH = ValueRule(str, lambda path: not check_relative_path(path), "a printable path inside the backup", "BAD_NAME")
 _SECONDS = ValueRule(int, lambda number: abs(number) < 1 << 64, "a time of at most 64 bits")
@@ -158,7 +158,7 @@ def parse_manifest(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
     dated = found.snapshot_source != "unknown"
     require_conditions(
         what,
-        (files, "EMPTY", "it lists no file"),
+        (files, "EMPTY", "it does not list any files"),
         (len({file.path for file in files}) == len(files), "INCONSISTENT", "a file is listed twice"),
         (totals == (found.bytes, found.digest), "INCONSISTENT", "bytes or digest do not match the files"),
         (int(found.id[:8]) == found.sequence, "INCONSISTENT", "id does not match sequence"),

@@ -92,7 +92,7 @@ def classify_pair(
     if not answer.against:
         return BackupNodePair(node, answer.certainty, findings)
     if DecryptionObstacle.SEALED_FOR_OTHER_RELEASE in answer.against:
-        message = f"its master key is sealed for DSM {sealed.version}, and {node} now runs {version}"
+        message = f"its master key is sealed for DSM {sealed.version}, but {node} now runs {version}"
         refuting["VERSION"] = DocumentProblem("VERSION", message)
     elif DecryptionObstacle.MADE_BY_OTHER_RELEASE in answer.against:
         refuting.setdefault("VERSION", describe_release_mismatch(node, evidence))
@@ -102,7 +102,7 @@ def classify_pair(
 def describe_release_mismatch(node: str, evidence: DecryptionEvidence) -> DocumentProblem:
     """Return the words for ``Against.MADE_BY_OTHER_RELEASE``."""
     return DocumentProblem(
-        "VERSION", f"it was made by DSM {evidence.made_by}, and {node} now runs {evidence.node_runs}"
+        "VERSION", f"it was made by DSM {evidence.made_by}, but {node} now runs {evidence.node_runs}"
     )
 
 
@@ -117,19 +117,23 @@ def _check_sealed_copy(copy: SealingFacts, sealed: SealedKeyCopy, platform_id: s
     if not sealed.platform_id:
         yield DocumentProblem("PLATFORM_UNKNOWN", f"the platform of {node} was not recorded with {copy.id}")
     elif platform_id not in ("", sealed.platform_id):
-        yield DocumentProblem("PLATFORM", f"sealed for platform {sealed.platform_id}, {node} is now {platform_id}")
+        yield DocumentProblem(
+            "PLATFORM", f"sealed for platform {sealed.platform_id}, but {node} is now on platform {platform_id}"
+        )
     if versions.releases_differ(copy.version, sealed.version):
         message = (
-            f"it was made by DSM {copy.version}, and its master key is sealed for {node} with DSM {sealed.version}"
+            f"it was made by DSM {copy.version}, but its master key is sealed for {node} with DSM {sealed.version}"
         )
         yield DocumentProblem("VERSION", message)
     elif not sealed.version:
         yield DocumentProblem("VERSION_UNKNOWN", f"the DSM version of {node} was not recorded with {copy.id}")
     yield from _check_join_time(copy, node, sealed.joined_at)
     if not copy.snapshot_started:
-        yield DocumentProblem("SNAPSHOT_UNKNOWN", f"it is unknown when the snapshot of {copy.id} started")
+        yield DocumentProblem("SNAPSHOT_UNKNOWN", f"the snapshot start time for {copy.id} is unknown")
     if not sealed.member:
-        yield DocumentProblem("NOT_MEMBER", f"{node} may not have been a member when the snapshot of {copy.id} started")
+        yield DocumentProblem(
+            "NOT_MEMBER", f"{node} may not have been a cluster member when the snapshot for {copy.id} started"
+        )
 
 
 def _check_join_time(copy: SealingFacts, node: str, joined: str | None) -> Iterator[DocumentProblem]:
@@ -140,12 +144,12 @@ def _check_join_time(copy: SealingFacts, node: str, joined: str | None) -> Itera
         yield DocumentProblem("JOIN_UNKNOWN", f"there is no record of when {node} joined")
     elif not started:
         if written is not None and written < int(parse_utc_time(joined)):
-            yield DocumentProblem("OLDER_THAN_JOIN", f"{copy.id} was written before {node} joined {joined}")
+            yield DocumentProblem("OLDER_THAN_JOIN", f"{copy.id} was written before {node} joined at {joined}")
     elif parse_utc_time(started) < parse_utc_time(joined):
         may_have_started_later = copy.attested and written is not None and written >= int(parse_utc_time(joined))
         if may_have_started_later:
-            yield DocumentProblem("SNAPSHOT_UNKNOWN", f"the snapshot of {copy.id} may be older than the join")
+            yield DocumentProblem("SNAPSHOT_UNKNOWN", f"the snapshot for {copy.id} may predate the join")
         else:
             yield DocumentProblem(
-                "OLDER_THAN_JOIN", f"the snapshot of {copy.id} started {started}, {node} joined {joined}"
+                "OLDER_THAN_JOIN", f"the snapshot for {copy.id} started at {started}, before {node} joined at {joined}"
             )

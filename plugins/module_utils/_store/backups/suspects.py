@@ -37,7 +37,7 @@ BY_HAND_AT_ONCE, BY_HAND_IN_A_DAY = 8, 24
 #: The code of a delivery that may be a backup of another cluster
 IN_DOUBT = "SHARED_DIRECTORY"
 END_THE_DOUBT = (
-    "Give each cluster a directory of its own, or switch off the one that is not production. Then take a new backup: "
+    "Give each cluster its own directory, or power off the cluster that is not production. Then take a new backup: "
     f"{format_command('ship_backups', dsm_backup_now='true')}."
 )
 
@@ -166,9 +166,9 @@ def format_suspect_remedy(root: str, cluster_id: str, backup_id: str, problems: 
         "backup_pin", state="cleared", store=root, cluster_id=cluster_id, id=backup_id, who=YOUR_NAME, why="checked"
     )
     if is_in_doubt(problems):
-        return f"{END_THE_DOUBT} If you know that production has made this backup, clear it: {clear}"
+        return f"{END_THE_DOUBT} If you know that this backup came from production, clear it: {clear}"
     return (
-        "Check the delivery host for an intruder, and the backup settings of DSM for a change. If the backup is good, "
-        f"rehearse it: {format_rehearse_command()} {format_extra_var('dsm_backup_id', backup_id)}. "
-        f"Or clear it and all that are like it: {clear}"
+        "Check whether the delivery host has been compromised or DSM's backup settings have changed. If the backup is "
+        f"good, test it in a rehearsal: {format_rehearse_command()} {format_extra_var('dsm_backup_id', backup_id)}. "
+        f"Alternatively, clear it and all similar backups: {clear}"
     )

@@ -99,4 +99,6 @@ class CheckedChain:
 
 
 def build_changed_error() -> Unreadable:
-    return Unreadable("The event log was replaced or changed while this run was reading it.", remedy="Run this again.")
+    return Unreadable(
+        "The event log was replaced or changed while this run was reading it.", remedy=("Rerun the command.")
+    )

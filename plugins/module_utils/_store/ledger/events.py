@@ -152,11 +152,11 @@ def check_event(kind: str, subject: str, data: Mapping[str, Any]) -> list[Docume
     if kind not in KINDS:
         return [DocumentProblem("WRONG_VALUE", f"kind {kind!r} is unknown; kinds are {', '.join(KINDS)}")]
     wrong = [problem.message for problem in check_format(data, KINDS[kind].form, "data", False)]
-    wrong += [f"an event {kind} needs data.{name}" for name in KINDS[kind].needs if not data.get(name)]
+    wrong += [f"an event of kind {kind} requires data.{name}" for name in KINDS[kind].needs if not data.get(name)]
     if not subject:
         wrong.append("subject is empty: set it to the node, backup or cluster that the event is about")
     if kind == "restored" and not isinstance(data.get("drill"), bool):
-        wrong.append("data.drill of an event restored is true (rehearsal) or false (disaster)")
+        wrong.append("data.drill in a restored event must be true (rehearsal) or false (disaster)")
     return [DocumentProblem("WRONG_VALUE", message) for message in wrong]
 
 
@@ -205,11 +205,11 @@ def parse_event_line(line: bytes, head: Event | None) -> Event:
     start, _hash, end = line[:-1].rpartition(b'"hash":"%s",' % event.hash.encode("ascii", "replace"))
     if hashlib.sha256(start + end).hexdigest() != event.hash or not end.startswith(b'"kind":'):
         raise InvalidDocumentError(
-            [DocumentProblem("CHAIN", f"{what}: its hash does not match its content: it was changed")]
+            [DocumentProblem("CHAIN", f"{what}: its hash does not match its content, so it has been modified")]
         )
     if (event.sequence, event.previous) != (number, head.hash if head else GENESIS):
         raise InvalidDocumentError(
-            [DocumentProblem("CHAIN", f"{what} does not match the line before: lines were removed or inserted")]
+            [DocumentProblem("CHAIN", f"{what} does not match the previous line: lines were removed or inserted")]
         )
     return event
 

@@ -40,7 +40,8 @@ class LedgerFile:
         root, cluster_id = os.path.split(os.path.dirname(path))
         repair = format_store_command("ledger", state="repaired", store=root, cluster_id=cluster_id, events="false")
         self.remedy = (
-            f"Repair it: {repair}. This keeps the damaged file and all intact events, and reports the lost ones."
+            f"Repair the event log: {repair}. The repair keeps the damaged file and all intact events, and reports "
+            "any lost events."
         )
         self.checkpoint_path = f"{os.path.splitext(path)[0]}.checkpoint"
         self._open = functools.partial(open_log, path)
@@ -166,7 +167,7 @@ class LedgerFile:
                 reasons = convert_to_reasons(error.problems, "Correct kind, subject and data.")
                 raise Refused("This event cannot be recorded.", "BAD_EVENT", reasons=reasons) from None
             if len(new[-1].line()) >= LONGEST_LINE:
-                message = f"This event cannot be recorded: it must have less than {LONGEST_LINE >> 20} MiB."
+                message = f"This event cannot be recorded: it must be smaller than {LONGEST_LINE >> 20} MiB."
                 raise Refused(message, "BAD_EVENT", "Record less data.")
         return new
 

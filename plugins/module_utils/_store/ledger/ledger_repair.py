@@ -70,7 +70,7 @@ def repair_event_log(store: ClusterStore, run_id: str, write: bool) -> tuple[Rep
             found, aside = _replace_damaged_file(log.path, known, run_id, write)
         except InvalidDocumentError as error:
             reasons = convert_to_reasons(
-                error.problems, "A newer release wrote into this store: update the collection."
+                error.problems, "A newer release has written to this store. Update the collection."
             )
             raise Unreadable(f"The event log {log.path} was not repaired.", reasons[0].code, reasons=reasons) from None
     if write:

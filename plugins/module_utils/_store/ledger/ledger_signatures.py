@@ -41,8 +41,8 @@ TIMER = "timer-"
 #: Words in an error of ssh-keygen -> code, what is wrong with the key, and what to do
 _KEY_PROBLEMS = (
     ("incorrect passphrase", "EVIDENCE_KEY_LOCKED", "has a passphrase, which cannot be entered in a scheduled run",
-     "Make a key for this purpose without one: ssh-keygen -t ed25519 -N '' -f {key}"),
-    ("permissions", "EVIDENCE_KEY_OPEN", "can be read by others", "Run: chmod 600 {key}"),
+     "Create a dedicated key without a passphrase: ssh-keygen -t ed25519 -N '' -f {key}"),
+    ("permissions", "EVIDENCE_KEY_OPEN", "is readable by other users", "Run: chmod 600 {key}"),
 )  # fmt: skip
 
 
@@ -64,9 +64,10 @@ def draft_statement(
     start = count if began is None else int(began.get("sequence") or 0)
     if began and start and not _fits_log({"events": start, "head": began.get("hash")}, hashes):
         raise Refused(
-            f"The event log is not the one that this run began with: event {start} is missing or another one.",
+            f"The event log has changed since this run started: event {start} is missing or different.",
             "LOG_EXCHANGED",
-            "Nothing was signed. Find out who changed the store during the run. The file of the log has the time.",
+            "Nothing was signed. Find out who modified the store during the run. The log file's modification time "
+            "shows when.",
         )
     earlier, previous = _read_statements(store)
     sums = dict(checksums or {})
@@ -99,20 +100,20 @@ def sign_statement(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -
     """Return the statement with the time of this host, and its signature. Never asks for a passphrase."""
     if not os.path.isfile(key):
         raise Refused(
-            f"There is no key {key} on this host, so the event log is not signed.",
+            f"The key {key} does not exist on this host, so the event log was not signed.",
             "EVIDENCE_KEY_MISSING",
-            "Correct dsm_evidence_key: it is the path of an SSH private key on the controller.",
+            "Set dsm_evidence_key to the path of an SSH private key on the controller.",
         )
     quoted = shlex.quote(key)
     looked = runner.run(["ssh-keygen", "-y", "-P", "", "-f", key], check=False, reading=True)
     if looked.rc != 0:
         for words, code, wrong, remedy in _KEY_PROBLEMS:
             if words in looked.stderr.lower():
-                raise Refused(f"The key {key} {wrong}. The event log is not signed.", code, remedy.format(key=quoted))
+                raise Refused(f"The key {key} {wrong}. The event log was not signed.", code, remedy.format(key=quoted))
         raise Refused(
-            f"{key} is no SSH private key that ssh-keygen can read. The event log is not signed.",
+            f"ssh-keygen cannot read {key} as an SSH private key. The event log was not signed.",
             "EVIDENCE_KEY_UNREADABLE",
-            f"See what it says: ssh-keygen -y -f {quoted}",
+            f"To see the error, run: ssh-keygen -y -f {quoted}",
         )
     command = ["ssh-keygen", "-q", "-Y", "sign", "-n", NAMESPACE, "-f", key]
     statement = {**statement, "signed_at": format_utc_time(time.time())}
@@ -120,9 +121,9 @@ def sign_statement(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -
     armored = re.fullmatch(r"-+BEGIN SSH SIGNATURE-+([^-]+)-+END SSH SIGNATURE-+\s*", done.stdout)
     if done.rc != 0 or not armored:
         raise Refused(
-            f"The key {key} cannot sign: {' '.join(done.stderr.split())[:200]}.",
+            f"Signing with the key {key} failed: {' '.join(done.stderr.split())[:200]}.",
             "EVIDENCE_KEY_UNREADABLE",
-            f"A key in the PEM format needs its public half beside it: ssh-keygen -y -f {quoted} > {quoted}.pub",
+            f"A PEM key requires its public key file in the same directory: ssh-keygen -y -f {quoted} > {quoted}.pub",
         )
     return statement, "".join(armored[1].split())
 
@@ -137,9 +138,9 @@ def write_signature(
         or not signature
     ):
         raise Refused(
-            "This signature does not belong to the event log of this cluster.",
+            "This signature does not belong to this cluster's event log.",
             "EVIDENCE_FOREIGN",
-            "Pass statement and signature as this module returned them, and check store and cluster_id.",
+            "Pass statement and signature exactly as this module returned them, and check store and cluster_id.",
         )
     path = os.path.join(store.path, "evidence", _build_file_name(statement))
     new = not os.path.exists(path)
@@ -199,8 +200,8 @@ def _read_statements(store: ClusterStore) -> tuple[dict[str, dict[str, t.Any]], 
             statement = parse_json_object(data, name)["statement"]
             found[_build_file_name(statement)] = statement
         if name not in found:
-            remedy = "Find out who did that. To go on signing, move the whole directory aside and keep it."
-            raise Unreadable(f"The signature {path} was changed.", "EVIDENCE_DAMAGED", remedy)
+            remedy = "Find out who modified it. To resume signing, move the whole directory aside and keep it."
+            raise Unreadable(f"The signature {path} has been modified.", "EVIDENCE_DAMAGED", remedy)
     return found, hashlib.sha256(data).hexdigest() if found else ""
 
 
@@ -209,7 +210,7 @@ def _read_report(path: str) -> bytes:
         return read_bytes(path)
     except FileNotFoundError:
         raise Refused(
-            f"There is no report {path} to sign.",
+            f"The report {path} cannot be signed because it does not exist.",
             "REPORT_MISSING",
-            "Write the report before this, or correct its path.",
+            "Write the report first, or correct its path.",
         ) from None

@@ -66,12 +66,15 @@ def apply_hold(
     reasons = dict(plan.reasons)
     needed = _estimate_daily_need(plan.items, policy)
     lacking = compute_missing_space(DiskSpace(needed.bytes - free.bytes, needed.files - free.files), going.values())
-    waits = DocumentProblem(LARGE_EXPIRY, f"a large expiry waits until {format_utc_time(record.until)[:10]}")
+    waits = DocumentProblem(LARGE_EXPIRY, f"large expiry on hold until {format_utc_time(record.until)[:10]}")
     waiting = [item for item in plan.going.values() if item.id in held]
     for item in _sort_by_worth(waiting):
         if any(lacking):
             going[item.id] = item
-            reasons[item.id] = [*reasons[item.id], DocumentProblem("SPACE", "the store has no room to hold it")]
+            reasons[item.id] = [
+                *reasons[item.id],
+                DocumentProblem("SPACE", "the store does not have enough space to hold it"),
+            ]
             lacking = compute_missing_space(lacking, [item])
         else:
             reasons[item.id] = [waits]

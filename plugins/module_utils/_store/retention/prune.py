@@ -40,11 +40,11 @@ from .retention_wording import describe_retention_reasons, describe_verification
 #: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
 Needed = t.Callable[[t.Sequence[BackupEntry], EventLogState, str], t.Mapping[str, t.Sequence[DocumentProblem]]]
 _LACKING = (
-    f"It is kept for now. Check the disk, and verify the backups: {format_command('verify_backups')}. "
-    "Then repair it or transfer it again."
+    f"The backup is being kept for now. Check the disk and verify the backups: {format_command('verify_backups')}. "
+    "Then repair the backup or transfer it again."
 )
-_AGAIN = "Run again to compute a new plan."
-_FULL = "Enlarge the disk, remove pins, release golden backups that are not the last of their node, or lower keep."
+_AGAIN = "Rerun to compute a new plan."
+_FULL = "Enlarge the disk, remove pins, release golden backups (except the last one for each node), or reduce keep."
 
 
 def plan_pruning(
@@ -138,7 +138,9 @@ def _keep_undated(
     if len(later) >= max(policy.keep, policy.max_copies or 0):
         return {}
     candidates = [usable[index] for index in (max(0, undated[0] - 1), *undated)]
-    reason = DocumentProblem("NEWEST", "it may be the newest: backups were copied to the source, and lost their times")
+    reason = DocumentProblem(
+        "NEWEST", "it may be the newest backup: some backups lost their timestamps when they were copied to the source"
+    )
     return {entry.id: [reason] for entry in candidates if not entry.notes.released}
 
 
@@ -163,7 +165,7 @@ def _keep_last_with_all_files(oldest_first: t.Sequence[BackupEntry]) -> dict[str
     fuller = [usable[manifest.id] for manifest in backup_fragments.list_fuller_backups(manifests)]
     verified = [entry for entry in fuller if entry.verdict == "ok"]
     reason = DocumentProblem(
-        "NEWEST", "the last with the usual number of files: the newest has fewer, and may be incomplete"
+        "NEWEST", "the last backup with the usual number of files: the newest has fewer and may be incomplete"
     )
     return {entry.id: [reason] for entry in (verified or fuller)[-1:] if not entry.notes.released}
 
@@ -186,7 +188,9 @@ def _keep_last_of_other_clusters(
     for entries in by_cluster.values():
         verified = [entry for entry in entries if entry.verdict == "ok"]
         last += [entries[-1], *verified[-1:]]
-    reason = DocumentProblem("NEWEST", "the newest of a replaced cluster: production may lack some of its keys")
+    reason = DocumentProblem(
+        "NEWEST", "the newest backup from a replaced cluster: production may lack some of its keys"
+    )
     return {entry.id: [reason] for entry in last if entry.content not in carried_on and not entry.notes.released}
 
 
@@ -201,7 +205,7 @@ def _keep_last_arrived(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Seq
         return {}
     return {
         last.id: [
-            DocumentProblem("NEWEST", "the last to arrive: it is the newest if the clock of its source went back")
+            DocumentProblem("NEWEST", "the last backup to arrive: it is the newest if the source's clock was set back")
         ]
     }
 
@@ -212,7 +216,7 @@ def _keep_last_written(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Seq
     last = max(verified, key=lambda entry: entry.taken.latest, default=None)
     if last is None or not verified[-1].taken.is_before(last.taken.latest - 86400):
         return {}
-    return {last.id: [DocumentProblem("WRITTEN_LAST", "later deliveries have files that are older by days")]}
+    return {last.id: [DocumentProblem("WRITTEN_LAST", "the files in later deliveries are days older")]}
 
 
 def _keep_newest_proved(
@@ -226,8 +230,7 @@ def _keep_newest_proved(
     contents = {entry.content for entry in oldest_first if entry.id in opened}
     proved = [entry.id for entry in oldest_first if entry.usable and entry.content in contents]
     return {
-        name: [DocumentProblem("PROVED", "the newest that a rehearsal or a recovery has proved")]
-        for name in proved[-1:]
+        name: [DocumentProblem("PROVED", "the newest backup proved by a rehearsal or recovery")] for name in proved[-1:]
     }
 
 
@@ -331,7 +334,9 @@ class PruneRun:
         with lock_in_turn(self.store, "prune", if_locked, self.write):
             self._read()
             doubts = self.store.lost_history(self._entries.values())
-            accepted = refuse_unless_accepted(doubts, accept, "Events of this store were lost, so nothing was deleted.")
+            accepted = refuse_unless_accepted(
+                doubts, accept, "The store's event log has lost events, so nothing was deleted."
+            )
             self._tidy_up()
             if self.policy.need is None:
                 self._estimate_need()
@@ -340,7 +345,7 @@ class PruneRun:
                 accepted += self._hold_large_expiry(accept)
             plan = self.plan
             if any(plan.missing):
-                message = f"{plan.missing} are missing for the next backup, and all remaining backups must be kept."
+                message = f"The next backup needs another {plan.missing}, but all remaining backups must be kept."
                 self.failures.add("STORE_FULL", message, _FULL)
             removed = self._carry_out(plan, may_postpone=if_locked != "refuse")
             if hold_large_expiry and self.write:
@@ -348,7 +353,7 @@ class PruneRun:
                     expiry_hold.write_expiry_record(self.store, self.expiry)
         self.before["backups"] = sorted(self.before["backups"] + removed)
         undone = self.before["unpublished"]
-        notes = [f"{name} was half removed by an interrupted run: it is put back." for name in undone]
+        notes = [f"{name} was partly deleted by an interrupted run and is being put back." for name in undone]
         duplicates = [item for item in plan.items if item.copy_of]
         notes += [f"{item.id} is identical to {item.copy_of}: they count as one." for item in duplicates]
         parts = [item for item in plan.items if item.part_of]
@@ -415,7 +420,7 @@ class PruneRun:
                 )
                 return
             message = f"{name} could not be changed: {error.strerror or error} ({error.filename})."
-            self.failures.add("REMOVE_FAILED", message, "Check for an immutable flag or a mount, then run this again.")
+            self.failures.add("REMOVE_FAILED", message, "Check for an immutable flag or a mount point, then rerun.")
 
     def _read(self) -> None:
         self._last_news = self.store.ledger.require_intact().summary.last_news
@@ -521,7 +526,9 @@ class PruneRun:
         store = self.store
         name = item.id
         if not os.path.isdir(store.path_of(name)):
-            raise Refused("it is not a directory.", "REMOVE_FAILED", "Find out what it is, and move it away.")
+            raise Refused(
+                "it is not a directory.", "REMOVE_FAILED", "Find out what it is and move it out of the store."
+            )
         with store.changing(name):
             entry = store.entry(name)
             listed = store.has_manifest(name)
@@ -543,7 +550,11 @@ class PruneRun:
         """
         name = entry.id
         if item.verdict == "failed" and entry.usable:
-            raise Refused("it had failed when the plan was computed, but no longer does.", "NOT_FAILED", _AGAIN)
+            raise Refused(
+                "it was marked as failed when the plan was computed, but its status has since changed.",
+                "NOT_FAILED",
+                _AGAIN,
+            )
         log_has_news = self.store.ledger.require_intact().summary.last_news != self._last_news
         planned = self._entries.get(name, entry)
         backup_has_changed = (entry.notes, entry.problems) != (planned.notes, planned.problems)
@@ -554,7 +565,11 @@ class PruneRun:
             _refuse_if_a_staying_backup_failed(plan, self._current)
         reasons = self._current.reasons.get(name) or entry.problems
         if name not in self._current.going:
-            raise Refused(f"{reasons[0].message}.", reasons[0].code, "Kept, because this changed during the run.")
+            raise Refused(
+                f"{reasons[0].message}.",
+                reasons[0].code,
+                "The backup was kept because its status changed during the run.",
+            )
         return [reason.code for reason in reasons]
 
     def _rename(self, name: str, old: str, new: str) -> None:
@@ -603,7 +618,7 @@ def _refuse_if_a_staying_backup_failed(first: RetentionPlan, current: RetentionP
     staying = {item.id for item in first.items if item.verdict != "failed" and item.id not in first.going}
     for item in current.items:
         if item.verdict == "failed" and item.id in staying:
-            message = f"{item.id}, which was to stay, has failed a verification: no more are deleted."
+            message = f"{item.id} was due to be kept but has failed verification, so no more backups will be deleted."
             raise Refused(message, "STAYING_FAILED", _AGAIN)
 
 

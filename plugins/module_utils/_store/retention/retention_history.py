@@ -58,7 +58,7 @@ def check_history_counts(name: str, counts: t.Any) -> list[str]:
     found = []
     for kind, count in counts.items():
         if kind not in KINDS:
-            found.append(f"{name} has no key {kind}, only {', '.join(KINDS)}")
+            found.append(f"{name} does not support the key {kind}; valid keys are {', '.join(KINDS)}")
         elif not str(count or 0).strip().isdecimal():
             found.append(f"{kind} in {name} must be a whole number, 0 or more")
     return found

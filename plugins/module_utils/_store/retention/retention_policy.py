@@ -72,7 +72,9 @@ class RetentionPolicy(NamedTuple):
         if self.max_copies is not None and self.max_copies < self.keep:
             yield DocumentProblem("BAD_POLICY", f"max_copies ({self.max_copies}) is less than keep ({self.keep})")
         if self.max_age is not None and not 0 < self.max_age < math.inf:
-            yield DocumentProblem("BAD_POLICY", f"max_age is {self.max_age:g} s: use a positive time, or omit it")
+            yield DocumentProblem(
+                "BAD_POLICY", f"max_age is {self.max_age:g} s: specify a positive duration or omit it"
+            )
         for name in ("keep_within", "failed_grace", "fresh_within", "need", "need_files", "headroom", "incoming_grace"):
             if not 0 <= (getattr(self, name) or 0) < math.inf:
                 yield DocumentProblem("BAD_POLICY", f"{name} is {getattr(self, name):g}: it cannot be negative")
@@ -135,7 +137,7 @@ def plan_retention(
     if not any(missing):
         for item in _choose_to_free_space(expendable[::-1], lacking_after_expiry):
             going[item.id] = item
-            message = f"the next backup needs {lacking_after_expiry} more than retention frees"
+            message = f"the next backup needs {lacking_after_expiry} more than expiry would free"
             reasons[item.id] = [DocumentProblem("SPACE", message)]
 
     periods = retention_history.choose_history_backups(_list_history_candidates(items), policy.keep_history, now)
@@ -150,7 +152,7 @@ def plan_retention(
         for item in _choose_to_free_space(rescued, lacking_with_history):
             going[item.id] = item
             reasons[item.id] = [
-                DocumentProblem("SPACE", "it belongs to the history, but the next backup needs its space")
+                DocumentProblem("SPACE", "it is part of the history, but its space is needed for the next backup")
             ]
 
     # Newer backups will push these out of the floor, so they can expire as the spare ones can.
@@ -246,8 +248,8 @@ def _select_minimum_to_keep(newest_first: Sequence[RetentionItem], keep: int) ->
     for code, words, members in (
         ("FLOOR", "verified copies", [item for item in own if item.counts]),
         ("FLOOR", "with verified data, although a part is missing", [item for item in own if item.verdict == "ok"]),
-        ("UNVERIFIED", "copies, and not verified yet", [item for item in own if item.verdict != "failed"]),
-        ("NEWEST", "copies, although it failed", own),
+        ("UNVERIFIED", "copies, not yet verified", [item for item in own if item.verdict != "failed"]),
+        ("NEWEST", "copies, although it failed verification", own),
         ("NEWEST", "with verified data, although it is a fragment", [one for one in distinct if one.verdict == "ok"]),
     ):
         contents = set()
@@ -269,7 +271,7 @@ def _compute_ages(
     """
     reference = next((min(now, *item.times) for item in newest_first if item.counts), None)
     if reference is None:
-        return {}, "nothing in the store is verified"
+        return {}, "the store has no verified backups"
     ages = {}
     before = ""
     smallest: list[float] = []
@@ -282,7 +284,9 @@ def _compute_ages(
             smallest = sorted([*smallest, max(item.times)])[:2]
         ages[item.id] = reference - max(smallest[-1], *item.times)
         before = item.content
-    stale = f"nothing new was verified since {format_utc_time(reference)} (by the slowest clock involved)"
+    stale = (
+        f"no new backup has been verified since {format_utc_time(reference)} (according to the slowest clock involved)"
+    )
     return ages, stale if now - reference > policy.fresh_within else ""
 
 
@@ -291,13 +295,15 @@ def _list_expiry_reasons(
 ) -> Iterator[DocumentProblem]:
     """Yield why an item has expired, if ``newer`` verified copies exist."""
     if policy.max_copies and newer >= policy.max_copies and (not policy.keep_within or age >= policy.keep_within):
-        yield DocumentProblem("COUNT", f"the {policy.max_copies} verified copies to keep are newer")
+        yield DocumentProblem("COUNT", f"the limit of {policy.max_copies} verified copies is reached by newer backups")
     if frozen or newer < policy.keep:
         return
     if policy.max_age and age > policy.max_age:
         yield DocumentProblem("AGE", f"more than {policy.max_age:.0f} s older than the newest verified copy")
     if item.verdict == "failed" and age > policy.failed_grace:
-        yield DocumentProblem("FAILED", f"it failed verification, {policy.keep} or more verified copies are newer")
+        yield DocumentProblem(
+            "FAILED", f"it failed verification, and there are at least {policy.keep} newer verified copies"
+        )
 
 
 def _list_reasons_to_stay(
@@ -313,7 +319,7 @@ def _list_reasons_to_stay(
     reasons = [DocumentProblem("FROZEN", f"age-based deletion is suspended: {frozen}")] if frozen else []
     if newer < policy.keep:
         reasons.append(
-            DocumentProblem("FEW_VERIFIED", f"only {newer} verified copies are newer, {policy.keep} are required")
+            DocumentProblem("FEW_VERIFIED", f"there are only {newer} newer verified copies; {policy.keep} are required")
         )
     return reasons or [DocumentProblem("WANTED", "no retention rule applies to it")]
 

@@ -15,9 +15,9 @@ _VERIFIED = {"ok": "yes", "unverified": "not yet", "failed": "FAILED"}
 #: Reasons of retention in a few words. Any other is shown with its message.
 _IN_SHORT = {
     "AGE": "too old",
-    "COUNT": "enough newer ones",
-    "FAILED": "failed, and enough newer ones",
-    "FEW_VERIFIED": "few newer ones",
+    "COUNT": "enough newer backups",
+    "FAILED": "failed; enough newer backups",
+    "FEW_VERIFIED": "too few newer backups",
     "FLOOR": "among the newest",
     "FROZEN": "expiry is suspended",
     "GOLDEN": "known to decrypt",
