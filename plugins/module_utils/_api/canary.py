@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Writes and proves the three keys of a canary with the published API."""
+"""Writes and verifies a canary's three keys through the published API."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _NO_KEY = (
 
 
 class CanaryKeys:
-    """The keys of one canary on one endpoint. Call :meth:`evaluate_condition` first."""
+    """One canary's keys on one endpoint. Call :meth:`find_keys` first."""
 
     def __init__(self, api: ApiClient, name: str) -> None:
         self._api = api
@@ -86,7 +86,10 @@ class CanaryKeys:
         self.marker = marker
 
     def prove(self, minimum_sequence: int | None = None, expected: str | None = None) -> dict[str, bool]:
-        """Checks the known answers. Raises :class:`DsmError` if one is wrong or another writing was ``expected``."""
+        """Check the known answers.
+
+        Raise :class:`DsmError` if one is wrong or the canary's version is not ``expected``.
+        """
         if expected is not None:
             self._expect(expected)
         reasons = Reasons(

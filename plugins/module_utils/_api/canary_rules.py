@@ -1,14 +1,14 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The format of a canary, and how it proves that a restore worked. Pure.
+"""Defines the canary's format and how it proves that a restore worked. No side effects.
 
-A canary consists of three keys. A short text with a sequence number and a time is encrypted, authenticated and signed
-with them. These known answers are in the ``custom_metadata`` of the first key, written in one request. After a restore,
-the decrypted text shows how old the restored data is, regardless of file dates.
+A canary consists of three keys, which encrypt, authenticate and sign a short text containing a sequence number and a
+time. These known answers are written to the first key's ``custom_metadata`` in a single request. After a restore, the
+decrypted text shows the age of the restored data, regardless of file dates.
 
-A rotated key passes its name and most of its metadata to a new key. So the metadata also has the ids of the keys that
-created the known answers.
+Key rotation passes a key's name and most of its metadata to a new key, so the metadata also records the IDs of the keys
+that produced the known answers.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ class CanaryMarker(NamedTuple):
 
     @property
     def writing(self) -> str:
-        """Short id of this version of the canary. It is always unique, because every encryption has a new IV."""
+        """A short ID for this version of the canary. It is unique because every encryption uses a new IV."""
         return hashlib.sha256(" ".join(map(str, self)).encode()).hexdigest()[:16]
 
 

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Client for the DSM API over HTTPS with the standard library. It follows no redirects and uses no proxies.
+"""An HTTPS client for the DSM API that uses only the standard library. It does not follow redirects or use proxies.
 
-Each node is queried at its own address, because a load balancer hides a read-only data centre and a failed node
-(inferred). The certificate is verified for the name that clients use. This cannot be switched off. If it fails, the
-certificate is read in a second handshake, only to explain what is wrong. Nothing is sent after that handshake.
+Each node is queried at its own address, because a load balancer would hide a read-only data centre or a failed node
+(inferred). The certificate is always verified against the name that clients use. If verification fails, a second
+handshake reads the certificate to explain the problem. No data is sent over that connection.
 """
 
 from __future__ import annotations
@@ -85,7 +85,7 @@ class ApiError(DsmError):
 
 
 class InterceptedError(ApiError):
-    """A firewall or a proxy has answered in place of DSM. That says nothing about the credential, or about a key."""
+    """A firewall or proxy responded instead of DSM, so the response says nothing about the credential or key."""
 
     def __init__(self, asked: str, status: int, sign: str) -> None:
         super().__init__(
@@ -98,9 +98,9 @@ class InterceptedError(ApiError):
 
 
 class ApiResponse(NamedTuple):
-    """A complete response. ``between`` names the cache or proxy that sent it, if its headers show one.
+    """A complete response. ``between`` identifies the cache or proxy that sent it, if the headers show one.
 
-    ``intercepted``: what shows that the request was turned away before it reached DSM, or "".
+    ``intercepted`` describes the evidence that the request was blocked before reaching DSM, or is "".
     """
 
     status: int
@@ -276,7 +276,7 @@ class ApiClient:
             raise
 
     def _refuses_everybody(self, status: int) -> str:
-        """Return a sign of a firewall whose refusal of a login looks like one of DSM, or ""."""
+        """Return evidence that a login refusal came from a firewall although it looks like a DSM refusal, or ""."""
         if status in (401, 403) and self.ask_health("plain").status == status:
             return "the health check, which requires no credentials, was refused with the same status"
         return ""
@@ -308,7 +308,7 @@ class ApiClient:
     def state(
         self, api_key: str | None = None, balanced: bool = False
     ) -> tuple[health.EndpointVerdict, dict[str, health.HealthAnswer], str | None]:
-        """Return the state, the results of the health checks, and that of a read request if the quorum seems lost."""
+        """Return the state, the health check results and, if the quorum seems lost, the result of a read request."""
         answers = health.drop_proxy_marks(self.run_health_checks()) if balanced else self.run_health_checks()
         if not health.suggests_read_only_mode(answers):
             return health.classify_endpoint(answers), answers, None
@@ -433,9 +433,9 @@ _OWN_RESPONSE = ("CF-Mitigated", "X-Amzn-Waf-Action", "X-Amzn-ErrorType", "X-Squ
 
 
 def _find_interception_sign(answer: http.client.HTTPResponse, body: bytes) -> str:
-    """Return what shows that a response is not one of the API, which answers with JSON or plain text; else "".
+    """Return evidence that a response did not come from the API, which sends only JSON or plain text, or "".
 
-    A 5xx status does not count, because it means that the service is down.
+    A 5xx status is not such evidence, because it means that the service is down.
     """
     if answer.status >= 500:
         return ""

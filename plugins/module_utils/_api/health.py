@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Derives the state of an endpoint from its three health checks, and the state of a cluster from its endpoints. Pure.
+"""Derives an endpoint's state from three health checks, and a cluster's state from its endpoints. No side effects.
 
-``GET /sys/v1/health`` returns 204 if the service handles requests. With ``consistency=quorum``, an error means that the
-global quorum is lost (article "Read-Only Mode of Operation"). With ``consistency=all``, it means that a replica does
-not respond. Any status other than 204 and 5xx comes from something else, such as a load balancer, a cache or a portal.
-It proves nothing (inferred).
+``GET /sys/v1/health`` returns 204 if the service is handling requests. With ``consistency=quorum``, an error means that
+the global quorum is lost (article "Read-Only Mode of Operation"). With ``consistency=all``, an error means that a
+replica is not responding. Any status other than 204 or 5xx is assumed to come from something else, such as a load
+balancer, cache or portal, and proves nothing (inferred).
 """
 
 from __future__ import annotations
@@ -82,10 +82,10 @@ class EndpointVerdict(NamedTuple):
 
 
 def merge_health_answers(answers: Sequence[HealthAnswer]) -> HealthAnswer:
-    """Return one answer for several results of the same health check, each from a new connection.
+    """Merge several results of the same health check, each from a new connection.
 
-    The load balancer of a cluster forwards requests for a node to all nodes in turn. So one success proves that some
-    node works, and one failure proves that some other node does not.
+    A cluster's load balancer distributes requests for one node across all nodes. One success therefore proves that some
+    node is working, and one failure proves that another is not.
     """
     healthy = [answer for answer in answers if answer.healthy]
     unsteady = 0 < len(healthy) < len(answers) or any(answer.unsteady for answer in answers)
@@ -93,7 +93,7 @@ def merge_health_answers(answers: Sequence[HealthAnswer]) -> HealthAnswer:
 
 
 def drop_proxy_marks(answers: Mapping[str, HealthAnswer]) -> dict[str, HealthAnswer]:
-    """Return the answers without the mark of a proxy, which is normal for the service name. A cache is not."""
+    """Remove proxy marks from the answers, because a proxy is normal for the service name. Cache marks are kept."""
     return {
         name: answer._replace(between=None) if str(answer.between).startswith(PROXY) else answer
         for name, answer in answers.items()

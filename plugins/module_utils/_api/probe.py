@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Probes read-only mode in three phases: prepare while writes work, probe while they do not, and clean.
+"""Probes read-only mode in three phases: prepare while the cluster is writable, probe while it is read-only, and clean.
 
-No write is sent twice. The global quorum is checked before and after each attempt, and writes stop once it is back.
-Forbidden operations are tried in the order of the harm that a success would do, and stop after the first success.
+No write is sent twice. The global quorum is checked before and after each attempt, and writes stop once it returns.
+Forbidden operations are tried from least to most harmful, stopping after the first success.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ class ProbePhaseResult(NamedTuple):
 
 
 class ProbeRunner:
-    """One phase of a probe, for the options of module ``read_only_probe``. Call :meth:`Access.log_out` afterwards."""
+    """Runs one probe phase with the ``read_only_probe`` options. Call :meth:`ProbeSessions.log_out` afterwards."""
 
     def __init__(self, access: ProbeSessions, params: Mapping[str, Any]) -> None:
         self._access = access
@@ -213,9 +213,9 @@ class ProbeRunner:
         return ProbePhaseResult(changed, [], names or (["state_file"] if changed else []), [])
 
     def _sweep(self, everything: bool = False) -> None:
-        """Deletes what attempts of this run left. Prepared objects are kept unless ``everything`` is set.
+        """Delete objects left by this run's attempts. Prepared objects are kept unless ``everything`` is set.
 
-        Errors are ignored, because ``clean`` finds the remaining objects.
+        Errors are ignored, because ``clean`` finds any remaining objects.
         """
         kept = set() if everything else {made["id"] for made in self._objects.made.values()}
         with contextlib.suppress(ApiError):
@@ -253,7 +253,10 @@ class ProbeRunner:
         return self._stranger(row) if row.makes == "member" else ""
 
     def _stranger(self, row: ProbeRow) -> str:
-        """Return why a user must not be invited: undoing the invitation of a member would end the membership."""
+        """Return why a user must not be invited.
+
+        Undoing an invitation to an existing member would remove that member.
+        """
         email = str(self._params["invite_email"]).lower()
         try:
             users = list(self._access.list_objects(self._who(row), "/sys/v1/users"))

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Creates, finds and deletes the objects that a probe needs in an account, and records them in a file.
+"""Creates, finds and deletes a probe's objects in an account, and records them in a file.
 
-An object is only changed or deleted if its name and its marker show that it belongs to a probe.
+An object is changed or deleted only if its name and marker show that it belongs to a probe.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ class LeftoverObject(NamedTuple):
 
 
 class ProbeStateFile:
-    """The file with the state of a probe between its phases. It has names, ids and results, but no secrets."""
+    """The file that holds a probe's state between phases: names, IDs and results, but no secrets."""
 
     def __init__(self, path: str) -> None:
         self.path = os.path.abspath(os.path.expanduser(path))
@@ -76,7 +76,10 @@ class ProbeStateFile:
 
 
 class ProbeObjects:
-    """The probe objects of one run; a new one without ``run``. ``made`` has their ids and names by purpose."""
+    """One run's probe objects.
+
+    If ``run`` is None, a new run ID is generated. ``made`` maps purposes to IDs and names.
+    """
 
     def __init__(self, access: ProbeSessions, run: str | None, made: dict[str, dict[str, str]]) -> None:
         self._access = access
@@ -93,7 +96,7 @@ class ProbeObjects:
         return {**found, "random": base64.b64encode(secrets.token_bytes(32)).decode()}
 
     def make(self, purpose: str) -> None:
-        """Creates one object, if there is a credential for it. If that fails, rows that need the object say why."""
+        """Create one object if its credential is available. On failure, record the reason for the rows that need it."""
         wanted = OBJECTS[purpose]
         if wanted.who not in self._access.sessions:
             return

@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The operations in the article "Read-Only Mode of Operation", each as a request of the published API. Pure.
+"""Maps each operation in the article "Read-Only Mode of Operation" to a published API request. No side effects.
 
-``{words}`` in paths and bodies are placeholders for facts: ids of probe objects, values from earlier responses, and
+``{words}`` in paths and bodies are placeholders for facts: probe object IDs, values from earlier responses, and:
 
-- ``{new}``: a new name with the id of the run
-- ``{mark}``: a new description with the id of the run
+- ``{new}``: a new name containing the run ID
+- ``{mark}``: a new description containing the run ID
 """
 
 from __future__ import annotations
@@ -206,7 +206,7 @@ def _build_create_row(
 
 
 def _build_update_row(row: str, operation: str, purpose: str) -> ProbeRow:
-    """Return the row that gives a probe object a new description, which may stay."""
+    """Return the row that changes a probe object's description. The change does not need to be undone."""
     return ProbeRow(
         row, operation, (OBJECTS[purpose].who,), _build_edit_request(purpose, _DESCRIBED), _DESCRIBED, harm=1
     )

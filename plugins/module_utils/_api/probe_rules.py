@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluates responses in read-only mode, recognises probe objects, and formats the report. Pure.
+"""Evaluates responses in read-only mode, recognises probe objects and formats the report. No side effects.
 
-The vendor does not publish how DSM refuses a write. So a 4xx status only counts as a refusal if the same request worked
-while writes worked (``calibrated``). In addition, a read must work right after any refusal.
+The vendor does not document how DSM refuses a write. A 4xx status therefore counts as a refusal only if the same
+request succeeded while the cluster was writable (``calibrated``). A read must also succeed immediately after any
+refusal.
 """
 
 from __future__ import annotations
@@ -134,7 +135,7 @@ def _judge_success(allowed: bool, attempt: ProbeAttempt) -> ProbeVerdict:
 
 
 def check_calibration_attempt(attempt: ProbeAttempt) -> str:
-    """Evaluates an attempt while writes work. Returns why the row cannot be probed later, or an empty text."""
+    """Evaluate an attempt on a writable cluster. Return why the row cannot be probed later, or an empty string."""
     if attempt.proved:
         return ""
     if attempt.guarded:
@@ -199,7 +200,7 @@ def parse_probe_response(
 
 # -- probe objects -----------------------------------------------------------------------------------------------------
 def is_probe_object(item: Mapping[str, Any], run: str | None) -> bool:
-    """Whether a marker or ``run`` confirms the name of a probe object. Objects without a name only need a marker."""
+    """Return whether an object has a probe name matching its marker or ``run``. Unnamed objects need only a marker."""
     marked = _MARK.match(str(item.get("description") or ""))
     if "name" not in item:
         return marked is not None

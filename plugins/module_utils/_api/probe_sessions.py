@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Manages the API sessions of the read-only probe, one for each credential, and checks the global quorum."""
+"""Manages the read-only probe's API sessions, one per credential, and checks the global quorum."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ CREDENTIALS = {APP: "api_key", USER: "user and password", SYSTEM: "system_user a
 
 
 def pin_endpoint_address(endpoint: ApiEndpoint) -> ApiEndpoint:
-    """Return the endpoint with one address, because a name may lead to another data centre with each connection."""
+    """Pin the endpoint to one address, because a name may resolve to a different data centre for each connection."""
     try:
         found = socket.getaddrinfo(endpoint.address.strip(), endpoint.port, type=socket.SOCK_STREAM)
     except OSError:
@@ -92,7 +92,7 @@ class ProbeSessions:
         raise Refused(message, reasons=[Reason("NO_QUORUM", problem, "Rerun once the quorum is restored.")])
 
     def _health_reasons(self, found: health.HealthAnswer) -> list[Reason]:
-        """Return why a health check shows neither that writes work nor that only reads work."""
+        """Return why a health check confirms neither normal operation nor read-only mode."""
         if found.status is None:
             return list(found.reasons)
         if found.status >= 500:
@@ -185,9 +185,9 @@ class ProbeSessions:
             self._log_in(who, True)
 
     def send(self, who: str, request: ProbeRequest, facts: Mapping[str, str]) -> ApiResponse:
-        """Sends a request once.
+        """Send a request once.
 
-        Raises :class:`ApiError` without an HTTP response, and :class:`MissingFactError` for an unknown fact.
+        Raises :class:`ApiError` if there is no HTTP response, or :class:`MissingFactError` if a fact is unknown.
         """
         path = probe_rules.fill_in_facts(request.path, facts)
         return self.sessions[who].request(request.method, path, probe_rules.fill_in_facts(request.body, facts))

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Observes a cluster once, and reports when its state has changed. Role quorum_watch runs it with a timer.
+"""Checks a cluster once and reports any change of state. The quorum_watch role runs this from a timer.
 
-Usage: ``python3 -m PACKAGE._api.watch CONFIG.json``. It only needs the standard library, and never changes a cluster.
+Usage: ``python3 -m PACKAGE._api.watch CONFIG.json``. It needs only the standard library and never modifies a cluster.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ COMMAND_SECONDS = 60.0
 
 
 def observe_cluster(config: Config) -> watch_rules.WatchObservation:
-    """Return the state of the cluster. Its nodes, a replaced production and the reference hosts are asked at once."""
+    """Return the cluster's state, querying its nodes, any former production and the reference hosts in parallel."""
     with ThreadPoolExecutor(max_workers=32) as pool:
         elsewhere = pool.map(lambda reference: _can_reach(reference, config["timeout"]), config["references"])
         states = list(
@@ -87,7 +87,7 @@ def run_notify_command(event: t.Mapping[str, t.Any], argv: t.Sequence[str]) -> s
 
 
 def _read_memory(path: str) -> watch_rules.WatchMemory:
-    """Return the memory of the last run, or an empty one if its file is missing or cannot be read."""
+    """Return the state saved by the last run, or an empty state if the file is missing or unreadable."""
     try:
         with open(path, encoding="utf-8") as stream:
             found = json.load(stream)
@@ -97,7 +97,7 @@ def _read_memory(path: str) -> watch_rules.WatchMemory:
 
 
 def watch_once(config: Config) -> int:
-    """One observation. Returns 1 when an event could not be delivered; the next run tries again."""
+    """Make one observation. Return 1 if an event could not be delivered; the next run will retry it."""
     for reason in watch_rules.check_reference_hosts(config["references"]):
         sys.stderr.write(f"{reason.message}. Fix: {reason.remedy}.\n")
     memory = _read_memory(config["memory"])

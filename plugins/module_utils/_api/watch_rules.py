@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides when the watcher reports the state of a cluster, and checks its options. Pure.
+"""Decides when the watcher reports a cluster's state, and validates the watcher's options. No side effects.
 
-Only changes are reported, after two observations in a row that agree on whether writes work. Their states may differ:
-with time-outs, a cluster without quorum may be read-only in one minute and down in the next.
+A change is reported once two consecutive observations agree on whether writes work. Their states may differ: because of
+timeouts, a cluster without quorum can appear read-only one minute and down the next.
 """
 
 from __future__ import annotations
@@ -89,11 +89,11 @@ class WatchEvent:
 
 @dataclass(frozen=True)
 class WatchMemory:
-    """The memory of the watcher between its runs.
+    """The state that the watcher saves between runs.
 
-    ``state`` and ``since``: the state that was reported last, and its time. ``seen_once``: a new state that was not
-    confirmed yet. ``reported``: time of the last report. ``failures``: points for recent failures of writes. ``lost``:
-    whether writes failed when that was last known. ``tested``: hash of the settings that the last test report was for.
+    ``state`` and ``since``: the last reported state and when it began. ``seen_once``: a new, unconfirmed state.
+    ``reported``: the time of the last report. ``failures``: a score for recent write failures. ``lost``: whether writes
+    were failing when their status was last known. ``tested``: a hash of the settings for the last test report.
     """
 
     state: str = ""
@@ -177,9 +177,9 @@ def is_event_wanted(event: t.Mapping[str, t.Any], kinds: t.Collection[str] | Non
 
 
 def find_revived_hosts(replaced: t.Sequence[t.Mapping[str, t.Any]], states: t.Sequence[str]) -> list[str]:
-    """Return the hosts on which a replaced production accepts writes.
+    """Return the hosts on which a former production cluster is accepting writes.
 
-    It needs more than half of its nodes for that. Fewer may have joined another cluster since.
+    A majority of its nodes must accept writes. A minority may simply have joined another cluster.
     """
     found = []
     for cluster in dict.fromkeys(endpoint["cluster"] for endpoint in replaced):

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the table of ``list_backups``: each backup, which nodes decrypt it, and why it is kept. Pure."""
+"""Builds the ``list_backups`` table: each backup, the nodes that can decrypt it, and why it is kept.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ NEWEST_ROWS = 12
 
 
 class BackupRow(t.NamedTuple):
-    """The cells of one backup."""
+    """The table cells for one backup."""
 
     id: str
     taken: str
@@ -42,19 +45,19 @@ class BackupRow(t.NamedTuple):
 
     @property
     def judgement(self) -> tuple[str, ...]:
-        """The cells that are the same for many backups in a row."""
+        """The cells that consecutive backups often share."""
         return self.cluster, self.verified, self.opens_on, self.kept_because
 
 
 class BackupListing(t.NamedTuple):
-    """The backups of one cluster of the store, newest first, and the sentences above them."""
+    """One cluster's backups, newest first, and the headlines printed above them."""
 
     headlines: list[str]
     rows: list[BackupRow]
 
 
 class ClusterBackups(t.NamedTuple):
-    """What was read from the directory of one cluster, and what retention has decided about it."""
+    """The contents of one cluster's directory, with its retention plan."""
 
     cluster_id: str
     entries: t.Sequence[BackupEntry]
@@ -70,9 +73,9 @@ class ClusterBackups(t.NamedTuple):
 
 
 def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str], rotated_at: str) -> BackupListing:
-    """Return the listing of a cluster. No node is asked: each is taken to be as the store has recorded it.
+    """Return a cluster's listing, using the node details recorded in the store without querying the nodes.
 
-    :param dr_nodes: name in the inventory -> name in Kubernetes, "" if it is the same
+    :param dr_nodes: inventory name -> Kubernetes name, or "" if they are the same
     """
     by_id = {entry.id: entry for entry in contents.entries}
     oldest_first = [by_id[item.id] for item in contents.plan.items]
@@ -102,7 +105,7 @@ def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str]
 
 
 def format_backup_table(listings: t.Sequence[BackupListing], fold: bool) -> list[str]:
-    """Return the headlines and one table for all clusters. ``fold``: shorten runs of older rows that say the same."""
+    """Return the headlines and a single table for all clusters. With ``fold``, collapse similar older rows."""
     headlines = [line for cluster in listings for line in cluster.headlines]
     if not any(cluster.rows for cluster in listings):
         return [*headlines, f"The backup store has no backups. Fix: {format_command('ship_backups')}"]
@@ -116,7 +119,7 @@ def format_backup_table(listings: t.Sequence[BackupListing], fold: bool) -> list
 
 
 def _find_seal_target(node: str, log: EventLog, oldest_first: t.Sequence[BackupEntry]) -> SealTarget:
-    """Return the machine and the release of a node: from the event log, else from the last manifest that names it."""
+    """Return a node's platform ID and DSM version from the event log, or else from the last manifest listing it."""
     known = NodeIdentities((), {}, log)
     if log.find_last_join(node) or log.find_last_removal(node):
         return known.seal_target(node)
@@ -128,7 +131,7 @@ def _find_seal_target(node: str, log: EventLog, oldest_first: t.Sequence[BackupE
 
 
 def _collapse_similar_rows(rows: t.Iterable[BackupRow]) -> t.Iterator[BackupRow]:
-    """Yield the rows. A long run with the same judgement becomes its last row, after one that counts the others."""
+    """Yield the rows, replacing each long run of similar rows with a count followed by the run's last row."""
     for _judgement, group in itertools.groupby(rows, key=lambda row: row.judgement):
         run = list(group)
         if len(run) > tables.FEW:
@@ -139,7 +142,7 @@ def _collapse_similar_rows(rows: t.Iterable[BackupRow]) -> t.Iterator[BackupRow]
 
 
 def _format_headlines(contents: ClusterBackups) -> list[str]:
-    """Return how many backups a cluster has, and a warning if its event log cannot be trusted."""
+    """Return a cluster's backup count, history range and any warnings."""
     items = contents.plan.items
     total = format_size(sum(item.size.bytes for item in items))
     doubted = {*contents.truncated, *(entry.id for entry in contents.entries if entry.not_checked)}
@@ -175,7 +178,7 @@ def _describe_source_cluster(entry: BackupEntry, backup: Backup | None, state: E
 
 
 def _describe_decrypting_nodes(backup: Backup | None, nodes: t.Sequence[Node], last_seen_release: str) -> str:
-    """Return the DR nodes that should open a backup, each with how sure that is."""
+    """Return the DR nodes that are expected to decrypt a backup, each with its level of certainty."""
     if backup is None:
         return "none"
     answers = {}
@@ -187,7 +190,7 @@ def _describe_decrypting_nodes(backup: Backup | None, nodes: t.Sequence[Node], l
 
 
 def _describe_retention(item: RetentionItem, plan: RetentionPlan) -> str:
-    """Return the reasons of retention in a few words."""
+    """Return a short description of why a backup is kept."""
     if item.id in plan.going:
         return "expired, awaiting pruning"
     return describe_retention_reasons(plan.reasons[item.id])

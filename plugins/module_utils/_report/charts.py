@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Draws icons and charts of a report as SVG. They contain no text, because the page has their values next to them.
+"""Draws report icons and charts as SVG. No side effects.
 
-Pure.
+The drawings contain no text, because the page shows the values next to them.
 """
 
 from __future__ import annotations

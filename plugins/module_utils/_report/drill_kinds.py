@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Distinguishes the record of a rehearsal from the record of a real recovery. Pure."""
+"""Distinguishes rehearsal records from records of real recoveries. No side effects."""
 
 from __future__ import annotations
 
@@ -10,7 +10,10 @@ from .formatting import Record, coerce_records, coerce_text
 
 
 def is_rehearsal(drill: Record) -> bool:
-    """Return whether a drill is a rehearsal, and no real recovery. Unless a person chose its ID, that tells."""
+    """Return whether a drill is a rehearsal rather than a real recovery.
+
+    A generated ID shows the kind. For an ID chosen by an operator, the scenario decides.
+    """
     name = coerce_text(drill.get("id"))
     if name.startswith(("drill", "recovery-")):
         return name.startswith("drill")
@@ -18,7 +21,7 @@ def is_rehearsal(drill: Record) -> bool:
 
 
 def is_restored_unchecked(drill: Record) -> bool:
-    """Return whether a real recovery has ended with a good restore, because a person has vouched for its keys."""
+    """Return whether a real recovery restored successfully, but an operator vouched for the keys without proof."""
     last = (coerce_records(drill.get("steps")) or [{}])[-1]
     # A check of the keys that was accepted counts as a step that has ended well, and proves nothing.
     has_ended_well = last.get("name") in ("restore", "prove") and last.get("result") == "ok"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Sections of a report about findings: checks with their remedies, earlier drills, and what was proved. Pure."""
+"""Renders the report sections on findings: checks and fixes, earlier drills, and what was proved. No side effects."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _RESULTS = {
 
 
 def render_to_do_list(document: Record) -> Html | None:
-    """Show every check that is not good with its remedy, the worst first, or why a drill did not pass."""
+    """Show the failed and at-risk checks with their fixes, worst first. For a drill, show why it did not pass."""
     if is_drill(document):
         return (
             None
@@ -79,7 +79,7 @@ def _render_failure_causes(drill: Record) -> list[Html]:
 
 
 def _render_remedy(remedy: str) -> Html:
-    """Show a text with each of its commands in a box."""
+    """Render text with each embedded command in its own box."""
     found = COMMAND.search(remedy)
     if not found:
         return render_tag("p", remedy)
@@ -88,7 +88,7 @@ def _render_remedy(remedy: str) -> Html:
 
 
 def render_passed_checks(document: Record) -> Html | None:
-    """Show all other checks."""
+    """Show the checks that are neither failed nor at risk."""
     found = [fact for fact in coerce_records(document.get("facts")) if fact.get("state") not in ("bad", "at_risk")]
     return render_list_section("Checks that passed", [_render_fact(fact) for fact in found])
 
@@ -110,7 +110,7 @@ def _render_fact(fact: Record) -> Html:
 
 
 def render_failover_needs(document: Record) -> Html | None:
-    """Show what a failover needs, and when each of these things last worked."""
+    """Show the failover requirements and when each one last worked."""
     rows = []
     for need in coerce_records(document.get("needs"))[: 2 * MOST]:
         state, word = _RESULTS.get(coerce_text(need.get("result")), _RESULTS["untried"])
@@ -135,7 +135,7 @@ def render_failover_needs(document: Record) -> Html | None:
 
 
 def render_rehearsal_history(document: Record) -> Html | None:
-    """Show earlier drills, and since when a recovery is known to work."""
+    """Show earlier drills and how long recovery has been known to work."""
     if "drills" not in document:
         return None
     drills = sorted(
@@ -170,7 +170,7 @@ def render_rehearsal_history(document: Record) -> Html | None:
 
 
 def _render_recoverable_since(drills: t.Sequence[Record], document: Record) -> Html:
-    """Say since when all drills have passed, and when their proof expires."""
+    """Show when the current run of passed drills began and when the proof expires."""
     passed: list[Record] = []
     for drill in drills:
         if drill.get("result") == "failed":
@@ -193,7 +193,7 @@ def _render_recoverable_since(drills: t.Sequence[Record], document: Record) -> H
 
 
 def _render_proof_expiry(document: Record) -> Child:
-    """Say when the first proof expires. That is no schedule for rehearsals, which are to be more frequent."""
+    """Show when the earliest proof expires. This is not a rehearsal schedule: rehearsals should be more frequent."""
     proofs = [fact for fact in coerce_records(document.get("facts")) if fact.get("source") == "proved"]
     ends = [fact.get("until") for fact in proofs if parse_timestamp(fact.get("until")) is not None]
     if not ends:
@@ -220,7 +220,7 @@ def _describe_isolation(rehearsal: Record) -> str:
 
 
 def _describe_wipe(rehearsal: Record) -> str:
-    """Say what has become of the keys that were restored on the node."""
+    """Describe what happened to the keys that were restored on the node."""
     node, wipe = coerce_text(rehearsal.get("node"), "the node"), coerce_record(rehearsal.get("wipe"))
     if not wipe:
         return f"The wipe of {node} was not confirmed. The record does not show that the node was empty at the end."

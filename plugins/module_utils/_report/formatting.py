@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats the values of a report. Missing values and those of another type become ``unknown``, never an error. Pure."""
+"""Formats report values. Missing or wrongly typed values become ``unknown`` instead of raising. No side effects."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _ORDINARY_BEGINNING = re.compile(
 
 
 def coerce_record(value: t.Any) -> Record:
-    """Return an object, or an empty one instead of any other value."""
+    """Return the value if it is a dictionary, otherwise an empty dictionary."""
     return value if isinstance(value, dict) else {}
 
 
@@ -35,14 +35,14 @@ def coerce_records(value: t.Any) -> list[Record]:
 
 
 def coerce_text(value: t.Any, otherwise: str = "") -> str:
-    """Return a text or a number as text, or ``otherwise`` for blank text and other types."""
+    """Return a string or number as a string, or ``otherwise`` for blank strings and other types."""
     if isinstance(value, str):
         return value if value.strip() else otherwise
     return str(value) if coerce_number(value) is not None else otherwise
 
 
 def coerce_texts(value: t.Any) -> list[str]:
-    """Return the texts in a list."""
+    """Return the non-blank strings and numbers in a list, as strings."""
     return [item for item in map(coerce_text, value) if item] if isinstance(value, list) else []
 
 
@@ -111,7 +111,7 @@ def format_count(amount: int, singular: str, many: str = "") -> str:
 
 
 def format_sentence(message: str) -> str:
-    """Return a message as a sentence: with a full stop, and with a capital unless it begins with a name."""
+    """Return a message with a final full stop. Capitalise it only if its first word cannot be a name."""
     if _ORDINARY_BEGINNING.match(message):
         message = message[0].upper() + message[1:]
     return message if message.endswith((".", "?", "!")) else f"{message}."

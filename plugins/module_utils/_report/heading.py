@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The top of a report: the verdict, and data loss and recovery time with their targets. Pure."""
+"""Renders the top of a report: the verdict, data loss, recovery time and their targets. No side effects."""
 
 from __future__ import annotations
 
@@ -48,17 +48,17 @@ _NO_DSM = {
 
 
 def is_drill(document: Record) -> bool:
-    """Return whether the report is about a drill and not about readiness."""
+    """Return whether this is a drill report rather than a readiness report."""
     return document.get("kind") == "drill"
 
 
 def was_isolated(drill: Record) -> bool:
-    """Return whether the node of a rehearsal has passed the check of its isolation."""
+    """Return whether the rehearsal node passed its isolation check."""
     return coerce_record(drill.get("isolation")).get("doubts") == []
 
 
 def describe_drill_kind(drill: Record) -> str:
-    """Return what a drill was, with its scenario: ``Rehearsal (region lost)``."""
+    """Return a drill's kind and scenario, such as ``Rehearsal (region lost)``."""
     scenario = coerce_text(drill.get("scenario"))
     kind = "Rehearsal" if is_rehearsal(drill) else "Failover"
     return f"{kind} ({SCENARIOS[scenario].lower()})" if scenario in SCENARIOS else kind
@@ -124,7 +124,7 @@ def render_targets(document: Record) -> Html:
 
 
 def describe_completeness(document: Record) -> str:
-    """Return what is known of the backup that a recovery would use, if verification could not read it to its end."""
+    """Describe the completeness of the backup that a recovery would use, if verification could not confirm it."""
     recovery = coerce_record(document.get("recovery"))
     why = coerce_text(recovery.get("not_checked"))
     if not why:
@@ -152,7 +152,7 @@ def _render_recovery_choice(document: Record) -> Html | None:
 
 
 def _render_data_loss_card(loss: Record) -> Html:
-    """Show the data loss against its target, or against the default by which the verdict judges it."""
+    """Show the data loss against its target, or against the default target if none is set."""
     note = DATA_LOSS
     seconds = coerce_number(loss.get("seconds"))
     if coerce_number(loss.get("target")) is None:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Renders the HTML sections, tables and lists that several parts of a report use. Pure."""
+"""Renders the HTML sections, tables and lists shared by several parts of a report. No side effects."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ def render_section(title: str, *content: Child, intro: Child = None, class_: str
 
 
 def render_table(columns: t.Sequence[str], rows: t.Iterable[t.Sequence[Child]]) -> Html:
-    """Create a table that phones show stacked. This layout removes the implicit ARIA roles, so they are set."""
+    """Create a table that is stacked on phones.
+
+    Stacking removes the implicit ARIA roles, so they are set explicitly.
+    """
     head = render_tag("tr", [render_tag("th", name, scope="col", role="columnheader") for name in columns], role="row")
     body = []
     for first, *others in rows:
@@ -36,7 +39,7 @@ def render_table(columns: t.Sequence[str], rows: t.Iterable[t.Sequence[Child]]) 
 
 
 def render_definition_list(pairs: t.Iterable[tuple[str, Child]]) -> Html:
-    """List names with their values, without empty ones."""
+    """Render names and their values, omitting empty values."""
     return render_tag(
         "dl",
         [join_html(render_tag("dt", name), render_tag("dd", value)) for name, value in pairs if value],

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Creates HTML. Every text is escaped, unless it is already :class:`Html`. Pure."""
+"""Builds HTML, escaping all text that is not already :class:`Html`. No side effects."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def escape_html(value: str) -> Html:
 
 
 def _replace_harmful_character(character: str) -> str:
-    """Return a blank for a line break or a tab, the replacement character for a harmful one, else the character."""
+    """Replace a line break or tab with a space, and a harmful character with the Unicode replacement character."""
     if character in "\n\r\t":
         return " "
     return "\ufffd" if unicodedata.category(character) in _HARMFUL else character
@@ -61,8 +61,10 @@ def join_html(*children: Child) -> Html:
 
 
 def render_tag(name: str, /, *children: Child, **attributes: str | None) -> Html:
-    """Create an element. A final underscore in attribute names is removed, others become hyphens. ``None`` values are
-    omitted."""
+    """Create an element, omitting attributes whose value is ``None``.
+
+    In attribute names, trailing underscores are removed and other underscores become hyphens.
+    """
     written = "".join(
         f' {key.rstrip("_").replace("_", "-")}="{escape_html(value)}"'
         for key, value in attributes.items()

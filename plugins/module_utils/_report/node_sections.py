@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Sections of a report about nodes and backups: where the nodes are, and which backups they can decrypt. Pure."""
+"""Renders the report sections on node locations and the backups that each node can decrypt. No side effects."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ MOST_BACKUPS, MOST_NODES = 60, 60
 
 
 def render_decrypting_nodes(document: Record) -> Html | None:
-    """Say for each DR node whether it opens the newest backup, and how many of all backups."""
+    """Show whether each DR node can decrypt the newest backup, and how many stored backups it can decrypt."""
     backups = sorted(coerce_records(document.get("backups")), key=lambda backup: coerce_text(backup.get("taken_at")))
     lines = []
     for name in dict.fromkeys(coerce_text(name) for backup in backups for name in coerce_record(backup.get("pairs"))):
@@ -112,7 +112,7 @@ def render_nodes_by_datacenter(document: Record) -> Html | None:
 
 
 def _describe_rehearsing_node(drill: Record) -> list[tuple[Record, str, str]]:
-    """Return the node of a rehearsal, for a box of its own."""
+    """Return the rehearsal node, which is drawn in a separate box."""
     if not is_rehearsal(drill):
         return []
     version = coerce_record(drill.get("versions")).get("node")
@@ -128,7 +128,7 @@ def _describe_liveness(node: Record) -> tuple[str, str]:
 
 
 def _draw_node_map(nodes: list[tuple[Record, str, str]]) -> Html:
-    """Draw nodes by data centre. Each comes with its state and its description."""
+    """Draw nodes grouped by data centre. Each item contains a node, its state and its description."""
     found: dict[str, list[Html]] = {}
     for node, state, words in nodes[:MOST_NODES]:
         role = coerce_text(node.get("role"))

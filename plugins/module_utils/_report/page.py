@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Creates the HTML page about readiness or a drill, for auditors and managers. Pure.
+"""Renders the HTML readiness or drill report for auditors and managers. No side effects.
 
-The page has no scripts and loads nothing from other hosts. Every key of the document may be missing or null.
+The page contains no scripts and loads nothing from other hosts. Any key in the document may be missing or null.
 """
 
 from __future__ import annotations
@@ -64,7 +64,10 @@ def render_report_page(document: t.Mapping[str, t.Any]) -> str:
 
 
 def _build_report_name(document: Record) -> str:
-    """Return the name by which signatures refer to the page. Another page about the same drill has another time."""
+    """Return the name that signatures use for this page.
+
+    It includes a time, to distinguish reports on the same drill.
+    """
     cluster = coerce_record(document.get("cluster"))
     about = document.get("id") or document.get("kind")
     served = coerce_record(document.get("served")).get("at")
@@ -77,7 +80,10 @@ def _read_signer(document: Record) -> str:
 
 
 def _render_sign_off(document: Record) -> Html:
-    """Show empty tables to fill in by hand. In print they may have a sheet of their own, so they name the report."""
+    """Render blank tables to be completed manually.
+
+    They identify the report because they may print on a separate sheet.
+    """
     written = render_time(document.get("made_at") or document.get("began"))
     return render_section(
         "Findings and sign-off",
@@ -95,7 +101,7 @@ def _render_blank_table(columns: tuple[str, ...], rows: int) -> Html:
 
 
 def _render_evidence(document: Record) -> Html:
-    """Show where the report comes from, and how to verify it."""
+    """Render the report's origin and how to verify it."""
     log, backup, versions = (coerce_record(document.get(name)) for name in ("log", "backup", "versions"))
     approved = coerce_record(document.get("approved"))
     checksum = coerce_text(backup.get("sha256"))
@@ -145,7 +151,7 @@ def _describe_event_count(log: Record) -> str:
 
 
 def _describe_signature(key: str) -> str:
-    """Say how to verify the signature. The page cannot contain it, so it must not claim that it is valid."""
+    """Describe how to verify the signature. The signature is stored separately, so the page must not call it valid."""
     return f"verify with verify_evidence.py and the public key of {key}" if key else "not signed"
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells people how far back the history reaches, and what is about to shorten it. Pure."""
+"""Describes how far back the backup history goes and what is about to shorten it. No side effects."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ _DRIFT = 1.1
 
 
 def describe_history(plan: RetentionPlan, now: float) -> str:
-    """Return how far back the backups reach; "" without any. An old one that is always kept is no history."""
+    """Describe how far back the backups go, or return "" if there are none.
+
+    Older backups that are kept regardless of age are counted separately from the history.
+    """
     sound = sorted((item for item in plan.items if item.is_sound), key=lambda item: item.times[0])
     if not sound:
         return ""
@@ -31,7 +34,7 @@ def describe_history(plan: RetentionPlan, now: float) -> str:
 
 
 def explain_hold(record: ExpiryRecord, second_store_group: str = "") -> list[Reason]:
-    """Return why expired backups wait, and the two ways to end that; nothing if none waits."""
+    """Return why expired backups are on hold and the two ways to end the hold, or an empty list if none are held."""
     if not record.held:
         return []
     store = "the second store" if second_store_group else "the store"

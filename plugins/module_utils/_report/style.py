@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Style sheet of a report, for light and dark screens, phones and paper. Pure."""
+"""The report style sheet, for light and dark screens, phones and print. No side effects."""
 
 from __future__ import annotations
 

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Sections of a report about time: until clients were served, the steps of a drill, and what comes next. Pure."""
+"""Renders the report sections on time: time until clients were served, drill steps, upcoming events.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +50,7 @@ MOST_STEPS = 40
 
 
 def render_time_to_serve(document: Record) -> Html | None:
-    """Show how long a recovery took until clients were served, and whose time that was."""
+    """Show how long it took until clients were served, broken down by category."""
     served = coerce_record(document.get("served"))
     if not served:
         return None
@@ -91,7 +94,7 @@ def render_timeline(document: Record) -> Html | None:
 
 
 def _draw_time_shares(spent: dict[str, float], names: dict[str, str], always: t.Container[str]) -> Html:
-    """Draw the shares as one bar. Its key has those that took time, and those that are named ``always``."""
+    """Draw the shares as one bar. The legend lists non-zero shares and any categories in ``always``."""
     total = sum(seconds for seconds in spent.values() if seconds > 0)
     parts = []
     at = 0.0
@@ -138,7 +141,7 @@ def _render_steps(steps: list[Record], document: Record) -> Html | None:
 
 
 def _render_axis(start: float, end: float) -> Html:
-    """Show both ends of the timeline to the second, because they may lie in one minute."""
+    """Show the timeline's start and end to the second, because both may fall within the same minute."""
     times = map(format_utc_time, (start, end))
     labels = [render_tag("time", f"{format_time(at, clock=False)}, {at[11:19]} UTC", datetime=at) for at in times]
     return render_tag("p", labels, class_="axis soft small")
@@ -163,7 +166,7 @@ def _render_step(start: float, length: float, step: Record) -> Html:
 
 
 def render_upcoming_problems(document: Record) -> Html | None:
-    """Show the next events that happen if nothing is done."""
+    """Show the events that will occur if no action is taken."""
     events = sorted(coerce_records(document.get("next")), key=lambda event: parse_timestamp(event.get("at")) or 0.0)
     if not events:
         return None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Commands that run one module on the store, quoted so that people can paste them. Pure."""
+"""Formats ready-to-paste commands that run a single module on the store. No side effects."""
 
 from __future__ import annotations
 

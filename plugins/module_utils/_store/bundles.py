@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Bundles: what a recovery needs beside the data (the escrowed configuration, and the secrets of a site without SGX).
+"""Stores the bundles that a recovery needs besides the data: escrowed configuration, and secrets for non-SGX sites.
 
-``config/<id>/`` and ``secrets/<id>/`` have a file that is encrypted for people, and ``part.json``, written last. The
-newest bundle of a generation is for all backups of that generation.
+``config/<id>/`` and ``secrets/<id>/`` each contain a file encrypted for its recipients, and ``part.json``, which is
+written last. A generation's newest bundle applies to all backups in that generation.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ _DOCUMENT = DocumentFormat(
 
 @dataclass(frozen=True)
 class Bundle:
-    """One stored bundle; ``bytes`` and ``sha256`` are of the encrypted file."""
+    """One stored bundle. ``bytes`` and ``sha256`` refer to the encrypted file."""
 
     cluster_id: str
     part: str
@@ -76,7 +76,7 @@ def read_bundle_states(store: ClusterStore) -> dict[str, dict[str, str]]:
 
 
 def check_required_bundles(parts: t.Mapping[str, str], required: t.Sequence[str]) -> list[DocumentProblem]:
-    """Return why a backup with these states of its parts is incomplete."""
+    """Return a problem for each required part that is missing or damaged."""
     lacking = (part for part in required if parts.get(part) != "ok")
     return [DocumentProblem("INCOMPLETE", f"part {part} is {parts.get(part, 'missing')}") for part in lacking]
 
@@ -126,7 +126,7 @@ def store_bundle_file(
     *,
     if_locked: IfLocked = "refuse",
 ) -> tuple[Bundle | None, Bundle]:
-    """Store a bundle unless the newest one of its generation is the same. Returns the newest one before and after.
+    """Store a bundle unless it matches its generation's newest bundle. Return the newest bundle before and after.
 
     Raises :class:`Refused` (SOURCE_UNREADABLE, SOURCE_EMPTY, TOO_LARGE, NOT_ENCRYPTED, UNKNOWN_GENERATION, LOCKED).
     """

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks documents of the store against their formats (safety rule "unknown is failed"). Pure.
+"""Validates the store's documents against their formats (safety rule "unknown is failed"). No side effects.
 
-A format looks like the value that it describes: a type, a :class:`ValueRule`, ``[format]`` for a list,
-``{key: format}`` for an object, or ``(format, None)`` for a value that may be null.
+A format mirrors the value that it describes: a type, a :class:`ValueRule`, ``[format]`` for a list, ``{key: format}``
+for an object, or ``(format, None)`` for a nullable value.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ SCHEMA = 1
 
 
 class ValueRule(t.NamedTuple):
-    """Values of a type that pass a test, and their description for error messages."""
+    """A type and a test for valid values, with a description for error messages."""
 
     kind: type
     test: t.Callable[[t.Any], object]
@@ -54,9 +54,9 @@ _TYPES = {str: "a string", int: "a whole number", bool: "true or false", list: "
 
 
 def fits_format(value: t.Any, form: t.Any, exact: bool) -> bool:
-    """Return whether a value has a format. Unless ``exact``, keys of objects may be missing, null or unknown.
+    """Return whether a value matches a format. Unless ``exact`` is set, object keys may be missing, null or unknown.
 
-    This runs for every value in a store, so it builds no messages and checks plain values without a call.
+    This runs for every value in a store, so it builds no messages and checks plain values inline.
     """
     # Types are compared exactly, because true and false are instances of int.
     kind = type(value)
@@ -144,7 +144,7 @@ def convert_to_reasons(found: t.Iterable[DocumentProblem], remedy: str = "") -> 
 
 
 class DocumentFormat(t.NamedTuple):
-    """A kind of JSON file that carries its kind, the number of its schema and a checksum of itself."""
+    """A type of JSON file that records its kind, its schema version and its own checksum."""
 
     kind: str
     form: t.Mapping[str, t.Any]

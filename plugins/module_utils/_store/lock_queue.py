@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lets the jobs that add or delete backups wait for each other, as the private option ``if_locked`` says."""
+"""Makes jobs that add or delete backups wait for each other, according to the private option ``if_locked``."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def lock_in_turn(store: ClusterStore, job: str, if_locked: IfLocked, write: bool
 
 
 def _try_lock(store: ClusterStore, write: bool, held: contextlib.ExitStack) -> Refused | None:
-    """Add the lock to ``held``, or return who has it."""
+    """Add the lock to ``held``, or return the LOCKED refusal if another run holds it."""
     try:
         held.enter_context(store.locked(write))
     except Refused as error:
@@ -66,7 +66,7 @@ def _wait_for_lock(store: ClusterStore, write: bool, held: contextlib.ExitStack)
 
 @contextlib.contextmanager
 def _hold_place(store: ClusterStore, job: str, busy: Refused) -> t.Iterator[None]:
-    """Be the only run of a job that waits, so that a schedule piles up nothing behind a run that hangs."""
+    """Allow only one waiting run per job, so that scheduled runs do not pile up behind a hung run."""
     path = os.path.join(store.path, f"waiting.{job}")
     taken = Refused(
         f"{busy.message} An earlier run of this job is already waiting for the lock.", "LOCKED", busy.remedy

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Locks of the store. They are ``flock`` locks, which end with their process and need no disk space."""
+"""Store locks. They use ``flock``, so they are released when the process exits and need no disk space."""
 
 from __future__ import annotations
 
@@ -25,9 +25,10 @@ _ATTEMPTS = 5
 
 @contextlib.contextmanager
 def hold_file_lock(path: str, operation: int, flags: int = os.O_RDONLY, busy: Refused | None = None) -> t.Iterator[int]:
-    """Open and lock a file or a directory. Waits for other holders, or raises ``busy``.
+    """Open and lock a file or directory. Wait for other holders, or raise ``busy`` if it is given.
 
-    On NFS, an exclusive lock of a file needs ``flags`` that allow writing. Raises STORE_FILE_SYSTEM without locks.
+    On NFS, an exclusive file lock requires ``flags`` that allow writing. Raises STORE_FILE_SYSTEM if the file system
+    does not support locks.
     """
     attempts = 0
     while busy is None or attempts < _ATTEMPTS:
@@ -55,7 +56,7 @@ def hold_file_lock(path: str, operation: int, flags: int = os.O_RDONLY, busy: Re
 
 @contextlib.contextmanager
 def ignore_unsupported_locks() -> t.Iterator[None]:
-    """Go on without a lock on a file system that has none: a recovery can still read a store there."""
+    """Continue unlocked if the file system does not support locks, so that a recovery can still read the store."""
     try:
         yield
     except Refused as error:
@@ -64,7 +65,10 @@ def ignore_unsupported_locks() -> t.Iterator[None]:
 
 
 def refuse_older_release(directory: str, code: str) -> None:
-    """Refuse while a run of release 0.2 or older works here, as a timer can after an upgrade. It has a lock file."""
+    """Refuse if a run of release 0.2 or older holds its lock file.
+
+    A timer may still use that release after an upgrade.
+    """
     path = os.path.join(directory, "lock")
     try:
         lease = parse_json_object(read_bytes(path), path)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Writes the metrics of a store, and keeps the retention policy of the last prune run, which forecasts need."""
+"""Writes a store's metrics, and saves the last prune run's retention policy for use in forecasts."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def require_metrics_path(path: str | None) -> None:
 
 
 def write_store_metrics(store: ClusterStore, path: str, needed: Needed) -> None:
-    """Write the metrics of a store, readable for all. Backups count as in pruning, and unknown values are left out."""
+    """Write a store's world-readable metrics file. Backups are counted as in pruning; unknown values are omitted."""
     now = time.time()
     entries = store.entries()
     free = DiskSpace(*store.free())

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats gauges as OpenMetrics text, for the textfile directory of a node exporter. Pure.
+"""Formats gauges as OpenMetrics text for a node exporter's textfile directory. No side effects.
 
-Gauges only, which are the same in the older Prometheus text format. Times are absolute, so that an alarm on their age
-also fires when the file is no longer written.
+Only gauges are used, because they are identical in the older Prometheus text format. Times are absolute, so an alert on
+their age still fires if the file stops being updated.
 """
 
 from __future__ import annotations

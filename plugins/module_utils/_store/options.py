@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Option groups of the doc fragments ``store`` and ``transfer``, and the cluster that the options choose."""
+"""Defines the options for the ``store`` and ``transfer`` doc fragments, and opens the cluster that they select."""
 
 from __future__ import annotations
 

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Packs the list of backups and shortens the state of the event log, so that plans get them quickly. Pure.
+"""Packs the backup list and shortens the event log state to pass them to the planner quickly. No side effects.
 
-Ansible copies and inspects every value of a result many times, which takes far longer than reading the store. So the
-catalogue travels as one text, in which facts that many backups share stand once. Its format is private.
+Ansible copies and inspects every value in a result many times, which takes far longer than reading the store. The
+catalogue is therefore sent as a single string in a private format that stores shared facts only once.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ Result = t.Mapping[str, t.Any]
 
 
 def pack_backups(cluster_id: str, entries: t.Iterable[BackupEntry]) -> list[t.Any]:
-    """Return the published backups of a cluster as runs: facts, and a row for each backup in a row that has them."""
+    """Return a cluster's published backups as groups of consecutive backups: shared facts, then one row per backup."""
     published = [(entry, entry.manifest) for entry in entries if entry.manifest]
     runs = []
     for _key, with_same_facts in itertools.groupby(published, lambda backup: _build_group_key(*backup)):
@@ -38,7 +38,7 @@ def pack_backups(cluster_id: str, entries: t.Iterable[BackupEntry]) -> list[t.An
 
 
 def _pack_pair(pair: BackupNodePair) -> dict[str, t.Any]:
-    """Return whether a node opens a backup. The planner needs the codes of the doubts: it can dispel some."""
+    """Return whether a node can decrypt a backup, with the reason codes, some of which the planner can rule out."""
     return {"node": pair.node, "kind": pair.kind, "reasons": [{"code": reason.code} for reason in pair.reasons]}
 
 
@@ -72,9 +72,9 @@ def _build_row(entry: BackupEntry, manifest: Manifest) -> list[t.Any]:
 
 
 def unpack_backups(result: Result) -> Result:
-    """Return a result of ``backup_info`` with ``backups`` as far as plans read them, if it has them packed.
+    """Unpack a packed ``backup_info`` result, filling ``backups`` with the fields that plans use.
 
-    In place of ``files``, each backup has the time that follows from them in ``taken``.
+    Instead of ``files``, each backup has ``taken``, the time derived from its files.
     """
     if not result.get("packed"):
         return result
@@ -107,10 +107,10 @@ def _expand_runs(runs: list[t.Any]) -> list[dict[str, t.Any]]:
 
 
 def shorten_event_log(folded: FoldedLog) -> FoldedLog:
-    """Return the state of an event log without deleted backups, and without those that tell nothing new.
+    """Return the event log state without pruned or redundant backups.
 
-    Of backups in a row with the same cluster, directory and verdict, the first and the last stay. So do those that
-    were restored.
+    Of consecutive backups with the same cluster, directory and verdict, only the first and last are kept. Restored
+    backups are always kept.
     """
     kept = {generation.get("backup") for generation in folded["generations"]} | {
         cluster["restored"] for cluster in folded["clusters"].values()

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Keeps the last line about a transfer in a file, which the controller reads while the module runs."""
+"""Writes a transfer's latest progress line to a file that the controller reads while the module is running."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ LONGEST = 300
 
 
 def write_progress_line(line: str) -> None:
-    """Replace the line in the file, if there is to be one. No transfer fails because of it."""
+    """Replace the line in the progress file, if one is configured. A write failure never fails the transfer."""
     if path := os.environ.get(FILE_VARIABLE):
         with contextlib.suppress(OSError):
             os.pwrite(_create_file(path), line.encode("utf-8", "replace")[-LONGEST:].ljust(LONGEST), 0)
@@ -26,7 +26,7 @@ def write_progress_line(line: str) -> None:
 
 @functools.lru_cache(maxsize=None)
 def _create_file(path: str) -> int:
-    """Return the descriptor of a new file that lasts as long as this process. The controller reads it without sudo."""
+    """Create a file that is deleted when this process exits and is readable without sudo. Return its descriptor."""
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     atexit.register(_remove, path)
     os.fchmod(descriptor, 0o644)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""A rehearsal in progress, as its record in the backup store describes it. Pure."""
+"""Describes a running rehearsal from its record in the backup store. No side effects."""
 
 from __future__ import annotations
 
@@ -17,6 +17,6 @@ class RunningRehearsal(t.NamedTuple):
     due: str  # when that step is overdue (UTC)
 
     def fits_node(self, *, is_empty: bool, has_rehearsal: bool) -> bool:
-        """Return whether its node is as the record says. Otherwise the record is that of a run that is over."""
+        """Return whether the node's state matches the record. If not, the record was left by a run that has ended."""
         needs_cluster = self.step in ("restore", "start", "prove", "compare")
         return has_rehearsal or (is_empty and not needs_cluster)

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Which cluster and which events a second store takes from the first one, and when it does not trust that. Pure.
+"""Decides which cluster and events a second store replicates from the first, and when to refuse. No side effects.
 
-Each store has its own event log. Events about the cluster are replicated, even those that the other store replicated
-itself: a store that lost its event log gets its history back.
+Each store has its own event log. Cluster events are replicated even if the other store received them by replication, so
+a store that has lost its event log can recover its history.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ Clusters = Mapping[str, StoreIdentity]
 
 
 def choose_cluster_to_replicate(mine: Clusters, theirs: Clusters, options: Mapping[str, Any]) -> StoreIdentity:
-    """Return the cluster of the other store that the options of ``backup_replicate`` mean."""
+    """Return the cluster in the other store that the ``backup_replicate`` options select."""
     name = options["cluster_id"]
     fingerprint = options["fingerprint"]
     meant = [identity for identity in theirs.values() if identity.cluster_id in mine] or list(theirs.values())
@@ -84,10 +84,9 @@ def merge_identities(
 
 
 def select_events_to_replicate(mine: Iterable[Event], theirs: Iterable[Event]) -> list[tuple[str, str, dict[str, Any]]]:
-    """Return the kind, subject and data of the events to replicate: those about the cluster that are not recorded here
-    yet.
+    """Return the kind, subject and data of each cluster event that is not yet recorded in this store.
 
-    Each gets its origin. An event that was first recorded here is replicated back only if this event log lost it.
+    Each event is tagged with its origin. An event that originated here is replicated back only if this log has lost it.
     """
     known: set[str] = set()
     contents = set()
@@ -126,10 +125,10 @@ def _says_repaired(event: Event) -> bool:
 
 
 def _hash_content(event: Event) -> int:
-    """Return a hash of an event's content and first recording.
+    """Return a hash of an event's content and of when it was first recorded.
 
-    A repair of the event log changes the event's own hash and number, but not this one. It is a number, which takes
-    half the memory of a text.
+    Unlike the event's own hash and number, this hash survives an event log repair. It is an integer, which uses half as
+    much memory as a string.
     """
     data = {name: value for name, value in event.data.items() if name not in (ORIGIN, COPIED_FROM)}
     origin = _read_origin(event)
@@ -137,7 +136,7 @@ def _hash_content(event: Event) -> int:
 
 
 def repairs_explain_loss(seen: Iterable[Event], now: Iterable[Event]) -> bool:
-    """Return whether the repairs that an event log records since the last check explain all events that it lost."""
+    """Return whether the repairs recorded since the last check account for all events missing from the log."""
     is_missing = dict.fromkeys(map(_hash_content, seen), True)
     lost = []
     for event in now:
@@ -158,9 +157,9 @@ def _read_origin(event: Event) -> dict[str, Any]:
 
 
 def format_replication_report(result: Mapping[str, Any]) -> list[str]:
-    """Return the result of a run as text: each backup and bundle, then how new each site is, then the notes.
+    """Format a run's result: each backup and bundle, the freshness of each site, and any notes.
 
-    :param result: result of module ``backup_replicate``
+    :param result: the result of the ``backup_replicate`` module
     """
     lines = []
     for backup in result["backups"]:

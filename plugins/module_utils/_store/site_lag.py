@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""How new the backups of one site are, and whether this store is behind the other site."""
+"""Reports how recent each site's backups are, and whether this store lags behind the other site."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class SiteBackup(NamedTuple):
 
 
 class SiteStatus(NamedTuple):
-    """How new the backups of one site are. Times are UTC text."""
+    """How recent one site's backups are. Times are UTC strings."""
 
     site: str
     looked_at: str
@@ -100,8 +100,7 @@ def list_site_statuses(store: ClusterStore, entries: Iterable[BackupEntry] = ())
 
 
 def check_replication_lag(other: SiteStatus | None, now: float, max_lag: float) -> list[DocumentProblem]:
-    """Return why this store may be behind the other site by more than ``max_lag`` (s): NOT_REPLICATED, UNSEEN,
-    BEHIND."""
+    """Check whether this store lags the other site by more than ``max_lag`` (s): NOT_REPLICATED, UNSEEN or BEHIND."""
     if other is None:
         return [DocumentProblem("NOT_REPLICATED", "this store has never replicated from the other store")]
     found = []

@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""One cluster's directory in the store: finds it, lists its backups, and publishes new ones.
+"""Manages one cluster's directory in the store: locates it, lists its backups and publishes new backups.
 
-Facts of a backup are in its directory, verdicts and facts of the cluster in the event log. A run may be killed between
-any two system calls: files are replaced atomically, and the manifest is written last (safety rule "manifest last").
+Facts about a backup are kept in its directory; verdicts and cluster facts are kept in the event log. A run may be
+killed between any two system calls, so files are replaced atomically and the manifest is written last (safety rule
+"manifest last").
 """
 
 from __future__ import annotations
@@ -237,7 +238,7 @@ class ClusterStore:
         return [apply_event_log(entry, state, damaged) if BACKUP_ID.match(entry.id) else entry for entry in found]
 
     def entry(self, name: str, document: str = MANIFEST) -> BackupEntry:
-        """Return one directory of ``backups/``. With :data:`REMOVED`, as it would be if its deletion was undone."""
+        """Return one directory in ``backups/``. With :data:`REMOVED`, read it as if its deletion had been undone."""
         return self.entries([name], document)[0]
 
     def _read(self, name: str, document: str) -> BackupEntry:
@@ -279,7 +280,10 @@ class ClusterStore:
         return entry
 
     def _read_manifest(self, name: str, document: str) -> Manifest:
-        """Read a manifest from the disk, each time. Only the very same bytes are not parsed and checked again."""
+        """Read a manifest from disk on every call.
+
+        Parsing and validation are skipped only if the bytes are unchanged.
+        """
         data = read_bytes(self.path_of(name, document))
         key = name, hashlib.sha256(data).digest()
         if key not in self._parsed:
@@ -308,9 +312,9 @@ class ClusterStore:
         return bool(BACKUP_ID.match(backup_id)) and os.path.isdir(self.path_of(backup_id))
 
     def check_file_sizes(self, entry: BackupEntry) -> DocumentProblem | None:
-        """Return the first file of a backup that is missing or has another size.
+        """Return a problem for the first file in a backup that is missing or has the wrong size.
 
-        With UNREADABLE, it may be complete.
+        If the code is UNREADABLE, the backup may still be complete.
         """
         if entry.manifest is None:
             return None
@@ -325,10 +329,9 @@ class ClusterStore:
         return None
 
     def lost_history(self, entries: t.Iterable[BackupEntry]) -> list[Reason]:
-        """Return a soft reason if the event that a manifest follows is neither in this event log nor in the other
-        site's.
+        """Return an overridable reason if a manifest refers to an event missing from both sites' event logs.
 
-        Backups that were copied here are ignored: their manifests refer to another event log, which may be lost.
+        Backups copied from another store are ignored, because their manifests refer to a log that may be lost.
         """
         own = [entry.manifest for entry in entries if entry.manifest and events.COPIED_FROM not in entry.record]
         lost = {manifest.ledger["hash"] for manifest in own if manifest.ledger["sequence"]}
@@ -349,8 +352,11 @@ class ClusterStore:
         self._install(os.path.join(self.incoming_path, manifest.id), manifest)
 
     def replace_backup(self, manifest: Manifest) -> None:
-        """Replace a damaged or lost backup with the copy in :attr:`repairs_path`. If this is killed, the backup is
-        still damaged, and the repair can be repeated. Raises :class:`Refused` (BEING_READ, BAD_MANIFEST)."""
+        """Replace a damaged or lost backup with the copy in :attr:`repairs_path`.
+
+        If the run is killed, the backup remains damaged and the repair can be repeated. Raises :class:`Refused`
+        (BEING_READ, BAD_MANIFEST).
+        """
         with self.changing(manifest.id):
             self._install(os.path.join(self.repairs_path, manifest.id), manifest)
 
@@ -381,7 +387,7 @@ class ClusterStore:
         remove_tree(source)
 
     def undo_partial_publications(self) -> None:
-        """Turn what a killed run published only in part into unfinished transfers again. Raises after trying all."""
+        """Revert partly published backups to unfinished transfers. Raise the first error only after trying them all."""
         errors: list[Exception] = []
         for name in self.incoming():
             incoming = os.path.join(self.incoming_path, name)
@@ -417,7 +423,7 @@ class ClusterStore:
     # -- locks ------------------------------------------------------------------------------------------------------
     @contextlib.contextmanager
     def locked(self, write: bool = True) -> t.Iterator[None]:
-        """Be the only run that adds or deletes backups (LOCKED). Without ``write``, only check that none does."""
+        """Lock the store to add or delete backups, or raise LOCKED. Without ``write``, only check the lock."""
         remedy = (
             f"Wait for that run to finish (to identify it, run `fuser -v {shlex.quote(self.path)}` on the store), "
             "then rerun."
@@ -436,11 +442,14 @@ class ClusterStore:
             yield
 
     def reading(self, backup_id: str) -> t.ContextManager[object]:
-        """Keep a backup from being deleted or replaced. Load its manifest afterwards: it may be gone already."""
+        """Protect a backup from deletion and replacement.
+
+        Load its manifest afterwards, as it may already be deleted.
+        """
         return self._hold(backup_id, fcntl.LOCK_SH, None)
 
     def changing(self, backup_id: str) -> t.ContextManager[object]:
-        """Keep readers and pins away from a backup. Raises :class:`Refused` (BEING_READ)."""
+        """Block reads and pin changes for a backup. Raises :class:`Refused` (BEING_READ)."""
         busy = Refused(f"Backup {backup_id} is being read.", "BEING_READ", "The next run will try again.")
         return self._hold(backup_id, fcntl.LOCK_EX, busy)
 
@@ -453,7 +462,10 @@ class ClusterStore:
 
     @contextlib.contextmanager
     def staging(self, backup_id: str, place: str) -> t.Iterator[None]:
-        """Be the only run that copies a backup to ``place`` (LOCKED); on a full or read-only store, to any place."""
+        """Take the lock for copying a backup to ``place``, or raise LOCKED.
+
+        On a full or read-only store, the lock covers all destinations.
+        """
         own = self.path_of(backup_id, f"staging.{hashlib.sha256(os.fsencode(place)).hexdigest()}")
         holders = f"fuser -v {shlex.quote(self.path_of(backup_id))}/*"
         remedy = (

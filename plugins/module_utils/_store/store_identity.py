@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Which cluster a directory of the store belongs to (``store.json``), and the IDs of its backups. Pure."""
+"""Records which cluster a store directory belongs to (``store.json``), and generates backup IDs. No side effects."""
 
 from __future__ import annotations
 
@@ -77,8 +77,7 @@ def parse_identity(data: bytes, directory: str) -> StoreIdentity:
 
 
 def build_next_id(seen: Iterable[str], newest_mtime: int) -> str:
-    """Return the id of the next backup: the highest number seen plus one, and the time of the delivery as
-    information."""
+    """Return the next backup ID: the highest number seen plus one, followed by the delivery time for information."""
     numbers = [int(match.group(1)) for match in map(BACKUP_ID.match, seen) if match]
     return f"{max(numbers, default=0) + 1:08d}-{format_id_time(newest_mtime)}"
 
@@ -91,9 +90,7 @@ def format_id_time(seconds: int) -> str:
 def check_store_owner(
     identities: Mapping[str, StoreIdentity], fingerprint: str, *, may_create: bool
 ) -> Sequence[DocumentProblem]:
-    """Return why backups of the cluster with ``fingerprint`` must not go into a store of ``identities``; empty if they
-    may.
-    """
+    """Return why a store with ``identities`` must reject backups from the cluster with ``fingerprint``, if it must."""
     if any(identity.generation_of(fingerprint) for identity in identities.values()) or may_create or not identities:
         return ()
     known = ", ".join(

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the results of module ``backup_info``: the clusters and backups of a store, and their table for people."""
+"""Builds the ``backup_info`` module's results: a store's clusters and backups, and a human-readable table."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def pack_store_info(stores: t.Sequence[ClusterStore]) -> dict[str, t.Any]:
 def list_backups_for_readiness(
     store: ClusterStore, entries: t.Sequence[BackupEntry], require: t.Sequence[str]
 ) -> list[dict[str, t.Any]]:
-    """Return the published backups with what plans read, and with what is known about their completeness."""
+    """Return the published backups with the fields that plans use and their completeness status."""
     lacking = {cluster: check_required_bundles(parts, require) for cluster, parts in read_bundle_states(store).items()}
     published = [entry for entry in entries if entry.manifest]
     backups = packed_catalogue.list_backups_for_plans(store.identity.cluster_id, published)

@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks whether the files of a backup are complete, for formats that show it: archives and Cassandra's SSTables.
+"""Checks that a backup's files are complete, for formats that allow this: archives and Cassandra SSTables.
 
-If a stream was cut while it was written, the file has a stable size and hash, but is worthless. A backup is complete,
-damaged, or not checked. One that is not checked can be restored like a complete one, but nothing may call it intact.
+A file that was truncated while being written has a stable size and hash, but is useless. A backup is classified as
+complete, damaged or not checked. An unchecked backup can be restored like a complete one, but must never be reported as
+intact.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ Remark = t.Callable[[str], object]
 
 
 class CompletenessResult(t.NamedTuple):
-    """What the files of a backup have shown."""
+    """The result of checking a backup's files."""
 
     #: ``archive``, ``snapshot``, both joined by ``+``, or ``unknown``
     structure: str
@@ -51,10 +52,7 @@ class CompletenessResult(t.NamedTuple):
 def check_published_completeness(
     directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None
 ) -> CompletenessResult:
-    """Like :func:`check_completeness`, for a backup that a store has taken already.
-
-    It is not damaged because it is very large.
-    """
+    """Like :func:`check_completeness`, but for a stored backup, where exceeding the unpack limit is not damage."""
     checked = check_completeness(directory, paths, remark)
     for problem in checked.problems:
         if problem.code == OVER_LIMIT:
@@ -80,7 +78,7 @@ def check_completeness(
 
 
 class _BackupFiles:
-    """The files of one backup, and what those that were read have shown."""
+    """One backup's files and the results of reading them so far."""
 
     def __init__(self, directory: str, paths: t.Iterable[str], remark: Remark) -> None:
         self._directory = directory
@@ -110,7 +108,7 @@ class _BackupFiles:
         return CompletenessResult("+".join(sorted(self._kinds)) or "unknown", self.problems)
 
     def _read_component(self, path: str, table: str) -> None:
-        """Read a file of an SSTable. It is no archive, although its data may begin like a file of zstd."""
+        """Read an SSTable component. It is not treated as an archive, even if its data starts like a zstd file."""
         self._kinds.add("snapshot")
         self.problems.extend(_check_sstable(self._directory, path, self.sizes))
         if f"{table}-{_DIGEST}" not in self.sizes:
@@ -138,7 +136,7 @@ class _BackupFiles:
             self._remark(f"{posixpath.basename(path)}: other bytes follow the complete {reading.kind} data.")
 
     def _gap(self, path: str) -> str:
-        """Return what is missing of the split file whose first remaining part this is, in any format; else ""."""
+        """If this is the first remaining part of a split file in any format, describe what is missing; otherwise ""."""
         series = self._series.get(path)
         if path.endswith(".zip"):
             is_alone = f"{path[:-2]}01" not in self.sizes and not archive_reader.detect_archive_format(self._head(path))
@@ -160,7 +158,7 @@ class _BackupFiles:
             return split_files.count_earlier_zip_parts(file.read())
 
     def _continuation(self, path: str) -> list[str]:
-        """Return the later parts of a split archive. Numbered files that all begin like archives are no parts."""
+        """Return a split archive's later parts. Numbered files that all have archive headers are not parts."""
         later = self._later_parts.get(path, [])
         return [] if all(archive_reader.detect_archive_format(self._head(part)) for part in later) else later
 
@@ -186,9 +184,9 @@ class _BackupFiles:
 
 
 def _find_later_parts(series: t.Iterable[split_files.FileSeries]) -> dict[str, list[str]]:
-    """Return the files that are named like the first part of a split file, each with the later parts in their order.
+    """Map each file that is named like the first part of a split file to its later parts, in order.
 
-    They end before a part that is missing: a plain tar has no checksum that would show the gap.
+    Each list stops at the first missing part, because a plain tar has no checksum that would reveal the gap.
     """
     found = {}
     for _stem, parts, _final in series:
@@ -199,7 +197,7 @@ def _find_later_parts(series: t.Iterable[split_files.FileSeries]) -> dict[str, l
 
 
 def _read_size(path: str) -> int:
-    """Return the size of a file. If it cannot be read, opening it says why."""
+    """Return a file's size, or 0 on error. Opening the file later will report the error."""
     try:
         return os.path.getsize(path)
     except OSError:
@@ -207,9 +205,9 @@ def _read_size(path: str) -> int:
 
 
 def _check_sstable(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[DocumentProblem]:
-    """Yield the problems of an SSTable that one of its files shows.
+    """Yield the SSTable problems revealed by one component file.
 
-    ``TOC.txt`` lists the other files, and ``Digest.crc32`` has the CRC of the data.
+    ``TOC.txt`` lists the other components, and ``Digest.crc32`` contains the data file's CRC.
     """
     table, _dash, component = path.rpartition("-")
     data = f"{table}-Data.db"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Recognises an archive by its content, and reads it to its end."""
+"""Identifies an archive by its content and reads it to the end."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _UNBOUNDED, _SIP = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA), 128
 
 
 class ArchiveResult(t.NamedTuple):
-    """What one file has shown. It is complete if it has neither ``damage`` nor a reason why it is ``not_checked``."""
+    """The result of reading one file. The file is complete if both ``damage`` and ``not_checked`` are empty."""
 
     kind: str
     damage: str = ""
@@ -72,7 +72,7 @@ def check_archive(file: t.BinaryIO, budget: UnpackBudget) -> ArchiveResult:
 
 
 def _read_content(stream: Stream, budget: UnpackBudget, layers: int) -> str:
-    """Read a stream and what is packed into it. Returns why a part of it is not checked, or ""."""
+    """Read a stream and its nested content. Return why part of it could not be checked, or ""."""
     kind = detect_archive_format(stream.peek(HEAD))
     if kind == "tar":
         why = _read_tars(stream, budget)
@@ -97,7 +97,7 @@ def _read_compressed(kind: str, stream: Stream, budget: UnpackBudget, layers: in
 
 
 def _is_tar(head: bytes) -> bool:
-    """Return whether this is the header of a member. The oldest kind has no mark, only a checksum."""
+    """Return whether this is a tar member header. The oldest tar format has a checksum but no magic string."""
     if head[_TAR_MARK] == b"ustar":
         return True
     # ``tarfile`` reads an empty field as 0, and other data can add up to that by chance.
@@ -147,7 +147,7 @@ def _read_tar(stream: t.Any, budget: UnpackBudget) -> None:
 
 
 def _read_zip(file: t.BinaryIO, budget: UnpackBudget) -> str:
-    """Read the central directory and all members that can be read. Returns why others cannot, or ""."""
+    """Read the central directory and every readable member. Return why any member is unreadable, or ""."""
     with zipfile.ZipFile(file) as archive:
         members = archive.infolist()
         reasons = [_read_zip_member(archive, member, budget) for member in members]
@@ -173,7 +173,7 @@ def _read_zip_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo, budget: 
 
 
 def _drain_in_small_reads(member: t.Any, budget: UnpackBudget) -> None:
-    """Read a zip member of which a few kilobytes may unpack to gigabytes."""
+    """Read a zip member in small steps, because a few kilobytes may unpack to gigabytes."""
     member.MIN_READ_SIZE = _SIP
     budget.spend(PIECE)
     while data := member.read1(_SIP):

@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Follows the frames of zstd and lz4 from header to header, without unpacking them.
+"""Walks zstd and lz4 frames from header to header without decompressing them.
 
-That shows a cut on a store that lacks the programs. It also tells damage from padding and from a frame that needs a
-dictionary, which the exit codes of the programs do not. The formats are those of RFC 8878 and of lz4's frame format.
+This detects truncation even if the store lacks the programs. Unlike their exit codes, it also distinguishes damage from
+padding and from frames that need a dictionary. The formats are defined by RFC 8878 and the lz4 frame format
+specification.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ class Frame(t.NamedTuple):
 
 
 def skip_skippable_frames(stream: Stream, budget: UnpackBudget) -> None:
-    """Pass over the skippable frames that come next."""
+    """Skip any skippable frames at the current position."""
     while stream.peek(4) in SKIPPABLE:
         budget.spend(UnpackBudget.HEADER)
         size = _parse_number(_read_exactly(stream, 8)[4:])
@@ -85,7 +86,7 @@ def _read_zstd_blocks(stream: Stream, budget: UnpackBudget, has_checksum: bool) 
 
 
 def _read_zstd_block_header(stream: Stream) -> bytes:
-    """Return the header of the next block that is not empty. A file that was left full of zeros has millions."""
+    """Return the next non-empty block's header. A zero-filled file contains millions of empty blocks."""
     if stream.peek(3) != bytes(3):
         return _read_exactly(stream, 3)
     zeros_of_header = stream.skip_zeros() % 3
@@ -116,7 +117,7 @@ def _read_lz4_blocks(
 
 
 def _read_pieces(stream: Stream, count: int) -> t.Iterator[bytes]:
-    """Yield exactly so many bytes."""
+    """Yield exactly ``count`` bytes."""
     while count:
         piece = stream.read(count)
         if not piece:

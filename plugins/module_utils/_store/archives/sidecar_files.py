@@ -2,11 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Recognises files beside backups that are not backups: checksum files, signatures, temporary files, and files that
-operating systems create. Pure.
+"""Recognises checksum files, signatures, temporary files and operating system files among backups. No side effects.
 
-It reads checksum files as written by ``sha256sum``, ``shasum``, ``md5sum`` (with ``--tag`` or without), ``certutil``,
-``openssl dgst``, ``Get-FileHash`` and similar tools, on any system.
+Parses checksum files written on any system by ``sha256sum``, ``shasum``, ``md5sum`` (with or without ``--tag``),
+``certutil``, ``openssl dgst``, ``Get-FileHash`` and similar tools.
 """
 
 from __future__ import annotations
@@ -102,9 +101,7 @@ def is_sidecar(name: str, size: int) -> bool:
 
 
 def find_sidecar_subject(name: str) -> str:
-    """Return the file that a checksum file or signature is named after; '' for a list such as ``SHA256SUMS``, signed or
-    not.
-    """
+    """Return the file that a checksum file or signature is named after, or '' for a list such as ``SHA256SUMS``."""
     subject = _ENDING.sub("", find_signed_file(name) or name)
     return "" if _SUMS.search(subject) else subject
 
@@ -201,8 +198,9 @@ def _split_path_end(path: str) -> tuple[str, ...]:
 
 
 def list_too_small_files(sizes: Mapping[str, int], largest: int = 0) -> list[str]:
-    """Return the names of files that are not empty, but far too small for a backup; ``largest`` (bytes): size of the
-    largest other file.
+    """Return the names of non-empty files that are far too small to be backups.
+
+    :param largest: the size of the largest other file, in bytes
     """
     limit = min(max([largest, *sizes.values()]) / IMPLAUSIBLE, LARGEST_NOTE)
     return [name for name, size in sizes.items() if 0 < size < limit]

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells the parts of a split file from files that are merely numbered, and finds a part that is missing.
+"""Distinguishes the parts of a split file from files that are merely numbered, and detects missing parts.
 
-Names seldom tell. Parts also have one size, except for the last, and only the first begins like a file.
+Names alone are rarely conclusive. Parts also have the same size, except the last, and only the first has a file header.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ class FileSeries(t.NamedTuple):
 
     @property
     def is_zip(self) -> bool:
-        """Whether they are named as by ``zip -s``: ``.z01``, ``.z02`` and at last ``.zip``."""
+        """Whether the names follow the ``zip -s`` pattern: ``.z01``, ``.z02`` and finally ``.zip``."""
         return self.stem.endswith(".z") and self._first_counter.isdigit() and len(self._first_counter) > 1
 
     @property
@@ -55,7 +55,10 @@ class FileSeries(t.NamedTuple):
         return self.paths[0][len(self.stem) :]
 
     def is_split(self, sizes: t.Mapping[str, int], head: t.Callable[[str], bytes]) -> bool:
-        """Return whether they are parts of one file. ``head`` reads the beginning of one, if the rest does not tell."""
+        """Return whether these are parts of one file.
+
+        ``head`` reads a file's first bytes if names and sizes are unclear.
+        """
         if self.is_zip:
             return True
         if not self._is_counted_like_parts():
@@ -74,7 +77,7 @@ class FileSeries(t.NamedTuple):
         )
 
     def describe_gap(self) -> str:
-        """Return which part is missing by the names of the others, or ""."""
+        """Describe a part that the file names show to be missing, or return ""."""
         if min(self.by_number) > 1:
             return f"the parts before {self.paths[0]} are missing"
         for number, path in list(self.by_number.items())[:-1]:
@@ -106,7 +109,7 @@ class FileSeries(t.NamedTuple):
 
 
 def find_file_series(paths: t.Collection[str]) -> list[FileSeries]:
-    """Return the series that the names of files form."""
+    """Group file names into series."""
     groups: dict[tuple[str, bool], dict[int, str]] = collections.defaultdict(dict)
     for path in paths:
         if counter := _COUNTER.search(path):
@@ -124,7 +127,7 @@ def _parse_counter(counter: str) -> int:
 
 
 def count_earlier_zip_parts(tail: bytes) -> int | None:
-    """Return how many parts come before the file of a zip that ends with these bytes. None if it has no such end."""
+    """Return the number of earlier parts according to the zip end record in ``tail``, or None if there is no record."""
     at = tail.rfind(_END_OF_ZIP)
     if at < 0 or len(tail) - at < _END_SIZE:
         return None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The component files of a Cassandra SSTable, such as ``da-1-bti-Data.db``, and ``TOC.txt``, which lists them. Pure."""
+"""Handles SSTable component files, such as ``da-1-bti-Data.db``, and the ``TOC.txt`` listing them. No side effects."""
 
 from __future__ import annotations
 
@@ -32,10 +32,9 @@ def parse_toc(contents: bytes) -> list[str]:
 
 
 def toc_lists_all_files(contents: str, sizes: Mapping[str, int]) -> bool:
-    """Return whether a ``TOC.txt`` lists every file of its table, judged by its size alone: it has one line for each
-    file.
+    """Return whether a ``TOC.txt`` has the size it would have with one line for each file in its table.
 
-    :param sizes: bytes of each file by its path
+    :param sizes: file path -> size in bytes
     """
     table = contents[: -len(CONTENTS)]
     return sizes.get(contents) == sum(len(path) - len(table) + 1 for path in sizes if path.startswith(table))

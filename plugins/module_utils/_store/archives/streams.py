@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the readers of archives share: bytes that are read once from first to last, and a limit for their work."""
+"""Shared support for archive readers: forward-only byte streams and a limit on the amount of data unpacked."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ SIP = 64 << 10
 
 
 class DamagedArchiveError(Exception):
-    """A file is cut off, or contradicts itself."""
+    """A file is truncated or internally inconsistent."""
 
 
 class NotCheckableError(Exception):
-    """A file may be complete, but cannot be read to its end here. The text says why, and names no file."""
+    """A file may be complete, but cannot be fully read on this host. The message gives the reason but no file name."""
 
 
 class UnpackLimitError(Exception):
@@ -31,7 +31,7 @@ class UnpackLimitError(Exception):
 
 
 class UnpackBudget:
-    """The bytes that the files of one backup may still unpack to."""
+    """The remaining number of bytes that may be unpacked from one backup."""
 
     #: A header counts as this many bytes, because reading it takes as long.
     HEADER = 4096
@@ -53,7 +53,7 @@ class UnpackBudget:
 
 
 class Stream:
-    """Pieces of bytes as a file that only goes forward."""
+    """A forward-only file interface over an iterator of byte chunks."""
 
     def __init__(self, pieces: t.Iterator[bytes]) -> None:
         self._pieces = pieces
@@ -62,7 +62,7 @@ class Stream:
         self._position = 0
 
     def peek(self, count: int) -> bytes:
-        """Return the next bytes, and leave them to be read. There are fewer only at the end."""
+        """Return the next bytes without consuming them. Fewer are returned only at the end of the stream."""
         while len(self._held) - self._used < count:
             piece = next(self._pieces, None)
             if piece is None:
@@ -72,7 +72,7 @@ class Stream:
         return self._held[self._used : self._used + count]
 
     def advance(self, count: int) -> None:
-        """Pass over bytes that :meth:`peek` has returned."""
+        """Consume bytes that :meth:`peek` has returned."""
         self._used += count
         self._position += count
 
@@ -92,7 +92,7 @@ class Stream:
             self.advance(min(position - self._position, len(self._held) - self._used))
 
     def skip_zeros(self) -> int:
-        """Pass over padding. Returns its length."""
+        """Skip zero padding and return its length."""
         began = self._position
         while self.peek(1) == b"\0":
             piece = self.peek(SIP)
@@ -100,13 +100,13 @@ class Stream:
         return self._position - began
 
     def drain(self) -> None:
-        """Read to the end, so that whatever makes the pieces checks all of them."""
+        """Read to the end, so that the producer checks all the data."""
         for _piece in self._pieces:
             pass
 
 
 class FileStream(Stream):
-    """A file from its beginning. What is passed over is not read."""
+    """A stream over a file that seeks past skipped data instead of reading it."""
 
     def __init__(self, file: t.BinaryIO) -> None:
         super().__init__(iter(lambda: file.read(SIP), b""))
@@ -122,7 +122,7 @@ class FileStream(Stream):
 
 
 class JoinedFile(io.RawIOBase):
-    """The parts of a file that was split, as one file."""
+    """Presents the parts of a split file as a single file."""
 
     def __init__(self, paths: t.Sequence[str]) -> None:
         super().__init__()

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Unpacks gzip, bzip2 and xz with Python's libraries, and zstd and lz4 with their programs.
+"""Decompresses gzip, bzip2 and xz with Python's libraries, and zstd and lz4 with external programs.
 
-A compressed file is a row of streams, with or without zeros between and after them. The file objects of Python stop
-without an error at some of what can follow a stream, so the row is followed here.
+A compressed file is a sequence of streams, optionally padded with zeros. Python's file objects silently stop at some
+kinds of trailing data, so this module iterates over the streams itself.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ def unpack_streams(kind: str, stream: Stream, budget: UnpackBudget) -> Pieces:
 
 
 def _has_another_stream(stream: Stream, magics: tuple[bytes, ...]) -> bool:
-    """Pass over padding, and return whether a stream begins after it."""
+    """Skip any padding and return whether another stream follows."""
     stream.skip_zeros()
     head = stream.peek(len(magics[0]))
     if head in magics:
@@ -93,7 +93,7 @@ def _decompress_stream(stream: Stream, decoder: bz2.BZ2Decompressor | lzma.LZMAD
 
 
 def _read_frames(kind: str, stream: Stream, budget: UnpackBudget) -> t.Iterator[bytes]:
-    """Yield the frames that have content. After one that cannot be unpacked, the rest is only searched for a cut."""
+    """Yield the data frames. After a frame that cannot be decompressed, only check the rest for truncation."""
     obstacle = ""
     while _has_another_stream(stream, (MAGIC[kind], *compression_frames.SKIPPABLE)):
         if stream.peek(4) in compression_frames.SKIPPABLE:
@@ -112,7 +112,7 @@ def _read_frames(kind: str, stream: Stream, budget: UnpackBudget) -> t.Iterator[
 
 
 def _unpack_with_program(program: str, packed: t.Iterator[bytes]) -> Pieces:
-    """Yield what a program unpacks. It is ended when the caller stops reading."""
+    """Yield a decompression program's output. The program is killed when the caller stops reading."""
     try:
         # pylint: disable-next=ansible-bad-function  # run_command cannot stream an archive
         process = subprocess.Popen(
@@ -143,14 +143,14 @@ def _unpack_with_program(program: str, packed: t.Iterator[bytes]) -> Pieces:
 
 
 def _feed_program(pipe: t.IO[bytes], pieces: t.Iterator[bytes]) -> None:
-    """Write to a program, until it has all or has ended."""
+    """Write to a program until all data has been sent or the program exits."""
     with contextlib.suppress(BrokenPipeError), pipe:
         for piece in pieces:
             pipe.write(piece)
 
 
 def _program_works(program: str) -> bool:
-    """Return whether a program unpacks a good file. One that does not must not make good backups look damaged."""
+    """Return whether a program can unpack a valid file. A broken program must not make good backups look damaged."""
     # pylint: disable-next=ansible-bad-function  # archives are read without an AnsibleModule
     return subprocess.run([program, "-dc"], input=_EMPTY[program], capture_output=True, check=False).returncode == 0
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Describes a stored backup from its manifest, including which nodes can decrypt it. Pure."""
+"""Describes a stored backup from its manifest, including the nodes that can decrypt it. No side effects."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def read_sealing_facts(manifest: Manifest) -> SealingFacts:
 
 
 def build_backup_result(manifest: Manifest, pairs: Sequence[BackupNodePair] = ()) -> dict[str, Any]:
-    """Return a backup as modules return it: the manifest, the hash of a single file, and which nodes can open it."""
+    """Return a backup as a module result: its manifest, its checksum and the nodes that can decrypt it."""
     archive = manifest.archive
     return {
         **manifest.as_dict(),

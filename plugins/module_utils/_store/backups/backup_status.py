@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What is known about each backup, from its directory and the event log, and which backup is newer. Pure.
+"""Combines each backup's directory with its event log record, and orders backups by age. No side effects.
 
-Backups with the same content count as one, which is as old as its first copy. Backups of production are newer than
-those of all other clusters. Within a cluster, :mod:`backup_time` decides.
+Backups with identical content count as one backup, dated by the first copy. Production backups rank as newer than
+backups from any other cluster. Within a cluster, :mod:`backup_time` determines the order.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ class BackupEntry:
 
     @functools.cached_property
     def taken(self) -> BackupTime:
-        """When it was taken. Only ask after :func:`apply_event_log`."""
+        """When the backup was taken. The value is cached, so do not read it before :func:`apply_event_log`."""
         if self.manifest:
             return backup_time.read_manifest_time(self.manifest, self.first[1])
         return backup_time.read_record_time(self.id, self.record)
@@ -65,7 +65,7 @@ class BackupEntry:
 
     @property
     def not_checked(self) -> str:
-        """Why a backup that has passed its verification is not known to be complete; "" for all others."""
+        """Why a verified backup is not known to be complete, or "" for any other backup."""
         if self.verdict != "ok" or self.manifest is None:
             return ""
         # Not every verdict in an event log says so. The manifest has what was checked when the backup arrived.
@@ -81,7 +81,7 @@ class BackupEntry:
 
 
 def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool) -> BackupEntry:
-    """Return the entry of a backup's directory, with what the event log knows about it added."""
+    """Add the event log's information to a backup entry, and return the entry."""
     name = entry.id
     manifest = entry.manifest
     entry.record = record = state.backups.get(name, {})
@@ -119,7 +119,7 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
 
 
 def _list_suspicions(manifest: Manifest, state: EventLogState) -> t.Sequence[DocumentProblem]:
-    """Return why a backup is suspect now. Earlier releases have published backups of the audit log like any other."""
+    """Return why a backup is currently suspect. Earlier releases published audit log backups as ordinary backups."""
     found = manifest.suspect
     if is_audit_log(manifest.source["path"]) and "AUDIT_LOG" not in manifest.accepted:
         found = (*found, DocumentProblem("AUDIT_LOG", "its name indicates that it contains only the audit log"))
@@ -143,7 +143,7 @@ def _build_arrival(entry: BackupEntry) -> BackupArrival:
 
 
 def group_equal_backups(entries: t.Iterable[BackupEntry]) -> list[list[BackupEntry]]:
-    """Return the backups in groups of equal content, oldest first. The first copy shows whose backup it is."""
+    """Group backups by content, oldest first. A group's first copy determines which cluster it belongs to."""
     groups: dict[str, list[BackupEntry]] = {}
     for entry in sorted(entries, key=lambda entry: (entry.first[0], entry.id)):
         groups.setdefault(entry.content or entry.id, []).append(entry)
@@ -152,9 +152,9 @@ def group_equal_backups(entries: t.Iterable[BackupEntry]) -> list[list[BackupEnt
 
 
 def group_published_backups(entries: t.Iterable[BackupEntry]) -> list[list[BackupEntry]]:
-    """Like :func:`group_equal_backups`, for published backups that count.
+    """Like :func:`group_equal_backups`, but only for published backups that count.
 
-    Suspect ones do not, nor do those that a replaced production went on delivering.
+    Suspect backups and backups that a former production cluster delivered after its replacement are excluded.
     """
     groups = group_equal_backups(
         entry for entry in entries if entry.manifest and entry.manifest.is_backup and not entry.suspect
@@ -163,7 +163,7 @@ def group_published_backups(entries: t.Iterable[BackupEntry]) -> list[list[Backu
 
 
 def list_latest_suspects(entries: t.Iterable[BackupEntry]) -> list[BackupEntry]:
-    """Return the suspect backups that arrived after the last one that is not, oldest first."""
+    """Return the suspect backups that arrived after the last trusted backup, oldest first."""
     arrived = sorted(
         (entry for entry in entries if entry.content and entry.rank != STRAY), key=lambda entry: entry.first[0]
     )
@@ -172,7 +172,7 @@ def list_latest_suspects(entries: t.Iterable[BackupEntry]) -> list[BackupEntry]:
 
 
 def list_distinct_backups(entries: t.Iterable[BackupEntry]) -> list[BackupEntry]:
-    """Return the first copy of each of the :func:`group_published_backups` backups."""
+    """Return the first copy in each group from :func:`group_published_backups`."""
     return [group[0] for group in group_published_backups(entries)]
 
 

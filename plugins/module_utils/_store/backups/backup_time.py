@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""When a backup was taken, and which of two backups is newer. No other code decides that. Pure.
+"""The single place that determines when a backup was taken and which of two backups is newer. No side effects.
 
-A backup is as old as its data, however late it arrives. Its time follows from facts that every manifest has, and is
-given in seconds by the clock of the store. The clock of a source that was not measured is taken as right.
+A backup's age is the age of its data, regardless of when it arrived. Its time is derived from fields present in every
+manifest, and is expressed in seconds on the store's clock. If the source's clock skew was not measured, it is assumed
+to be zero.
 """
 
 from __future__ import annotations
@@ -30,9 +31,9 @@ Described = t.Mapping[str, t.Any]
 
 
 class BackupTime(t.NamedTuple):
-    """The earliest and the latest time at which a backup can have been taken.
+    """The earliest and latest times at which a backup could have been taken.
 
-    Its age, and the data that a recovery from it loses, count from the earliest. That is the time that people see.
+    Age and data loss are measured from the earliest time, which is also the time shown to operators.
     """
 
     earliest: float
@@ -50,7 +51,7 @@ class BackupTime(t.NamedTuple):
         return now - self.earliest
 
     def is_before(self, moment: float) -> bool:
-        """Return whether the backup surely lacks what was written from a moment on."""
+        """Return whether the backup certainly lacks everything written from ``moment`` onwards."""
         return self.latest < moment
 
     def may_be_before(self, moment: float) -> bool:
@@ -63,7 +64,7 @@ class BackupTime(t.NamedTuple):
 def read_manifest_time(manifest: Manifest, first_published: str = "") -> BackupTime:
     """Return when a backup was taken.
 
-    :param first_published: when the store got the same backup for the first time, if it was fetched again
+    :param first_published: when the store first received this backup, if it has since been fetched again
     """
     return _compute_backup_time(
         files=[(file.path, file.mtime) for file in manifest.files],
@@ -75,12 +76,12 @@ def read_manifest_time(manifest: Manifest, first_published: str = "") -> BackupT
 
 
 def is_undated(manifest: Manifest) -> bool:
-    """Return whether all that is known of a backup is that it was taken before it was copied to its source."""
+    """Return whether a backup's only known time is when it was copied to the source."""
     return COPIED in manifest.accepted and not manifest.snapshot_started
 
 
 def read_result_time(backup: Described) -> BackupTime | None:
-    """Return the time of a backup in the result of a module, or None if that has no time at all."""
+    """Return the time of a backup in a module result, or None if the result contains no times."""
     if "taken" in backup:
         return BackupTime(*backup["taken"])
     found = _compute_backup_time(
@@ -94,7 +95,7 @@ def read_result_time(backup: Described) -> BackupTime | None:
 
 
 def read_record_time(backup_id: str, record: BackupRecord) -> BackupTime:
-    """Return the time of a backup without a manifest, from the event log. Its ID has the time of its last file."""
+    """Return the time of a backup without a manifest, using the event log and the last file's time from the ID."""
     stamp = _TIME_IN_ID.fullmatch(backup_id)
     try:
         last_file = parse_utc_time("{}-{}-{}T{}:{}:{}Z".format(*stamp.groups())) if stamp else 0.0
@@ -130,9 +131,9 @@ def _compute_backup_time(
     is_exact: bool,
     published: str | None,
 ) -> BackupTime:
-    """Return the time that follows from the facts of a backup. None is later than its arrival in the store.
+    """Derive a backup's time from its recorded facts. The result is never later than its arrival in the store.
 
-    :param started: the start of the snapshot. Unless it ``is_exact``, it may have started later.
+    :param started: the snapshot start time. Unless ``is_exact`` is true, the snapshot may have started later.
     """
     arrived = parse_utc_time(published) if published else math.inf
     earliest, latest = read_file_times(files, clock_skew) or BackupTime.at(arrived)
@@ -146,7 +147,7 @@ def _compute_backup_time(
 
 
 class BackupArrival(t.NamedTuple):
-    """What decides the position of a backup among the others."""
+    """The facts that determine a backup's position in the age order."""
 
     number: int  # the one in its ID
     taken: BackupTime | None
@@ -174,10 +175,10 @@ def read_arrival(backup: Described) -> BackupArrival:
 
 
 def compute_backup_positions(arrivals: t.Iterable[BackupArrival]) -> dict[int, BackupPosition]:
-    """Return the position of each backup, by its number. The latest time decides, and arrival breaks ties.
+    """Return each backup's position by its number, ordered by latest possible time and then by arrival.
 
-    Arrival also decides where times tell nothing: a requested backup is newer than all that were there before it, and
-    times from before and after the clock of the store went back cannot be compared.
+    Arrival order also applies where times are unreliable. A requested backup is newer than every backup already in the
+    store, and times from before and after the store's clock was set back cannot be compared.
     """
     found = {}
     era = 0
@@ -195,7 +196,7 @@ def compute_backup_positions(arrivals: t.Iterable[BackupArrival]) -> dict[int, B
 
 
 def _clock_went_back(previous: BackupArrival, following: BackupArrival) -> bool:
-    """Return whether a backup was published after another, and has an earlier time of publication."""
+    """Return whether a backup was published after another but has an earlier publication time."""
     # An interrupted transfer keeps its number, and may be finished after backups with higher ones.
     was_published_later = following.events_before >= previous.events_before
     if not (previous.published and following.published and was_published_later):

@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides whether a node can decrypt a backup (safety rule "backup fits node"). No other code does. Pure.
+"""The single place that decides whether a node can decrypt a backup (safety rule "backup fits node"). No side effects.
 
-A node opens the master key only with its own copy, which is sealed for its machine and one DSM release, and is in the
-database ("Introduction to Fortanix DSM Backup and Restore", 3.0 step 2).
+A node can decrypt the master key only from its own copy. That copy is stored in the database, and is sealed for the
+node's machine and one DSM version ("Introduction to Fortanix DSM Backup and Restore", 3.0 step 2).
 
-Callers gather the evidence, and put the answer into words. :mod:`node_compatibility` has the record of one backup.
-``_plan/facts/backup_choice.py`` also knows earlier backups, failed attempts and rotations of the master key.
+Callers gather the evidence and word the result. :mod:`node_compatibility` uses the record of a single backup.
+``_plan/facts/backup_choice.py`` also considers earlier backups, failed attempts and master key rotations.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ Certainty = t.Literal["proved", "golden", "presumed", "impossible"]
 
 
 class DecryptionObstacle(enum.Enum):
-    """What rules out that a node opens a backup."""
+    """A reason why a node cannot decrypt a backup."""
 
     DAMAGED = "the backup is damaged"
     MADE_BY_OTHER_RELEASE = "the node runs another release than the one that made the backup"
@@ -33,7 +33,7 @@ class DecryptionObstacle(enum.Enum):
 
 
 class DecryptionEvidence(t.NamedTuple):
-    """What is known about one backup and one node. An empty release is unknown, and fits any other."""
+    """The known facts about one backup and one node. An empty version means unknown and matches any other version."""
 
     made_by: str  # the release that made the backup
     node_runs: str  # the release that the node has now
@@ -46,14 +46,14 @@ class DecryptionEvidence(t.NamedTuple):
 
 
 class DecryptionVerdict(t.NamedTuple):
-    """How sure it is that a node opens a backup. If that is impossible, ``against`` has all reasons."""
+    """How certain it is that a node can decrypt a backup. If it cannot, ``against`` lists every reason."""
 
     certainty: Certainty
     against: tuple[DecryptionObstacle, ...] = ()
 
 
 def judge_decryptability(evidence: DecryptionEvidence) -> DecryptionVerdict:
-    """Return whether a node opens a backup. An earlier success outweighs doubts, but nothing that rules it out."""
+    """Return whether a node can decrypt a backup. An earlier success overrides doubts, but not obstacles."""
     if against := tuple(_list_obstacles(evidence)):
         return DecryptionVerdict("impossible", against)
     if evidence.has_opened:

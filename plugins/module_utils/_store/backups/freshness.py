@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks whether the newest backup is new enough and large enough. Pure: the current time is an argument."""
+"""Checks that the newest backup is recent and large enough. No side effects: the current time is an argument."""
 
 from __future__ import annotations
 
@@ -18,19 +18,17 @@ from .manifest import Manifest
 
 
 def is_in_the_future(moment: float, now: float) -> bool:
-    """Return whether a clock is behind something that has happened, so that it tells no ages."""
+    """Return whether a past event appears to be in the future, which means that the clock cannot be used for ages."""
     return moment > now + MAX_SKEW
 
 
 def compute_age(moment: float, now: float) -> int | None:
-    """Return the seconds since something has happened; None if the clock is behind it by more than clocks usually
-    differ.
-    """
+    """Return the seconds since an event, or None if it is further in the future than normal clock skew allows."""
     return None if is_in_the_future(moment, now) else max(0, int(now - moment))
 
 
 def parse_backup_schedule(text: str | None) -> CronSchedule | None:
-    """Return the schedule of the backups, or None if there is none that can be understood."""
+    """Return the backup schedule, or None if it is missing or invalid."""
     try:
         return parse_cron_schedule(text) if text else None
     except CronError:
@@ -44,17 +42,16 @@ def find_last_due_time(schedule: CronSchedule, now: float, grace: float) -> floa
 
 
 def count_due_backups(schedule: CronSchedule, since: float, until: float, enough: int) -> int:
-    """Return how many backups were due between two times (s), or ``enough`` if there were more."""
+    """Return the number of backups due between two times (s), capped at ``enough``."""
     start, end = (datetime.fromtimestamp(moment, tz=timezone.utc) for moment in (since, until))
     return schedule.count_firings(start, end, enough)
 
 
 def find_scheduled_start(schedule: CronSchedule, written: float) -> str | None:
-    """Return the start (UTC) of the scheduled snapshot whose oldest file was ``written`` at this time (s, corrected for
-    clock skew).
+    """Return the UTC start time of the scheduled snapshot whose oldest file was written at ``written``.
 
-    None if it is unknown: shortly before a scheduled time, a slow clock makes it ambiguous, and only the cluster knows
-    the times of ``@every``.
+    ``written`` is in seconds, corrected for clock skew. Returns None if the start is unknown: just before a scheduled
+    time, a slow clock makes it ambiguous, and only the cluster knows when an ``@every`` schedule fires.
     """
     if schedule.every is not None:
         return None
@@ -66,8 +63,7 @@ def find_scheduled_start(schedule: CronSchedule, written: float) -> str | None:
 
 
 def list_newest_manifests(entries: Iterable[BackupEntry]) -> list[Manifest]:
-    """Return the manifests of the two newest backups, oldest first, with the time at which their content first
-    arrived."""
+    """Return the two newest backups' manifests, oldest first, each dated by the first arrival of its content."""
     return [
         replace(entry.manifest, published_at=entry.first[1])
         for entry in list_distinct_backups(entries)[-2:]
@@ -84,9 +80,7 @@ def check_freshness(
     grace: float = 0.0,
     min_ratio: float = 0.0,
 ) -> list[DocumentProblem]:
-    """Return the problems of the newest of ``published`` (oldest first): NO_BACKUP, STALE, LATE, CLOCK_SKEW,
-    SHRUNK.
-    """
+    """Check the newest backup in ``published`` (oldest first) for NO_BACKUP, STALE, LATE, CLOCK_SKEW and SHRUNK."""
     if not published:
         return [DocumentProblem("NO_BACKUP", "there are no stored backups")]
     last = published[-1]
@@ -124,7 +118,7 @@ def check_freshness(
 
 
 def format_age(seconds: float) -> str:
-    """Return an age in days, hours, minutes or seconds. Only a clock that is behind makes it negative."""
+    """Format an age in days, hours, minutes or seconds. A negative age means that the clock is behind."""
     if seconds < -MAX_SKEW:
         return f"an unknown time (the clock is at least {format_age(-seconds)} behind)"
     for unit, length in (("days", 86400), ("hours", 3600)):

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The manifest of a published backup: what was stored, where it came from, and which node may decrypt it. Pure.
+"""A published backup's manifest: what was stored, its origin, and which nodes may decrypt it. No side effects.
 
-A backup is published by its manifest alone (safety rule "manifest last"). The document carries a checksum of itself,
-the SHA-256 of every file, the identity of the cluster, and ``sealed_for``: the nodes whose sealed copy of the cluster
-master key the database held when the snapshot started.
+Writing the manifest is what publishes a backup (safety rule "manifest last"). The manifest contains its own checksum,
+the SHA-256 of every file, the cluster's identity, and ``sealed_for``: the nodes whose sealed copies of the cluster
+master key were in the database when the snapshot started.
 """
 
 from __future__ import annotations
@@ -115,7 +115,7 @@ class Manifest:
 
     @property
     def archive(self) -> FileEntry | None:
-        """The file of a backup that is a single file, else None."""
+        """The backup's only file, or None if it is not a single-file backup."""
         return self.files[0] if len(self.files) == 1 and "/" not in self.files[0].path else None
 
     def as_dict(self) -> dict[str, Any]:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The entries of a manifest: stored files and sealed copies of the master key. Pure.
+"""Manifest entry types: stored files and sealed copies of the master key. No side effects.
 
 DSM nodes need these types for a restore, but never parse a manifest.
 """
@@ -26,8 +26,10 @@ class FileEntry:
 
 @dataclass(frozen=True)
 class SealedKeyCopy:
-    """A node whose sealed copy of the master key was in the database; ``joined_at`` (UTC), ``member`` at the
-    snapshot."""
+    """A node whose sealed copy of the master key was in the database.
+
+    ``joined_at`` is in UTC. ``member`` is whether the node was a cluster member at the time of the snapshot.
+    """
 
     node: str
     platform_id: str

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Determines for each node whether it can decrypt a backup, and why. Pure."""
+"""Determines whether each node can decrypt a backup, and why. No side effects."""
 
 from __future__ import annotations
 
@@ -20,10 +20,11 @@ _REFUTING = ("PLATFORM", "VERSION", "OLDER_THAN_JOIN")
 
 
 class SealingFacts(NamedTuple):
-    """Facts that decide which nodes can open a backup. The snapshot started no later than ``oldest_mtime`` (s).
+    """The facts that determine which nodes can decrypt a backup.
 
-    ``version`` is the DSM release that made it, "" if unknown. ``attested``: the snapshot may have started later than
-    ``snapshot_started``, because the backup may have been started manually and not by the schedule.
+    The snapshot started no later than ``oldest_mtime`` (s). ``version`` is the DSM version that made the backup, or ""
+    if unknown. If ``attested`` is true, the snapshot may have started after ``snapshot_started``, because the backup
+    may have been started manually rather than by the schedule.
     """
 
     id: str
@@ -35,7 +36,7 @@ class SealingFacts(NamedTuple):
 
 
 class BackupNodePair(NamedTuple):
-    """Whether it is ``proved``, ``golden``, ``presumed`` or ``impossible`` that a node opens a backup, and why."""
+    """Whether a node can decrypt a backup (``proved``, ``golden``, ``presumed`` or ``impossible``), and why."""
 
     node: str
     kind: str
@@ -68,9 +69,9 @@ def read_recorded_sealing_facts(backup_id: str, backup: BackupRecord) -> Sealing
 def classify_pair(
     copy: SealingFacts, node: str, *, platform_id: str = "", version: str = "", proved: Container[tuple[str, str]] = ()
 ) -> BackupNodePair:
-    """Classify a pair. ``platform_id`` and ``version`` are the current ones of the node, "" if unknown.
+    """Classify a backup and node pair. ``platform_id`` and ``version`` are the node's current values, or "" if unknown.
 
-    :param proved: pairs (backup id, node) that a rehearsal opened, which outweighs doubts but no contradiction
+    :param proved: (backup ID, node) pairs proved by a rehearsal. A proof overrides doubts, but not contradictions.
     """
     sealed = {normalise_name(sealed.node): sealed for sealed in copy.sealed_for}.get(normalise_name(node))
     if sealed is None:
@@ -100,7 +101,7 @@ def classify_pair(
 
 
 def describe_release_mismatch(node: str, evidence: DecryptionEvidence) -> DocumentProblem:
-    """Return the words for ``Against.MADE_BY_OTHER_RELEASE``."""
+    """Return the problem that describes ``DecryptionObstacle.MADE_BY_OTHER_RELEASE``."""
     return DocumentProblem(
         "VERSION", f"it was made by DSM {evidence.made_by}, but {node} now runs {evidence.node_runs}"
     )
@@ -112,7 +113,7 @@ def list_node_pairs(copy: SealingFacts, proved: Container[tuple[str, str]] = ())
 
 
 def _check_sealed_copy(copy: SealingFacts, sealed: SealedKeyCopy, platform_id: str) -> Iterator[DocumentProblem]:
-    """Yield all that refutes, or leaves in doubt, a recorded copy of the master key."""
+    """Yield every finding that refutes or casts doubt on a recorded copy of the master key."""
     node = sealed.node
     if not sealed.platform_id:
         yield DocumentProblem("PLATFORM_UNKNOWN", f"the platform of {node} was not recorded with {copy.id}")
@@ -137,7 +138,7 @@ def _check_sealed_copy(copy: SealingFacts, sealed: SealedKeyCopy, platform_id: s
 
 
 def _check_join_time(copy: SealingFacts, node: str, joined: str | None) -> Iterator[DocumentProblem]:
-    """Yield a finding if a backup is, or may be, from before the node joined and got its copy of the master key."""
+    """Yield a finding if a backup predates, or may predate, the join that gave the node its master key copy."""
     started = copy.snapshot_started
     written = copy.oldest_mtime
     if joined is None:

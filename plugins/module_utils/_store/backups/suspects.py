@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Which deliveries are suspect, because they are unlike the backups before them, and what clears them. Pure.
+"""Detects suspect deliveries, which differ from earlier backups, and decides what clears them. No side effects.
 
-Whoever controls a delivery host controls the deliveries. So a suspect backup is kept, but nothing relies on it until a
-person or a passed rehearsal has cleared it.
+An attacker who controls a delivery host also controls its deliveries. A suspect backup is therefore kept, but is not
+relied on until an operator or a successful rehearsal clears it.
 """
 
 from __future__ import annotations
@@ -49,10 +49,10 @@ _ABOUT_AUDIT = re.compile(r"(no|with|without|and|excl(ude)?|incl(ude)?)[-_.]?aud
 
 
 class BackupShape(t.NamedTuple):
-    """What a backup looks like from outside.
+    """The externally visible properties of a backup.
 
-    ``forms``: for each large file the kind of archive, ``snapshot`` for tables of Cassandra, or "" for anything else.
-    There are none if it was not read. ``head``: the first bytes of a single file.
+    ``forms``: for each large file, its archive type, ``snapshot`` for Cassandra tables, or "" for anything else. The
+    set is empty if the backup was not read. ``head``: the first bytes of a single-file backup.
     """
 
     name: str
@@ -62,17 +62,17 @@ class BackupShape(t.NamedTuple):
 
     @property
     def begins(self) -> str:
-        """What a single file has in common with others of its format."""
+        """The first two bytes of a single-file backup in hex, which files of the same format share."""
         return self.head[:2].hex()
 
 
 def check_against_earlier_backups(
     new: BackupShape, before: t.Sequence[BackupShape], names: t.Container[str]
 ) -> t.Iterator[DocumentProblem]:
-    """Yield how a delivery differs from the trusted backups of its source.
+    """Yield the ways in which a delivery differs from the trusted backups from the same source.
 
-    :param before: the last ones
-    :param names: the names of all of them at the source
+    :param before: the most recent trusted backups
+    :param names: the source file names of all trusted backups
     """
     read = [shape for shape in before if shape.forms]
     if change := _describe_format_change(new, read) or _describe_header_change(new, read):
@@ -90,7 +90,7 @@ def check_against_earlier_backups(
 
 
 def _describe_format_change(new: BackupShape, before: t.Sequence[BackupShape]) -> str:
-    """Return a sentence about the format that a delivery has and no backup before it had; "" if there is none."""
+    """Describe a format that appears in this delivery but in no earlier backup, or return "" if there is none."""
     usual = frozenset[str]().union(*(shape.forms for shape in before))
     unusual = new.forms - usual
     is_other_archive = bool(unusual) and "" not in usual and len(before) >= HABIT
@@ -102,7 +102,7 @@ def _describe_format_change(new: BackupShape, before: t.Sequence[BackupShape]) -
 
 
 def _describe_header_change(new: BackupShape, before: t.Sequence[BackupShape]) -> str:
-    """Return a sentence if a file of no known format lacks the header that those before it share, else ""."""
+    """Describe the change if a file of unknown format lacks the header shared by earlier files, otherwise return ""."""
     unknown = [shape for shape in before if shape.head and not any(shape.forms)]
     if any(new.forms) or not new.head or not unknown or new.size < SMALLEST_COMPARED:
         return ""
@@ -132,16 +132,16 @@ def check_backup_count(arrived: int, scheduled: int, by_hand: int, since: str) -
 
 
 def is_audit_log(path: str) -> bool:
-    """Return whether the name of a delivery says that it is a backup of the audit log alone."""
+    """Return whether a delivery's name indicates that it contains only the audit log."""
     name = posixpath.basename(path)
     return bool(_AUDIT.search(name)) and not _ABOUT_AUDIT.search(name)
 
 
 def is_cleared_with(suspect: Record, cleared: Record, is_older: bool) -> bool:
-    """Return whether a suspect backup is like one that was cleared, by their records in the event log.
+    """Return whether a suspect backup resembles a cleared backup, based on their event log records.
 
-    A later one has to begin with the same bytes, because it may have been encrypted after a good one had arrived.
-    One that may be of another cluster is like no other.
+    A later backup must also start with the same bytes, because encryption may have begun after the good backup arrived.
+    A backup that may come from another cluster is never cleared this way.
     """
     if IN_DOUBT in (suspect.get("suspect") or ()):
         return False
@@ -156,7 +156,7 @@ def describe_suspicion(problems: t.Iterable[DocumentProblem]) -> str:
 
 
 def is_in_doubt(problems: t.Iterable[DocumentProblem]) -> bool:
-    """Return whether a backup is suspect because it may be one of another cluster."""
+    """Return whether a backup is suspect because it may come from another cluster."""
     return any(problem.code == IN_DOUBT for problem in problems)
 
 

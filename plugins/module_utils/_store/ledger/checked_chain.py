@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The beginning of an event log that is known to be intact, and its summary. It does not hold the events."""
+"""Tracks the verified prefix of an event log and its summary, without keeping the events in memory."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ OpenLog = t.Callable[[], t.ContextManager[t.BinaryIO]]
 
 
 class CheckedChain:
-    """The lines of a file up to the first damaged one, as far as they were read."""
+    """The lines read from a log so far, up to the first damaged line."""
 
     def __init__(self, open_log: OpenLog) -> None:
         self._open_log = open_log
@@ -42,7 +42,7 @@ class CheckedChain:
 
     @property
     def events(self) -> tuple[Event, ...]:
-        """All events at once. Those of years take gigabytes, so this is only for people who ask for them."""
+        """All events. Years of events need gigabytes of memory, so use this only when a user requests them."""
         return tuple(self.stream_events())
 
     def fits(self, file: t.BinaryIO) -> bool:
@@ -50,7 +50,7 @@ class CheckedChain:
         return self.has_head_in(file) and compute_checksum(file, self.size) == self.checksum
 
     def has_head_in(self, file: t.BinaryIO) -> bool:
-        """Return whether a file has the last of these lines in its place."""
+        """Return whether a file contains the chain's last line at the expected offset."""
         line = self.head.line() if self.head else b""
         file.seek(max(0, self.size - len(line)))
         return file.read(len(line)) == line
@@ -80,7 +80,7 @@ class CheckedChain:
             self.checksum = zlib.crc32(line, self.checksum)
 
     def stream_lines(self) -> t.Iterator[bytes]:
-        """Read the lines again. Raises :class:`Unreadable` at their end if they have changed."""
+        """Reread the lines. Raises :class:`Unreadable` after the last line if any have changed."""
         expected = self.checksum
         checksum = 0
         with self._open_log() as file:

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The file ``ledger.checkpoint``: a saved :class:`CheckedChain`, from which a reading of the event log goes on.
+"""Reads and writes ``ledger.checkpoint``, a saved :class:`CheckedChain` from which event log reading resumes.
 
-It is only a cache. Whatever is wrong with it, the answer comes from the log. It is a ZIP file, because that has a
-checksum for each part, and lets a run read only the parts that it needs.
+The checkpoint is only a cache: if it is unusable, the log is read instead. It is a ZIP file because that format has a
+checksum for each part and lets a run read only the parts it needs.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _CHAIN = "chain.json"
 
 
 def read_checkpoint(path: str, open_log: OpenLog) -> CheckedChain | None:
-    """Return the saved chain; None if it is missing, damaged or of another version. It may not fit the log."""
+    """Return the saved chain, which may not match the log, or None if it is missing, damaged or another version."""
     if not os.path.isfile(path):
         return None
     # A damaged ZIP file raises errors of a dozen types.
@@ -50,7 +50,7 @@ def read_checkpoint(path: str, open_log: OpenLog) -> CheckedChain | None:
 
 
 def write_checkpoint(path: str, chain: CheckedChain, log_path: str) -> None:
-    """Save a chain if that is possible. On a disk that is nearly full, the room is left to the log."""
+    """Save a chain if possible. If the disk is nearly full, leave the remaining space for the log."""
     if (read_free_space(os.path.dirname(path)) or 0) < chain.size:
         return
     with contextlib.suppress(Exception), contextlib.ExitStack() as opened:

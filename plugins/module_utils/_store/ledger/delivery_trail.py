@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Which cluster has delivered to which place, and in which order. Pure.
+"""Tracks which cluster delivered to which location, and in what order. No side effects.
 
-A series is what one cluster delivers under names that differ only in a date or a serial number, while no other cluster
-delivers. Its first and its last shipment say all that those between them say.
+A series is an uninterrupted run of deliveries from one cluster, with names that differ only in a date or serial number.
+Only its first and last shipments are needed, because the others add no information.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _FACTS = ("fingerprint", "source", "oldest_mtime", "clock_skew", "snapshot_sourc
 
 @dataclass
 class DeliveryTrail:
-    """The shipments at which something has changed."""
+    """The shipments that mark a change in the delivery pattern."""
 
     #: by the numbers of their events, as text
     shipments: dict[str, dict[str, t.Any]] = field(default_factory=dict)
@@ -58,7 +58,7 @@ class DeliveryTrail:
 
 
 def read_time_written(shipment: t.Mapping[str, t.Any]) -> int:
-    """Return when the first file of a shipment was written, by the clock of the store."""
+    """Return when a shipment's first file was written, according to the store's clock."""
     return int(shipment.get("oldest_mtime", 0) - shipment.get("clock_skew", 0))
 
 

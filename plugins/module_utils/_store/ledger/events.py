@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The events of one cluster: append-only, chained by hash. Pure.
+"""Defines a cluster's append-only, hash-chained events. No side effects.
 
-One line of ``ledger.jsonl`` is one event. ``previous`` is the hash of the line before, so that changed, removed and
-inserted lines are detected. :mod:`ledger_state` computes the state of the cluster from the events.
+Each line of ``ledger.jsonl`` is one event. ``previous`` is the hash of the preceding line, so modified, removed and
+inserted lines are detected. :mod:`ledger_state` computes the cluster's state from the events.
 """
 
 from __future__ import annotations
@@ -161,10 +161,10 @@ def check_event(kind: str, subject: str, data: Mapping[str, Any]) -> list[Docume
 
 
 def sanitize_event(event: Event) -> Event | None:
-    """Return an event without the malformed values that an older release accepted; None if that leaves too little.
+    """Strip malformed values that an older release accepted. Return None if the remaining event is invalid.
 
-    A malformed value is never good news: it voids a verdict ``ok``, and hides no node that may open a backup.
-    A node gets its name in Kubernetes, even if it was recorded with the capitals of its hostname.
+    Stripping is conservative: a malformed value voids an ``ok`` verdict, and never hides a node that may be able to
+    decrypt a backup. Node names are normalised to their lower-case Kubernetes form.
     """
     if event.kind in _ABOUT_NODES:
         event = event._replace(subject=normalise_name(event.subject))
@@ -217,11 +217,10 @@ def parse_event_line(line: bytes, head: Event | None) -> Event:
 def find_repeated_event(
     events: Sequence[Event], run_id: str, kind: str, subject: str, data: Mapping[str, Any]
 ) -> Event | None:
-    """Return the newest event of this kind and subject if it is equal, so that a repeated task does not record it
-    again.
+    """Return the newest event of this kind and subject if it is identical, so that a rerun does not duplicate it.
 
-    Events of state (a node joined, ...) may be from any run. Evidence must be from the same run, and that must have an
-    id.
+    State events, such as a join, may come from any run. Evidence events must come from the same run, which must have an
+    ID.
     """
     for event in reversed(events):
         if event.subject == subject and event.kind in KINDS[kind].undone_by:
@@ -238,16 +237,12 @@ def is_recovery(event: Event) -> bool:
 
 
 def adds_generation(event: Event) -> bool:
-    """Return whether an event adds a generation: a cluster was restored for a recovery, or a person declared it
-    production.
-    """
+    """Return whether an event adds a generation, either by a real recovery or by an operator's declaration."""
     return is_recovery(event) or (event.kind == "accepted" and bool(event.data.get("declared")))
 
 
 def build_shipped_data(manifest: Manifest) -> dict[str, Any]:
-    """Return the data of the event ``shipped``: enough to judge the backup without its manifest, and to detect a
-    changed manifest.
-    """
+    """Return a ``shipped`` event's data, which is enough to assess the backup and to detect a modified manifest."""
     value = manifest.as_dict()
     suspect = {"suspect": sorted(problem.code for problem in manifest.suspect)} if manifest.suspect else {}
     clock_skew = manifest.source.get("clock_skew")

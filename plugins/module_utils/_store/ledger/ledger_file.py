@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads and extends the file ``ledger.jsonl``. A reading begins at its checkpoint, and parses each line once."""
+"""Reads and appends to ``ledger.jsonl``. Reading starts at the checkpoint and parses each line only once."""
 
 from __future__ import annotations
 
@@ -79,13 +79,13 @@ class LedgerFile:
         return self.chain().summary.state
 
     def distrust_checkpoint(self) -> None:
-        """From now on, answer only from lines that this process has checked itself."""
+        """Ignore the checkpoint from now on, and use only lines that this process has validated."""
         self._trusts_checkpoint = False
         self._chain = CheckedChain(self._open)
         self._stamp = None
 
     def audit_checkpoint(self, write: bool) -> bool:
-        """Check every line, and renew the checkpoint. Returns false if the old one has given other answers."""
+        """Validate every line and renew the checkpoint. Return false if the old checkpoint contradicted the log."""
         self.distrust_checkpoint()
         with self._open() as file:
             saved = self._find_checkpoint(file)
@@ -102,7 +102,7 @@ class LedgerFile:
         return was_right
 
     def advance_checkpoint(self) -> None:
-        """Save what this process has read, if that spares the next one enough."""
+        """Save a new checkpoint if the log has grown enough since the last one."""
         if self._chain.size - self._covered >= CHECKPOINT_DISTANCE:
             self._covered = self._chain.size
             write_checkpoint(self.checkpoint_path, self._chain, self.path)
@@ -116,8 +116,10 @@ class LedgerFile:
         return hold_file_lock(self.path, fcntl.LOCK_EX, os.O_RDWR | os.O_CREAT)
 
     def append_all(self, run_id: str, records: t.Iterable[Record], write: bool = True) -> list[Event]:
-        """Append one event for each record, all of them or none. A generator runs while the file is locked, so it can
-        decide by the latest events."""
+        """Append one event per record, either all or none.
+
+        If ``records`` is a generator, it runs while the file is locked, so it can act on the latest events.
+        """
         if not write or not records:
             return self._following(run_id, records)
         try:
@@ -141,7 +143,10 @@ class LedgerFile:
     def append(
         self, *, run_id: str, kind: str, subject: str, data: t.Mapping[str, t.Any], write: bool = True
     ) -> tuple[Event, bool]:
-        """Append an event unless it is :func:`events.find_repeated_event`. Returns the event and whether it is new."""
+        """Append an event unless :func:`events.find_repeated_event` finds it.
+
+        Return the event and whether it is new.
+        """
         known = None
 
         def unless_known() -> t.Iterator[Record]:
@@ -172,7 +177,7 @@ class LedgerFile:
         return new
 
     def _write(self, descriptor: int, lines: bytes) -> None:
-        """Write after the last complete line: an unfinished one is from a writer that was killed."""
+        """Write after the last complete line, discarding any partial line left by a killed writer."""
         end = self._chain.size
         written = 0
         try:

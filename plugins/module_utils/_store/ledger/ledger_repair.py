@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Replaces a damaged event log with a valid one, and keeps a copy of it.
+"""Replaces a damaged event log with a valid log, and keeps a copy of the damaged file.
 
-Lines whose own hash is right are kept. Manifests and ``store.json`` tell which backups and generations there are. A
-lost event may have been of any kind, so all backups have to be verified again, and a node does not count as prepared if
-it may have joined again since the last backup.
+Lines with a valid hash are kept. Backups and generations are recovered from the manifests and ``store.json``. A lost
+event could have been of any kind, so all backups must be verified again, and a node no longer counts as prepared if it
+may have rejoined since the last backup.
 """
 
 from __future__ import annotations
@@ -42,8 +42,11 @@ class StoreFacts(NamedTuple):
 
 
 class RepairedLog(NamedTuple):
-    """What a repair did. ``kept``: number of intact events. ``unverified``: backups that have to be verified again.
-    ``gone``: backups that are no longer in the store, although no remaining event says that they were pruned."""
+    """The result of a repair.
+
+    ``kept``: the number of intact events. ``unverified``: backups that must be verified again. ``gone``: backups that
+    are missing from the store although no surviving event records their pruning.
+    """
 
     kept: int
     lost: Sequence[LostEvent]
@@ -91,7 +94,7 @@ def _replace_damaged_file(path: str, known: StoreFacts, run_id: str, write: bool
 
 
 def _keep_damaged_file(path: str, aside: str) -> None:
-    """Keep the damaged file. A large one gets a second name if it can, which needs no room."""
+    """Keep the damaged file. A large file is hard-linked if possible, which needs no extra space."""
     if os.path.getsize(path) > SMALL_LOG:
         with contextlib.suppress(OSError):
             os.link(path, aside)

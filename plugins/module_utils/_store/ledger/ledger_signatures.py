@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Signatures of the event log: made with a key on the controller, kept in the directory ``evidence`` of the store.
+"""Signs the event log with a key on the controller, and keeps the signatures in the store's ``evidence`` directory.
 
-Anyone who can write to the store can append events, or write a new log. So a run signs a *statement*: the last event,
-the events of that run, the checksums of its reports, and that of the previous signature, so that a deleted one is
-noticed. Each is one file that is never changed. ``verify_evidence.py`` checks them without this collection.
+Anyone with write access to the store can append events or replace the log. Each run therefore signs a *statement*
+covering the last event, the run's own events and its report checksums. The statement also includes the previous
+signature's checksum, so that deletions are detected. Each signed statement is an immutable file, which
+``verify_evidence.py`` can check without this collection.
 """
 
 from __future__ import annotations
@@ -97,7 +98,7 @@ def _count_signed(statements: t.Iterable[t.Mapping[str, t.Any]], hashes: t.Seque
 
 
 def sign_statement(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], str]:
-    """Return the statement with the time of this host, and its signature. Never asks for a passphrase."""
+    """Return the statement, timestamped with this host's clock, and its signature. Never prompts for a passphrase."""
     if not os.path.isfile(key):
         raise Refused(
             f"The key {key} does not exist on this host, so the event log was not signed.",

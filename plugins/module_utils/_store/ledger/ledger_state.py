@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Computes the state of a cluster from its event log: production, nodes, recoveries, drills and backups. Pure.
+"""Computes a cluster's state from its event log: production, nodes, recoveries, drills and backups. No side effects.
 
-The sequence of events decides which one is newer, not their time. An event that was replicated from another store may
-be older than the events before it. If they contradict each other, the interpretation that keeps more backups counts.
+Events are ordered by sequence number, not by time. An event replicated from another store may be older than the events
+before it. If events conflict, the interpretation that keeps more backups is used.
 """
 
 from __future__ import annotations
@@ -124,13 +124,13 @@ class EventLogState:
         return list(self._home.values())
 
     def dump(self) -> dict[str, Any]:
-        """Return all but the past backups, as values that JSON can hold."""
+        """Return everything except the past backups as JSON-compatible values."""
         values = {**vars(self), "past": None}
         return {name: sorted(value) if isinstance(value, set) else value for name, value in values.items()}
 
     @classmethod
     def load(cls, values: Mapping[str, Any], past: PastBackups) -> EventLogState:
-        """Return the state that :meth:`dump` has described."""
+        """Rebuild a state from the output of :meth:`dump`."""
         state = cls()
         vars(state).update({name: values[name] for name in vars(state)})
         state.past = past
@@ -185,8 +185,7 @@ class EventLogState:
         return self._first_arrivals.get(digest) or self.past.find_first_arrival(digest)
 
     def is_cleared(self, backup: str) -> bool:
-        """Return whether a person or a restore has vouched for a backup, or since its arrival for one that is like
-        it."""
+        """Return whether an operator or restore has cleared this backup or, since its arrival, a similar backup."""
         if backup in self._vouched:
             return True
         vouched_since = (name for name, newest in self._vouched.items() if backup <= newest and name in self._suspects)
@@ -196,15 +195,17 @@ class EventLogState:
         )
 
     def is_member(self, node: str) -> bool:
-        """Return whether a node is a member of production. One of a recovery is not, until that is accepted.
+        """Return whether a node is a production member. A restored cluster's nodes count only once it is accepted.
 
-        A removal outweighs a list of members, which may have been queried before it and recorded after it.
+        A removal overrides a member list, because the list may have been read before the removal but recorded after it.
         """
         is_listed = node in self._members and self.production_fingerprint == self.accepted_fingerprint
         return is_listed and not self.removed.get(node, {}).get("out")
 
     def lacks_upgrade(self, cluster: Mapping[str, Any]) -> bool:
-        """Return whether a cluster, as ``cluster_info`` shows it, is production and has another release by now."""
+        """Return whether a ``cluster_info`` result shows production running a different DSM version than the log
+        records.
+        """
         is_production = cluster.get("fingerprint") == self.production_fingerprint
         return is_production and versions.releases_differ(cluster.get("version"), self.version)
 
@@ -253,7 +254,10 @@ class EventLogState:
             self.removed.get(name, {}).update({"seen_since": True})
 
     def _note_move(self, event: Event) -> None:
-        """Only a run that moves production tells of the move. Other lists of members leave it as it is."""
+        """Update the move in progress.
+
+        Only runs that move production record it; other member lists leave it unchanged.
+        """
         move: MoveRecord | None = event.data.get("move")
         if move is not None:
             self.move = move.copy() if move.get("hosts") else None
@@ -334,7 +338,7 @@ class EventLogState:
         self._generations.get(event.data["fingerprint"], {}).update({"fenced": True})
 
     def _on_accepted(self, event: Event) -> None:
-        """Make a cluster production: a recovery, or one that a person has declared to be it."""
+        """Make a restored cluster, or a cluster declared by an operator, the production cluster."""
         fingerprint = event.data["fingerprint"]
         is_declared = adds_generation(event)
         self._cluster(fingerprint)["accepted"] = True
@@ -436,9 +440,10 @@ class EventLogState:
         self._vouch(event.subject, event.data.get("up_to") or self._newest)
 
     def _on_verified(self, event: Event) -> None:
-        """Record the verdict of a backup.
+        """Record a backup's verdict.
 
-        Releases up to 0.2 verified slices of a backup's files, which add up if none fails in between.
+        Releases up to 0.2 verified a backup's files in slices. A full set of slices without an intervening failure
+        counts as one verification.
         """
         for unchanged in list_unchanged_backups(event, self.backups):
             if self.backups[unchanged]["verdict"] == "ok":
@@ -480,7 +485,7 @@ class EventLogState:
             joined["version"] = ""
 
     def _note_exchange(self, join: Event) -> None:
-        """Record the join of a node that has left, unless it is known to be the same machine."""
+        """Record that a removed node has rejoined on different hardware, if its platform ID is new."""
         name = join.subject
         machine = join.data.get("platform_id")
         known_machines = [records.get(name, {}).get("platform_id") for records in (self.removed, self.exchanged)]
@@ -498,7 +503,7 @@ class EventLogState:
         return self.since_join.setdefault(node, {"opened": [], "did_not_open": []})
 
     def _note_drill(self, event: Event) -> None:
-        """Record whether a cluster is a drill. One event that says it is not decides."""
+        """Record whether a cluster is a drill. A single event stating that it is not a drill takes precedence."""
         drill = event.data.get("drill")
         fingerprint = event.data.get("fingerprint")
         if isinstance(drill, bool) and fingerprint:
@@ -534,8 +539,9 @@ def list_skipped_deliveries(events: Iterable[Event], here: Container[str]) -> se
 
 
 def read_needed_space(events: Sequence[Event]) -> DiskSpace:
-    """Return the space that the newest delivery needs (bytes with headroom) if it was skipped for lack of space; empty
-    if a backup was stored since then.
+    """Return the space, including headroom, needed by the newest delivery if it was skipped for lack of space.
+
+    The result is zero if a backup has been stored since then.
     """
     for event in filter(None, map(sanitize_event, reversed(events))):
         if event.kind == "shipped":
@@ -546,7 +552,7 @@ def read_needed_space(events: Sequence[Event]) -> DiskSpace:
 
 
 def _make_record(event: Event, added: _Record) -> _Record:
-    """Return the data of an event with more values, as a record of their type."""
+    """Return a typed record containing an event's data and the values in ``added``."""
     stamp: EventRecord = {"sequence": event.sequence, "recorded_at": event.time, "run_id": event.run_id}
     # The data is JSON from the store, which understood() has checked against the form of its kind.
     return cast(_Record, {**event.data, **stamp, **added})

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads the file of an event log in pieces, so that its size does not matter."""
+"""Reads an event log file in chunks, so that logs of any size can be processed."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def read_lines(file: t.BinaryIO, offset: int = 0) -> t.Iterator[bytes]:
 
 
 def read_pieces(file: t.BinaryIO, size: int) -> t.Iterator[bytes]:
-    """Yield the first ``size`` bytes of a file, as far as it has them."""
+    """Yield up to ``size`` bytes from the start of a file."""
     file.seek(0)
     while piece := file.read(min(size, _PIECE)):
         size -= len(piece)
@@ -63,9 +63,9 @@ def read_pieces(file: t.BinaryIO, size: int) -> t.Iterator[bytes]:
 
 
 def compute_checksum(file: t.BinaryIO, size: int) -> int:
-    """Return the CRC-32 of the first ``size`` bytes.
+    """Return the CRC-32 of the first ``size`` bytes, to detect accidental damage.
 
-    It shows damage. SHA-256 would take ten times as long, and stop nobody: who can change the log can change the sum.
+    SHA-256 would take ten times as long without adding security: anyone who can change the log can also change the sum.
     """
     checksum = 0
     for piece in read_pieces(file, size):
@@ -81,7 +81,7 @@ def begins_with(file: t.BinaryIO, beginning: t.BinaryIO) -> bool:
 
 
 def select_recorded_hashes(lines: t.Iterable[bytes], hashes: t.Collection[str]) -> set[str]:
-    """Return those of the hashes that belong to one of these lines, which were checked before."""
+    """Return the subset of ``hashes`` recorded in these lines, which must already have been validated."""
     if not hashes:
         return set()
     # A line is in canonical form, in which only texts and a number follow its hash.

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""All that runs ask of an event log, computed event by event. A checkpoint is a saved summary. Pure."""
+"""Builds, event by event, the event log summary that runs query. A checkpoint is a saved summary. No side effects."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ ROUTINE_KINDS = frozenset(("shipped", "verified", "pruned"))
 
 
 class LogSummary:
-    """The state of the cluster, and what shipping, verifying and pruning need besides."""
+    """The cluster state, plus the extra data needed for shipping, verification and pruning."""
 
     def __init__(self) -> None:
         self.state = EventLogState()
@@ -59,16 +59,16 @@ class LogSummary:
             self._keep_event(event)
 
     def read_needed_space(self) -> DiskSpace:
-        """Return the space for the delivery that has found no room since the last shipment."""
+        """Return the space needed by a delivery that was skipped for lack of space since the last shipment."""
         return read_needed_space([event for event in self.rare_events if event.sequence > self.trail.last])
 
     def dump(self) -> dict[str, t.Any]:
-        """Return all but the past backups, as values that JSON can hold."""
+        """Return everything except the past backups as JSON-compatible values."""
         return {**vars(self), "state": self.state.dump(), "trail": vars(self.trail)}
 
     @classmethod
     def load(cls, values: t.Mapping[str, t.Any], past: PastBackups) -> LogSummary:
-        """Return the summary that :meth:`dump` has described."""
+        """Rebuild a summary from the output of :meth:`dump`."""
         summary = cls()
         vars(summary).update({name: values[name] for name in vars(summary)})
         summary.state = EventLogState.load(values["state"], past)

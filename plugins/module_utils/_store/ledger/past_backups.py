@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be remembered of every backup that a store ever had, so that none comes back as a new one. Pure.
+"""Remembers every backup that a store has ever held, so that an old backup is not mistaken for new. No side effects.
 
-This is the part of the state that grows with each backup. It stays text, spread over pages by what is looked up. So a
-question loads one page, and parses only its answer.
+This part of the state grows with every backup. It is kept as text and split into pages by lookup key, so a query loads
+one page and parses only the matching rows.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ _Key = t.Tuple[object, ...]
 
 
 class PastBackups:
-    """Rows of the form ``[key, value]``, one on each line. They are only added, and the last one of a key is valid.
+    """Append-only rows of the form ``[key, value]``, one per line. The last row for a key takes precedence.
 
-    :param load_page: returns the rows that a page begins with
+    :param load_page: returns a page's initial rows
     """
 
     def __init__(self, load_page: t.Callable[[int], bytes] | None = None) -> None:
@@ -68,7 +68,7 @@ class PastBackups:
         return records[-1] if records else {}
 
     def find_pruned_content(self, digest: str) -> str:
-        """Return the backup with this content that was pruned last; "" unless it was good then."""
+        """Return the most recently pruned backup with this content, or "" unless it was good when pruned."""
         names: list[str] = self._list_values(("content", digest))
         return names[-1] if names else ""
 
@@ -82,7 +82,7 @@ class PastBackups:
         return dict(self._list_values(("place", host, path)))
 
     def has_name_and_size(self, file_name: str, size: int) -> bool:
-        """Return whether a backup that was not suspect had this name at its source, and so many bytes."""
+        """Return whether any non-suspect backup had this source file name and size."""
         return bool(self._list_values(("size", file_name, size)))
 
     def list_pruned(self) -> dict[str, PruneRecord]:

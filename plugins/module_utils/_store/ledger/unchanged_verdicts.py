@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The one event for all backups that were read again and are as intact as before. Pure.
+"""Builds and parses the single event that covers all backups found still intact on a reread. No side effects.
 
-It has the kind ``verified``, because releases up to 0.5 take a new kind for damage. They pass over its subject.
+The event has the kind ``verified``, because releases up to 0.5 treat an unknown kind as damage. They ignore its
+subject.
 """
 
 from __future__ import annotations
@@ -23,13 +24,13 @@ MOST_UNCHANGED = 20_000
 
 
 def build_unchanged_data(read: t.Collection[str], stored: t.Iterable[str]) -> dict[str, t.Any]:
-    """Return the data of the event. ``read`` has the first and the last id of each row of stored backups."""
+    """Return the event's data, which lists the first and last ID of each range of backups that was read."""
     rows = [list(names) for was_read, names in itertools.groupby(sorted(stored), read.__contains__) if was_read]
     return {"verdict": "ok", "count": len(read), "read": [[names[0], names[-1]] for names in rows]}
 
 
 def list_unchanged_backups(event: Event, stored: t.Iterable[str]) -> list[str]:
-    """Return the backups that an event ``verified`` names in this way, of those that were stored at its time."""
+    """Return the backups covered by a combined ``verified`` event, out of those in the store at the time."""
     rows = event.data.get("read") or []
     if event.subject != UNCHANGED or event.data.get("verdict") != "ok" or not fits_format(rows, [[str]], True):
         return []

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Records an upgrade of production for timers, which cannot ask it. Pruning then keeps the backups around it."""
+"""Records a production upgrade for timers, which cannot query production. Pruning then keeps the backups around it."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from ..store import ClusterStore
 
 
 def record_upgrade(store: ClusterStore, production: t.Mapping[str, t.Any], run_id: str = "") -> None:
-    """Record the release of production if it is new.
+    """Record production's DSM version if it has changed.
 
-    A full or damaged store must still be judged and pruned, so a failure is left to the next run.
+    Errors are ignored and the next run tries again, because a full or damaged store must still be assessed and pruned.
     """
     with contextlib.suppress(DsmError):
         if production.get("nodes") and store.ledger.state().lacks_upgrade(production):

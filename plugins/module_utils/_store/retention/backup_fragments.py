@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds fragments of backups: what a deletion has left of one, or what had arrived of it so far. Pure.
+"""Finds backup fragments left by a partial deletion or a partial delivery. No side effects.
 
-A fragment has some of the files of another backup, with their names and hashes, and no others. Checksum files and
-signatures do not count.
+A fragment contains only a subset of another backup's files, with the same names and hashes. Checksum files and
+signatures are ignored.
 """
 
 from __future__ import annotations
@@ -21,7 +21,10 @@ _RECENT = 10 * COMPARED
 
 
 class WholeBackupIndex:
-    """Backups of which others may be fragments. A search only compares those that have the rarest file."""
+    """An index of backups that may contain fragments.
+
+    A search compares only backups with the fragment's rarest file.
+    """
 
     def __init__(self, manifests: t.Iterable[Manifest]) -> None:
         self._having: dict[str, list[Manifest]] = collections.defaultdict(list)
@@ -34,7 +37,7 @@ class WholeBackupIndex:
                 self._having[sha256].append(manifest)
 
     def find_containing(self, part: Manifest) -> t.Iterator[Manifest]:
-        """Yield the backups that have all files of ``part`` and more, the last that was added first."""
+        """Yield the backups whose files are a strict superset of the files in ``part``, most recently added first."""
         candidates = min((self._having.get(file.sha256, []) for file in part.core), key=len, default=[])
         for whole in reversed(candidates):
             if len(whole.core) > len(part.core) and _list_core_files(part) < _list_core_files(whole):
@@ -42,7 +45,7 @@ class WholeBackupIndex:
 
 
 def find_fragments(manifests: t.Sequence[Manifest]) -> dict[str, str]:
-    """Return the ids of the backups that are fragments of others, each with the id of such another one."""
+    """Map the ID of each fragment to the ID of a backup that contains it."""
     if len({len(manifest.core) for manifest in manifests}) < 2:
         return {}
     wholes = WholeBackupIndex(manifests)
@@ -50,9 +53,9 @@ def find_fragments(manifests: t.Sequence[Manifest]) -> dict[str, str]:
 
 
 def list_fuller_backups(oldest_first: t.Sequence[Manifest]) -> list[Manifest]:
-    """Return the last backups before the newest if each has more files than it, which may then be incomplete.
+    """Return the backups just before the newest if they all have more files, which suggests that it is incomplete.
 
-    Fragments and other copies of the newest say nothing about the usual number of files.
+    Fragments and copies of the newest backup are ignored, because they do not show the usual number of files.
     """
     if not oldest_first:
         return []

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Applies the guard of :mod:`large_expiry` to a plan of retention, and keeps its record in the store."""
+"""Applies the :mod:`large_expiry` guard to a retention plan, and saves the guard's record in the store."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _BY_SETTINGS = frozenset(("AGE", "COUNT"))
 
 
 def read_expiry_record(store: ClusterStore) -> ExpiryRecord:
-    """Return what the last run has left, without backups that are gone. If that is lost, a hold begins anew."""
+    """Return the last run's record, without deleted backups. If the record is lost, any hold starts again."""
     try:
         fields, _checksum = _DOCUMENT.parse(read_bytes(os.path.join(store.path, _FILE)), _FILE)
     except (FileNotFoundError, DsmError, InvalidDocumentError):
@@ -41,7 +41,7 @@ def write_expiry_record(store: ClusterStore, record: ExpiryRecord) -> None:
 
 
 def judge_expiry(plan: RetentionPlan, policy: RetentionPolicy, last: ExpiryRecord, now: float) -> ExpiryRecord:
-    """Return what the guard says about a plan."""
+    """Return the guard's decision on a plan."""
     backups = [
         StoredBackup(
             id=item.id,
@@ -60,7 +60,7 @@ def judge_expiry(plan: RetentionPlan, policy: RetentionPolicy, last: ExpiryRecor
 def apply_hold(
     plan: RetentionPlan, policy: RetentionPolicy, record: ExpiryRecord, free: DiskSpace
 ) -> tuple[RetentionPlan, ExpiryRecord]:
-    """Return the plan and the record in which held backups stay, unless their room is needed."""
+    """Return the plan and record updated to keep held backups, unless their space is needed."""
     held = set(record.held)
     going = {name: item for name, item in plan.going.items() if name not in held}
     reasons = dict(plan.reasons)
@@ -83,13 +83,13 @@ def apply_hold(
 
 
 def _sort_by_worth(oldest_first: t.Sequence[RetentionItem]) -> list[RetentionItem]:
-    """Return the items that are missed least first. The last sound backup of each day comes after all others."""
+    """Sort items from least to most valuable. The last sound backup of each day sorts after all others."""
     of_day = {item.times[0] // DAY: item.id for item in oldest_first if item.is_sound}
     return sorted(oldest_first, key=lambda item: item.id in of_day.values())
 
 
 def _estimate_daily_need(items: t.Sequence[RetentionItem], policy: RetentionPolicy) -> DiskSpace:
-    """Return the room for the backups up to the next daily run: a hold must keep none of them out."""
+    """Return the space needed for new backups until the next daily run. A hold must not block any of them."""
     sound = [item for item in items if item.is_sound]
     # Yesterday's backup of the same hour is not among them, even if it was a little late.
     last_day = sum_disk_space(item.size for item in sound if item.times[0] > sound[-1].times[0] - DAY + HOUR / 2)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses the backups to copy to a store that has no space for all of them, by bytes and inodes. Pure."""
+"""Calculates how many backups fit in a store's free bytes and inodes. No side effects."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Iterable, NamedTuple, Sequence
 
 
 class DiskSpace(NamedTuple):
-    """Bytes, and inodes for files."""
+    """An amount of disk space in bytes and inodes."""
 
     bytes: int = 0
     files: int = 0

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The guard before pruning: a large expiry waits, so that people can mend a wrong setting. Pure.
+"""Delays a large expiry so that operators have time to correct a wrong retention setting. No side effects.
 
-It sees only which backups would go, and shares no code with the choice of them.
+This guard sees only which backups would be deleted, and shares no code with the logic that selects them.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _ONE_WEEK = WEEK + 2 * HOUR
 
 
 class StoredBackup(t.NamedTuple):
-    """One backup, as the guard sees it."""
+    """The properties of one backup that the guard uses."""
 
     id: str
     taken: float
@@ -30,7 +30,7 @@ class StoredBackup(t.NamedTuple):
 
 
 class ExpiryRecord(t.NamedTuple):
-    """What one run leaves for the next."""
+    """The state that one run saves for the next."""
 
     settings: str = ""  # those that the hold is about; without a hold, those that were applied last
     held: tuple[str, ...] = ()  # IDs of the backups that wait
@@ -40,11 +40,11 @@ class ExpiryRecord(t.NamedTuple):
 def decide_hold(
     backups: t.Sequence[StoredBackup], settings: str, last: ExpiryRecord, now: float, *, is_suspended: bool
 ) -> ExpiryRecord:
-    """Return the record of this run. No backup that it holds is deleted.
+    """Return this run's record, which lists the backups that must not be deleted yet.
 
-    What expires during a hold joins it. Other settings are judged anew.
+    Backups that expire during a hold are added to it. Changed settings are evaluated afresh.
 
-    :param is_suspended: nothing expires by age now, so this run does not show all that the settings delete
+    :param is_suspended: expiry by age is suspended, so this run does not show everything the settings would delete
     """
     expired = tuple(backup.id for backup in backups if backup.has_expired)
     is_unchanged = settings == last.settings
@@ -61,12 +61,12 @@ def decide_hold(
 
 
 def is_large_expiry(backups: t.Iterable[StoredBackup], *, is_routine: bool) -> bool:
-    """Return whether more than a week of history has expired, and more than half of its backups or of its time.
+    """Return whether the expired history exceeds both a week and half of all history, by backup count or time.
 
-    A backup covers the time up to the next one.
+    Each backup covers the time until the next backup.
 
-    :param is_routine: the last run had the same settings. A backup then covers a day at most, because it is usual
-        that the oldest one of a week or a month goes.
+    :param is_routine: the last run used the same settings. Each backup then covers at most one day, because it is
+        normal for the oldest weekly or monthly backup to expire.
     """
     history = sorted((backup for backup in backups if backup.is_history), key=lambda backup: backup.taken)
     longest = DAY if is_routine else math.inf

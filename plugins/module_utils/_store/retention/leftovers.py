@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Deletes the temporary files and lock files that killed runs have left in a store."""
+"""Deletes temporary files and lock files left in a store by killed runs."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _DELIVERED = ("data", "bad")
 
 
 def delete_leftovers(store: ClusterStore) -> None:
-    """Delete what no run uses any more. Requires the lock. What cannot be deleted does no harm."""
+    """Delete files that are no longer in use, ignoring failures. The caller must hold the store lock."""
     for directory, below, names in os.walk(store.path):
         below[:] = [name for name in below if name not in _DELIVERED]
         for name in names:
@@ -41,7 +41,7 @@ def delete_leftovers(store: ClusterStore) -> None:
 
 
 def delete_leftovers_beside(path: str) -> None:
-    """Delete abandoned temporary files of one file outside of the store."""
+    """Delete abandoned temporary copies of a file outside the store."""
     directory, own = os.path.split(path)
     with contextlib.suppress(OSError):
         for name in list_directory(directory):

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Pins, notes and releases of golden backups, with who set them, when and why. Pure.
+"""Pins, notes and golden backup releases, each with its author, time and reason. No side effects.
 
-They are in ``notes.json``, because the manifest never changes after publication. An unreadable file counts as a pin.
+They are stored in ``notes.json`` because a manifest never changes after publication. An unreadable file is treated as a
+pin.
 """
 
 from __future__ import annotations
@@ -50,7 +51,7 @@ class BackupNotes:
 
     @property
     def last_backup_pin(self) -> Annotation | None:
-        """The pin that it got as a last backup, even if that has been removed or replaced since."""
+        """The pin that marked this as a cluster's last backup, even if it has since been removed or replaced."""
         return next((one for one in (self.pin, *self.notes) if one and one.why == LAST_BACKUP), None)
 
     def as_dict(self) -> dict[str, Any]:
@@ -62,10 +63,9 @@ class BackupNotes:
         }
 
     def changed(self, state: str, annotation: Annotation) -> BackupNotes:
-        """Return the notes after a change to ``state`` pinned, unpinned, released or noted; ``self`` if nothing
-        changes.
+        """Return the notes after applying ``state`` (pinned, unpinned, released or noted), or ``self`` if unchanged.
 
-        The pin of a last backup stays as a note when it ends, so that replication does not set it again.
+        A removed last-backup pin is kept as a note, so that replication does not set it again.
         """
         after = self._apply(state, annotation)
         if self.last_backup_pin and not after.last_backup_pin:
@@ -86,7 +86,10 @@ class BackupNotes:
         return replace(self, notes=(*self.notes, annotation))
 
     def _pinned(self, annotation: Annotation) -> BackupNotes:
-        """Return the notes with a new pin. If two people pin a backup, the longer pin stays and the other is a note."""
+        """Return the notes with a new pin.
+
+        If two users pin a backup, the longer pin wins and the other becomes a note.
+        """
         if self.pin is None:
             return replace(self, pin=annotation)
         if (self.pin.why, self.pin.until) == (annotation.why, annotation.until):

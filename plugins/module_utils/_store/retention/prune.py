@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Deletes the backups that have expired, and that the planner does not need. No other code does.
+"""Deletes expired backups that the planner does not need. No other code deletes backups.
 
-Backups go one at a time, the manifest first, and nothing is written before something was deleted: this works on a full
-disk. After a killed run, a backup that still has all its data is published again, because another may have failed.
+Backups are deleted one at a time, starting with the manifest. Nothing is written until something has been deleted, so
+pruning works on a full disk. After a killed run, a backup whose data is still complete is republished, because another
+backup may have failed in the meantime.
 """
 
 from __future__ import annotations
@@ -50,7 +51,7 @@ _FULL = "Enlarge the disk, remove pins, release golden backups (except the last 
 def plan_pruning(
     store: ClusterStore, entries: t.Iterable[BackupEntry], policy: RetentionPolicy, needed: Needed, free: DiskSpace
 ) -> RetentionPlan:
-    """Return the plan of retention for a store. Foreign directories and unfinished transfers are no part of it."""
+    """Return a store's retention plan, excluding foreign directories and unfinished transfers."""
     state = store.ledger.state()
     incoming = store.incoming()
     ours = {entry.id: entry for entry in entries if BACKUP_ID.match(entry.id) and entry.state != "removing"}
@@ -99,9 +100,9 @@ def _find_incomplete_clusters(store: ClusterStore, required: t.Sequence[str]) ->
 def _build_sort_keys(
     entries: t.Iterable[BackupEntry], groups: t.Sequence[list[BackupEntry]]
 ) -> dict[str, tuple[int, BackupPosition]]:
-    """Return the key that sorts each backup of the groups from old to new: the rank of its cluster, and its position.
+    """Return each backup's oldest-first sort key: its cluster's rank and its position.
 
-    Equal backups share the best rank among them, and the position of their first copy.
+    Identical backups share the best rank among them and the position of their first copy.
     """
     by_rank = sorted(entries, key=lambda entry: entry.rank)
     best_rank = {entry.content: entry.rank for entry in by_rank if entry.usable}
@@ -115,7 +116,7 @@ def _build_sort_keys(
 
 
 def _parse_backup_number(entry: BackupEntry) -> int:
-    """Return the number with which the id of a backup begins."""
+    """Return the sequence number at the start of a backup's ID."""
     return int(entry.id[:8])
 
 
@@ -126,9 +127,9 @@ def _list_newest_cluster_verified(oldest_first: t.Sequence[BackupEntry]) -> list
 def _keep_undated(
     oldest_first: t.Sequence[BackupEntry], policy: RetentionPolicy
 ) -> dict[str, t.Sequence[DocumentProblem]]:
-    """Return the reason to keep backups that have the time of a copy, and the one before them: any may be the newest.
+    """Return reasons to keep undated backups and the backup before them, since any of them may be the newest.
 
-    It ends when as many later backups are verified as retention keeps.
+    The protection ends once there are as many later verified backups as the policy keeps.
     """
     usable = [entry for entry in oldest_first if entry.usable]
     undated = [index for index, entry in enumerate(usable) if entry.manifest and is_undated(entry.manifest)]
@@ -147,9 +148,9 @@ def _keep_undated(
 def _keep_wholes_of_fragments(
     wholes: t.Mapping[str, str], order: t.Mapping[str, tuple[int, BackupPosition]]
 ) -> dict[str, t.Sequence[DocumentProblem]]:
-    """Return the reason to keep a backup until its later fragments are gone. Without it, they would count.
+    """Return reasons to keep each backup until its later fragments are deleted, so that they never count as backups.
 
-    :param wholes: for each fragment, a backup that has all its files
+    :param wholes: fragment ID -> ID of a backup that contains all its files
     """
     return {
         whole: [DocumentProblem("NEWEST", f"the later backup {part} is only a fragment of it")]
@@ -173,9 +174,9 @@ def _keep_last_with_all_files(oldest_first: t.Sequence[BackupEntry]) -> dict[str
 def _keep_last_of_other_clusters(
     oldest_first: t.Sequence[BackupEntry], state: EventLogState
 ) -> dict[str, t.Sequence[DocumentProblem]]:
-    """Return the reason to keep the newest backup of each replaced cluster, unless a production began with it.
+    """Return reasons to keep each replaced cluster's newest backup, unless production was restored from it.
 
-    Newer backups of another cluster do not have its keys. If it is unverified, a verified one stays, too.
+    Newer backups from another cluster may lack its keys. If it is unverified, the newest verified one is also kept.
     """
     began_with = {record.get("backup") for record in state.generations if record.get("accepted")}
     carried_on = {entry.content for entry in oldest_first if entry.id in began_with}
@@ -195,9 +196,9 @@ def _keep_last_of_other_clusters(
 
 
 def _keep_last_arrived(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[DocumentProblem]]:
-    """Return the reason to keep the last backup that arrived, although others are newer by their times.
+    """Return a reason to keep the last backup to arrive, even if other backups have later times.
 
-    The clock of its source may have gone back, which only shows where it is measured.
+    The source's clock may have been set back, which is only detected where clock skew is measured.
     """
     verified = _list_newest_cluster_verified(oldest_first)
     last = max(reversed(verified), key=lambda entry: entry.first[0], default=None)
@@ -211,7 +212,7 @@ def _keep_last_arrived(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Seq
 
 
 def _keep_last_written(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[DocumentProblem]]:
-    """Return the reason to keep the backup with the latest time, if the clock of the store went back after it."""
+    """Return a reason to keep the backup with the latest time, if the store's clock was set back after it arrived."""
     verified = _list_newest_cluster_verified(oldest_first)
     last = max(verified, key=lambda entry: entry.taken.latest, default=None)
     if last is None or not verified[-1].taken.is_before(last.taken.latest - 86400):
@@ -222,10 +223,7 @@ def _keep_last_written(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Seq
 def _keep_newest_proved(
     oldest_first: t.Sequence[BackupEntry], state: EventLogState
 ) -> dict[str, t.Sequence[DocumentProblem]]:
-    """Return the reason to keep the newest backup that a rehearsal or a recovery has proved.
-
-    Of equal ones, the best copy.
-    """
+    """Return a reason to keep the best copy of the newest backup proved by a rehearsal or recovery."""
     opened = {backup for backup, _node in state.opened}
     contents = {entry.content for entry in oldest_first if entry.id in opened}
     proved = [entry.id for entry in oldest_first if entry.usable and entry.content in contents]
@@ -237,10 +235,10 @@ def _keep_newest_proved(
 def _build_retention_items(
     store: ClusterStore, equal: list[BackupEntry], state: EventLogState, incomplete: t.Container[str]
 ) -> t.Iterator[RetentionItem]:
-    """Yield the retention items of backups with identical content, the one that counts last.
+    """Yield the retention items for backups with identical content, ending with the copy that counts.
 
-    Only one verified copy counts for retention, preferably a pinned one. If a pinned copy is damaged, that good copy
-    gets its pin as well, so that the pinned content is not deleted.
+    Only one verified copy counts for retention, preferably a pinned one. It inherits the pins of any damaged copies, so
+    that pinned content is never deleted.
     """
     pins = {entry.id: _list_pins(entry, state) for entry in equal}
     best = min(equal, key=lambda entry: (entry.verdict != "ok", bool(entry.suspect), not pins[entry.id]))
@@ -277,7 +275,7 @@ def _build_retention_items(
 
 
 def _list_pins(entry: BackupEntry, state: EventLogState) -> list[DocumentProblem]:
-    """Return the pins of people, and those that golden backups of DR nodes have until a person releases them."""
+    """Return operator pins, and the implicit pins that protect DR nodes' golden backups until they are released."""
     found = entry.notes.list_pin_reasons(time.time()) + entry.select_problems("NOTES_UNREADABLE")
     if entry.notes.released:
         return found
@@ -288,9 +286,9 @@ def _list_pins(entry: BackupEntry, state: EventLogState) -> list[DocumentProblem
 
 
 def _measure_directory(directory: str) -> tuple[DiskSpace, float]:
-    """Return the size of the files below a directory, and the time of its last change.
+    """Return the total size of the files under a directory and its latest modification time.
 
-    What cannot be read counts as new.
+    An unreadable directory is treated as just modified.
     """
     try:
         files = [os.lstat(os.path.join(parent, name)) for parent, _below, names in os.walk(directory) for name in names]
@@ -301,7 +299,7 @@ def _measure_directory(directory: str) -> tuple[DiskSpace, float]:
 
 
 class PruneRun:
-    """One run. It collects errors in :attr:`failures`, so that one backup does not keep the others."""
+    """One pruning run. Errors are collected in :attr:`failures`, so one backup cannot block deletion of the others."""
 
     def __init__(self, store: ClusterStore, policy: RetentionPolicy, needed: Needed, run_id: str, write: bool) -> None:
         self.store = store
@@ -369,7 +367,10 @@ class PruneRun:
         }
 
     def _hold_large_expiry(self, accept: t.Sequence[str]) -> list[Reason]:
-        """Take the backups that wait out of the plan. Returns the reason for that if a person has accepted it."""
+        """Remove held backups from the deletion plan.
+
+        If an operator overrode the hold, return the overridden reason.
+        """
         record = expiry_hold.judge_expiry(
             self.plan, self.policy, expiry_hold.read_expiry_record(self.store), time.time()
         )
@@ -389,7 +390,10 @@ class PruneRun:
         return sum_disk_space([DiskSpace(*self.store.free()), *(() if self.write else self._freed)])
 
     def _carry_out(self, plan: RetentionPlan, may_postpone: bool) -> list[str]:
-        """Delete the backups that go, and return their ids. Stops if one that was to stay turns out to be damaged."""
+        """Delete the planned backups and return their IDs.
+
+        Stop if a backup that was to be kept proves to be damaged.
+        """
         removed = []
         for name, item in plan.going.items():
             with self.guarded(name):
@@ -427,7 +431,7 @@ class PruneRun:
         self._entries = {entry.id: entry for entry in self.store.entries()}
 
     def _tidy_up(self) -> None:
-        """Finish or undo interrupted deletions, and delete what transfers and repairs have abandoned."""
+        """Finish or undo interrupted deletions, and delete abandoned transfers and repairs."""
         store = self.store
         for name in store.incoming():
             if not store.has_manifest(name):
@@ -465,7 +469,7 @@ class PruneRun:
         return {name: path for name, path in paths.items() if os.path.isdir(path)}
 
     def _resume(self, entry: BackupEntry) -> None:
-        """Finish an interrupted deletion if data is gone or it is recorded. Otherwise publish the backup again."""
+        """Finish an interrupted deletion if it was recorded or data is missing. Otherwise, republish the backup."""
         problem = self.store.check_file_sizes(entry)
         if problem and problem.code == "UNREADABLE":
             raise Refused(problem.message, problem.code, _LACKING)
@@ -480,7 +484,7 @@ class PruneRun:
         self.before["unpublished"].append(entry.id)
 
     def _estimate_need(self) -> None:
-        """Ask for space for another backup like the newest, and for one that was skipped for lack of space."""
+        """Set the required space to fit a backup like the newest, or a delivery that was skipped for lack of space."""
         size, files = self.store.ledger.chain().summary.read_needed_space()
         trusted = [entry.manifest for entry in self._entries.values() if entry.manifest and not entry.suspect]
         for last in [manifest for manifest in trusted if manifest.is_backup][-1:]:
@@ -491,8 +495,8 @@ class PruneRun:
     def _plan(self) -> RetentionPlan:
         """Return a plan that relies only on backups that this run has read and found intact.
 
-        A damaged one is kept until it is verified: otherwise it would be recorded as deleted in good condition, and
-        never be transferred again.
+        A damaged backup is kept until it has been verified. Otherwise, it would be recorded as deleted in good
+        condition and would never be transferred again.
         """
         entries = dict(self._entries)
         checked: set[str] = set()
@@ -522,7 +526,7 @@ class PruneRun:
         return None
 
     def _delete(self, item: RetentionItem, plan: RetentionPlan) -> None:
-        """Unpublish a backup that is not being read, and erase it if it is still to go."""
+        """Unpublish a backup that is not being read, then erase it if it is still due for deletion."""
         store = self.store
         name = item.id
         if not os.path.isdir(store.path_of(name)):
@@ -543,10 +547,10 @@ class PruneRun:
             self._erase(entry, codes)
 
     def _confirm(self, entry: BackupEntry, item: RetentionItem, plan: RetentionPlan) -> list[str]:
-        """Return the codes of why a backup goes, just before it is erased. Raises :class:`Refused` if it has to stay.
+        """Recheck a backup just before erasing it and return the deletion codes. Raise :class:`Refused` to keep it.
 
-        :param entry: the backup as it is now
-        :param item: the backup as it was for ``plan``, the first plan of this run
+        :param entry: the backup's current state
+        :param item: the backup's state in ``plan``, which is this run's first plan
         """
         name = entry.id
         if item.verdict == "failed" and entry.usable:
@@ -596,7 +600,7 @@ class PruneRun:
 
 
 def _list_backups_relied_on(plan: RetentionPlan) -> set[str]:
-    """Return the ids of the backups whose good condition allows a plan to delete others."""
+    """Return the IDs of the backups that must be intact for a plan's deletions to be safe."""
     in_floor = {name for name, reasons in plan.reasons.items() if dict(reasons).keys() & {"FLOOR", "UNVERIFIED"}}
     needed = {item.id for item in plan.items if item.needed and item.verdict != "failed"}
     in_their_place = {name for item in plan.going.values() for name in (item.copy_of, item.part_of)}
@@ -605,7 +609,7 @@ def _list_backups_relied_on(plan: RetentionPlan) -> set[str]:
 
 
 def _mark_distrusted(entry: BackupEntry, problem: DocumentProblem) -> BackupEntry:
-    """Return a backup with a missing, damaged or unreadable file as one that neither counts nor is deleted."""
+    """Mark a backup with a missing, damaged or unreadable file so that it neither counts nor is deleted."""
     if problem.code == "UNREADABLE":
         # It may be complete.
         verdict = "unverified" if entry.usable else "failed"
@@ -623,7 +627,7 @@ def _refuse_if_a_staying_backup_failed(first: RetentionPlan, current: RetentionP
 
 
 def _format_verdict(item: RetentionItem) -> str:
-    """Return the verdict of a backup for people. It is only ``ok`` if the backup is complete and not suspect."""
+    """Return a backup's verdict for display. It is ``ok`` only if the backup is complete and not suspect."""
     if item.suspect and item.verdict != "failed":
         return "suspect"
     if item.verdict == "ok" and not item.complete:

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses the backup that retention keeps for each day, week and month. Pure.
+"""Chooses the backup to keep for each day, week and month. No side effects.
 
-It is the first good one of its period that arrived. So the choice is made once, no later delivery changes it, and the
-backup of a week or a month is also that of its day. Only periods with a backup count, so neither an outage nor a clock
-that jumps ahead uses up the history.
+Each period is represented by the first good backup to arrive. Later deliveries therefore never change the choice, and a
+weekly or monthly backup is also a daily backup. Only periods that contain a backup are counted, so neither an outage
+nor a forward clock jump uses up the history.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from ..._base.parsers.durations import DAY, WEEK
 
 
 class PeriodKind(t.NamedTuple):
-    """A kind of periods."""
+    """A period type: day, week or month."""
 
     name_format: str  # of one period in UTC, for strftime. The names sort by time.
     longest: int  # in seconds
@@ -36,7 +36,7 @@ _LAST_TIME = 253402300799
 
 
 class HistoryCandidate(t.NamedTuple):
-    """A backup that may stand for its periods."""
+    """A backup that may represent its day, week or month."""
 
     id: str
     taken: float
@@ -44,7 +44,7 @@ class HistoryCandidate(t.NamedTuple):
 
 
 class Period(t.NamedTuple):
-    """A day, week or month of one cluster. A cluster may lack keys of another, so each has its own backup."""
+    """A day, week or month for one cluster. Clusters may hold different keys, so each keeps its own backup."""
 
     kind: str
     name: str
@@ -52,7 +52,7 @@ class Period(t.NamedTuple):
 
 
 def check_history_counts(name: str, counts: t.Any) -> list[str]:
-    """Return what is wrong with the counts in the variable or option of this name."""
+    """Return the problems with ``counts``. ``name`` is the variable or option to mention in messages."""
     if not isinstance(counts, t.Mapping):
         return [f"{name} must be a dictionary"]
     found = []
@@ -67,7 +67,7 @@ def check_history_counts(name: str, counts: t.Any) -> list[str]:
 def choose_history_backups(
     best_first: t.Iterable[HistoryCandidate], counts: Counts, now: float
 ) -> dict[Period, list[str]]:
-    """Return the periods that are kept, each with the ids of its backups. The first one stands for it.
+    """Return the periods to keep, each with its backup IDs. The first backup represents the period.
 
     Days come first, then weeks, then months, each oldest first.
     """
@@ -91,7 +91,7 @@ def choose_history_backups(
 
 
 def count_history_backups(counts: Counts, recent: float, interval: float) -> int:
-    """Return how many backups the history keeps at most, besides all those of the last ``recent`` seconds.
+    """Return the maximum number of history backups in addition to those from the last ``recent`` seconds.
 
     :param interval: seconds between two backups
     """

@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Which backups have expired under a retention policy, with every reason (safety rule "keep the last good copy"). Pure.
+"""Decides which backups have expired and why (safety rule "keep the last good copy"). No side effects.
 
-Only verified copies count. The age of a backup is measured up to the newest verified one, so that nothing gets older
-during an outage. Where the clocks of store and source differ, the lowest possible age counts. What a recovery needs is
-not decided here: the planner says that, and it arrives as :attr:`Item.needed`.
+Only verified copies count. Ages are measured relative to the newest verified backup, so backups do not age during an
+outage. If the store and source clocks differ, the lowest possible age is used. The planner decides which backups a
+recovery needs, and passes them in as :attr:`RetentionItem.needed`.
 
-The thinned history comes last, and only takes backups off the list of those that go.
+The daily, weekly and monthly history is applied last, and can only remove backups from the deletion list.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from .free_space import DiskSpace, sum_disk_space
 
 
 class RetentionItem(NamedTuple):
-    """One backup, as retention sees it."""
+    """The properties of one backup that matter for retention."""
 
     id: str
     verdict: str  # of its data
@@ -40,7 +40,7 @@ class RetentionItem(NamedTuple):
 
     @property
     def is_sound(self) -> bool:
-        """Whether it is a backup of its own against which nothing is known."""
+        """Whether this is a distinct, whole backup that has not failed and is not suspect."""
         return self.verdict != "failed" and not (self.copy_of or self.part_of or self.suspect)
 
     @property
@@ -66,7 +66,7 @@ class RetentionPolicy(NamedTuple):
     keep_history: retention_history.Counts = {}
 
     def problems(self) -> Iterator[DocumentProblem]:
-        """Yield all reasons why it is dangerous or contradictory."""
+        """Yield every reason why the policy is dangerous or contradictory."""
         if self.keep < 1:
             yield DocumentProblem("KEEP_NOTHING", f"keep is {self.keep}: at least 1 verified copy must be kept")
         if self.max_copies is not None and self.max_copies < self.keep:
@@ -83,7 +83,7 @@ class RetentionPolicy(NamedTuple):
 
 
 class RetentionPlan(NamedTuple):
-    """What happens to the backups of a store."""
+    """Which of a store's backups will be deleted or kept, and why."""
 
     items: Sequence[RetentionItem]  # oldest first
     going: dict[str, RetentionItem]  # in the order of deletion: failed ones, then the oldest
@@ -100,12 +100,12 @@ class RetentionPlan(NamedTuple):
 def plan_retention(
     items: Sequence[RetentionItem], policy: RetentionPolicy, now: float, free: DiskSpace
 ) -> RetentionPlan:
-    """Return which items are deleted and which stay, with the reasons.
+    """Return which items to delete and which to keep, with the reasons.
 
-    Expired items go first. If the next backup would still not fit, spare ones go as well: those that have not expired,
-    but that nothing protects.
+    Expired items are deleted first. If the next backup still would not fit, spare items are also deleted. A spare item
+    has not expired but is not protected.
 
-    :param items: oldest first; of equal backups, the one that counts comes last
+    :param items: oldest first; among identical backups, the copy that counts comes last
     """
     newest_first = items[::-1]
     floor = _select_minimum_to_keep(newest_first, policy.keep)
@@ -176,9 +176,9 @@ def plan_retention(
 
 
 def _list_history_candidates(items: Iterable[RetentionItem]) -> Iterator[retention_history.HistoryCandidate]:
-    """Yield the items that may stand for a period, the best first: those that count, in the order of their arrival.
+    """Yield the items that may represent a period, starting with those that count, in order of arrival.
 
-    One that lacks a part or a verification is better than none.
+    An incomplete or unverified backup is used if the period has nothing better.
     """
     sound = [item for item in items if item.is_sound]
     for item in sorted(sound, key=lambda item: (not item.counts, item.verdict != "ok", item.id)):
@@ -188,9 +188,9 @@ def _list_history_candidates(items: Iterable[RetentionItem]) -> Iterator[retenti
 def _build_history_reasons(
     periods: Mapping[retention_history.Period, Sequence[str]],
 ) -> dict[str, list[DocumentProblem]]:
-    """Return the reasons to keep the backups that stand for periods, by their ids.
+    """Return the reasons for keeping each backup that represents a period, by backup ID.
 
-    Those that are missed least come first: of days, then of weeks, then of months, each oldest first.
+    The least valuable backups come first: daily, then weekly, then monthly, each oldest first.
     """
     found: dict[str, list[DocumentProblem]] = {}
     for period, (first, *_others) in periods.items():
@@ -199,7 +199,7 @@ def _build_history_reasons(
 
 
 def _list_protections(item: RetentionItem, floor_reasons: Sequence[DocumentProblem]) -> list[DocumentProblem]:
-    """Return why an item must stay, whatever its age. NEWEST of the planner is left out if retention has a reason."""
+    """Return why an item must be kept regardless of age. The planner's NEWEST is omitted if retention has a reason."""
     own_reasons = [*item.holds, *floor_reasons]
     if not own_reasons:
         return list(item.needed)
@@ -209,7 +209,7 @@ def _list_protections(item: RetentionItem, floor_reasons: Sequence[DocumentProbl
 def _select_expendable(spare: list[RetentionItem], suspects_arrive: bool) -> list[RetentionItem]:
     """Return the spare items that may be deleted to make room for the next backup.
 
-    While suspect backups arrive, the next one is probably suspect, too. No good backup is deleted for it.
+    If the latest backup is suspect, the next one probably will be too, so no good backup is deleted to make room.
     """
     if suspects_arrive:
         return [item for item in spare if item.suspect or item.verdict == "failed"]
@@ -227,18 +227,18 @@ def _find_next_expiry(
 
 
 def _sort_for_deletion(oldest_first: Sequence[RetentionItem], going: Container[str]) -> dict[str, RetentionItem]:
-    """Return the items that go, by their ids: the failed ones, then the others, each oldest first."""
+    """Return the items to delete, by ID: failed items first, then the others, each oldest first."""
     deleted = [item for item in oldest_first if item.id in going]
     deleted.sort(key=lambda item: item.verdict != "failed")
     return {item.id: item for item in deleted}
 
 
 def _select_minimum_to_keep(newest_first: Sequence[RetentionItem], keep: int) -> dict[str, list[DocumentProblem]]:
-    """Return the items that never expire, with the reason: the ``keep`` newest of each of five classes.
+    """Return the items that never expire, with the reason: the ``keep`` newest in each of five classes.
 
-    Besides verified copies, these are incomplete ones (a missing part can be created again), unverified ones (they may
-    be the best), and failed ones (a faulty verification must not empty the store). Fragments take no place in those
-    classes. They have the last one, so that a delivery cannot push out a good backup by containing it.
+    The classes are verified copies, incomplete copies (a missing part can be recreated), unverified copies (they may be
+    the best available), failed copies (a faulty verification must not empty the store) and fragments. Fragments count
+    only in the last class, so that a delivery cannot displace a good backup by containing it.
     """
     distinct = [item for item in newest_first if not item.copy_of and not item.suspect]
     own = [item for item in distinct if not item.part_of]
@@ -264,10 +264,10 @@ def _select_minimum_to_keep(newest_first: Sequence[RetentionItem], keep: int) ->
 def _compute_ages(
     newest_first: Sequence[RetentionItem], policy: RetentionPolicy, now: float
 ) -> tuple[dict[str, float], str]:
-    """Return the age of each item relative to the newest verified one, and why deletion by age is suspended.
+    """Return each item's age relative to the newest verified item, and why deletion by age is suspended, if it is.
 
-    The age counts from when a newer backup replaced the item: from the second smallest time of the item and all newer
-    ones, so that one backup with a slow clock has no effect, or from the item's own time if that is later.
+    An item starts to age when a newer backup supersedes it. That time is the second earliest among the item and all
+    newer items, so a single backup with a slow clock has no effect. The item's own time is used if it is later.
     """
     reference = next((min(now, *item.times) for item in newest_first if item.counts), None)
     if reference is None:
@@ -293,7 +293,7 @@ def _compute_ages(
 def _list_expiry_reasons(
     item: RetentionItem, policy: RetentionPolicy, newer: int, age: float, frozen: str
 ) -> Iterator[DocumentProblem]:
-    """Yield why an item has expired, if ``newer`` verified copies exist."""
+    """Yield the reasons why an item has expired, given the number of ``newer`` verified copies."""
     if policy.max_copies and newer >= policy.max_copies and (not policy.keep_within or age >= policy.keep_within):
         yield DocumentProblem("COUNT", f"the limit of {policy.max_copies} verified copies is reached by newer backups")
     if frozen or newer < policy.keep:

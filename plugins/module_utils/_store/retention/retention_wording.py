@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The words that the tables of ``list_backups`` and ``prune_backups`` have for a backup. Pure."""
+"""Short backup descriptions for the ``list_backups`` and ``prune_backups`` tables. No side effects."""
 
 from __future__ import annotations
 
@@ -43,5 +43,5 @@ def describe_verification(item: RetentionItem) -> str:
 
 
 def describe_retention_reasons(reasons: t.Iterable[DocumentProblem]) -> str:
-    """Return in a few words why a backup stays or goes."""
+    """Return a short description of why a backup is kept or deleted."""
     return ", ".join(dict.fromkeys(_IN_SHORT.get(reason.code, reason.message) for reason in reasons))
