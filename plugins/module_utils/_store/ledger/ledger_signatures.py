@@ -53,11 +53,12 @@ def draft_statement(
     reports: t.Sequence[str],
     checksums: t.Mapping[str, str] | None = None,
 ) -> tuple[dict[str, t.Any], dict[str, t.Any]]:
-    """Return the next statement (empty if nothing is new), and the state of the log: ``events``, ``head``, the number
-    of ``signed`` events, and ``lost`` signatures.
+    """Return the next statement (empty if nothing is new) and the state of the log.
 
-    :param began: the last event when the run began; empty if there was none, None if that is unknown
-    :param reports: paths of files to be signed as well
+    The state contains ``events``, ``head``, the number of ``signed`` events, and ``lost`` signatures.
+
+    :param began: the last event when the run began; empty if there was none, None if unknown
+    :param reports: paths of additional files to sign
     :param checksums: name -> SHA-256 of reports on other hosts
     """
     hashes, by_timers = _read_event_hashes(store)

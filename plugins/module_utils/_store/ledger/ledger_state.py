@@ -203,9 +203,7 @@ class EventLogState:
         return is_listed and not self.removed.get(node, {}).get("out")
 
     def lacks_upgrade(self, cluster: Mapping[str, Any]) -> bool:
-        """Return whether a ``cluster_info`` result shows production running a different DSM version than the log
-        records.
-        """
+        """Return whether ``cluster_info`` shows production on a different DSM version from the one in the log."""
         is_production = cluster.get("fingerprint") == self.production_fingerprint
         return is_production and versions.releases_differ(cluster.get("version"), self.version)
 
