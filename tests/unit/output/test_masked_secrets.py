@@ -52,4 +52,4 @@ def test_a_command_loses_no_option_unnoticed() -> None:
 
 def test_the_failure_of_a_task_file_is_masked_before_its_lines_are_joined() -> None:
     said = describe_task_failure({"msg": "bad key two\nlines"}, {"name": "Log in"}, [])
-    assert said == "the task 'Log in' says: bad key $REDACTED$."
+    assert said == "the task 'Log in' reported: bad key $REDACTED$."
