@@ -47,15 +47,15 @@ ONE_OF = "__dsm_one_of"
 SPOKEN_FOR_BY = "__dsm_spoken_for_by"
 #: Return ``no_response`` for a host that cannot be asked. That is expected in a disaster, and is no error.
 SKIP_SILENT = "__dsm_skip_if_silent"
-#: The task asks the nodes, as the first part of an observation of the site.
+#: The task queries the nodes and starts a new observation of the site.
 BEGINS_OBSERVATION = "__dsm_begins_observation"
 #: The task is repeated until the service name leads to a cluster. That time counts for the site.
 WAITS_FOR_SITE = "__dsm_waits_for_site"
-#: The loop of the task ends with localhost, which may ask while the host before it does.
+#: The task's loop ends with localhost, which can probe in parallel with the preceding host.
 CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
-#: The task asks from an isolated node. Its answers tell whether that isolation holds, and nothing about the endpoints.
+#: The task probes from an isolated node. Its results show whether the isolation holds, not the endpoints' health.
 PROBES_ISOLATION = "__dsm_probes_isolation"
-#: The task asks for the status, and no plan gets its answers. With REUSE, it does not wait for known silence again.
+#: The task probes for the status report, not for a plan. With REUSE, it skips endpoints known to be unreachable.
 PROBES_FOR_STATUS = "__dsm_probes_for_status"
 #: The task logs in anew, instead of using a connection that SSH has kept open.
 NEW_LOGIN = "__dsm_new_login"

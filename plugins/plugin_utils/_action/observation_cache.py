@@ -165,7 +165,7 @@ class ObservationCache:
         observation = self._read("observation", "") if just_observed else None
         moment = observation["at"] if observation else self._clock()
         oldest = moment - MAX_AGE if expires else 0.0
-        # No change of a cluster starts a host.
+        # A cluster change never starts a host, so it does not invalidate records of unreachable hosts.
         return ObservationWindow(results=max(oldest, self._changed()), silences=oldest)
 
     def collect_reports(self, window: ObservationWindow) -> ModuleReports:

@@ -20,7 +20,7 @@ from .module_table import OWN_API
 from .observation_cache import ObservationCache
 
 Data = t.Dict[str, t.Any]
-#: Seconds for which the state that a step has read back stands for the observation after that step
+#: How long a state that a step has read back can replace the next observation, in seconds
 READ_BACK_SECONDS = 20.0
 #: What Ansible puts in a result in place of a secret of the module
 _MASKS = ("********", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")

@@ -11,10 +11,10 @@ import typing as t
 
 #: SSH gives up on a dead link after three minutes. The first value of an option counts, so that of the user wins.
 KEEP_ALIVE = "-o ServerAliveInterval=30 -o ServerAliveCountMax=6"
-#: The last ``-S`` beats each other way to name the socket of a kept connection.
+#: The last ``-S`` overrides every other way to specify a control socket.
 OWN_CONNECTION = "-S none"
 _JUMP_HOST = re.compile(r"(?i:Proxy(?:Jump|Command)[ =]+(?![ =]|none\b))|(?:^|\s)-J")
-#: Twice what the tasks that look for silent hosts allow for one login
+#: Twice the login timeout of the tasks that detect unreachable hosts
 _SECONDS_FOR_TWO_LOGINS = 10
 
 

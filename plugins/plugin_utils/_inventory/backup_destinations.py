@@ -55,7 +55,7 @@ def check_recovery_backups(
         )
     delivery_hosts = settings.list_hosts("dsm_backup_sources_group")
     known = read_delivery_places(hostvars, store, delivery_hosts, settings.list_hosts("dsm_nodes_group"), reports)
-    # People may have swapped the groups of both stores for this run.
+    # The operator may have swapped the two store groups for this run.
     second_groups = (
         variables.find_variable_default("dsm_second_store_group"),
         str(settings.value_of_play("dsm_second_store_group")),

@@ -47,7 +47,7 @@ def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:
     if python.get("rc") == 0 and python["stdout"].startswith("/"):
         found[PYTHON] = python["stdout"].strip()
     pipelined = _find_host_result(known.get("__discover_pipelining"), host)
-    # A command that has not run as root says nothing about sudo.
+    # The result says nothing about sudo unless the command ran as root.
     if pipelined.get("rc") == 0 and pipelined["stdout"].strip() == "0":
         found[PIPELINING] = True
     elif needs_terminal(pipelined):

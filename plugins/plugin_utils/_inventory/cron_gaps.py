@@ -14,7 +14,7 @@ from datetime import date, timedelta
 from ...module_utils._base.parsers.cron import CronSchedule
 from ...module_utils._base.parsers.durations import DAY, HOUR, MINUTE
 
-#: Any nine years have each distance that a schedule can have, also that between two leap days.
+#: Nine years cover every possible interval, including the longest gap between two leap days.
 _FIRST_DAY, _DAYS = date(2024, 1, 1), 9 * 365
 
 

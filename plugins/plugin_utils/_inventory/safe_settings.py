@@ -20,7 +20,7 @@ HOURLY = "10 * * * *"
 _HISTORY_COUNTS = "{daily: 14, weekly: 8, monthly: 12}"
 _HEADING = "# Settings for the scheduled jobs. Those that delete backups are commented out; uncomment them to opt in."
 _HOUR = 3600
-#: Rare backups tend to be large, so this share of the time between two is allowed for making and shipping one.
+#: Infrequent backups tend to be large, so allow this fraction of the interval for taking and shipping one.
 _SHIPPING_SHARE = 1 / 12
 
 
@@ -90,7 +90,7 @@ def advise_on_target(schedule: object, given: t.Iterable[object]) -> list[str]:
         return []
     hours = _choose_target_hours(gap)
     targets = [seconds for seconds in map(durations.parse_duration, given) if seconds is not None]
-    # 0 only makes a failover ask about any loss.
+    # A target of 0 only makes a failover ask for confirmation of any loss.
     in_force = min(filter(None, targets), default=THREE_DAYS)
     if in_force < gap:
         return [f"Backups are too infrequent for the RPO target. Back up more often, or set {TARGET}: {hours}h"]

@@ -19,9 +19,9 @@ Data = t.Mapping[str, t.Any]
 _TTL = 60
 #: A longer TTL gets a warning (s).
 _LONG_TTL = 300
-#: What Ansible takes for true
+#: Values that Ansible treats as true
 _TRUE = ("true", "yes", "on", "y", "t", "1")
-#: What to do about the answers of a DNS server, and about the errors of the module ``nsupdate``
+#: Fixes for DNS server responses and for errors from the ``nsupdate`` module
 _REMEDIES = {
     "REFUSED": "allow this key to update the name's A and AAAA records, and thaw the zone if it is frozen",
     "SERVFAIL": "check the server's log. BIND must be able to write a journal next to the zone file",
@@ -54,7 +54,7 @@ class RecordChanges(t.TypedDict):
     replace: list[str]
     add: list[str]
     remove_last: list[str]
-    #: what a failure between these changes may leave, or an empty text if that is one cluster
+    #: a warning about a failure between these changes; empty if the name cannot point to two clusters
     if_failed: str
 
 

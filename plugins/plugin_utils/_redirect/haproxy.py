@@ -27,10 +27,10 @@ _DRAINED = 0x08
 _DRAINED_BY_TRACK = 0x10
 _UNRESOLVED = 0x20
 
-#: How long the step waits for a first health check, and the pause between two looks (s)
+#: How long the step waits for the first health check, and the pause between polls, in seconds
 _WAIT = 120
 _PAUSE = 2
-#: After so many looks, a balancer that does not answer is given up. Each look at it may take a time-out.
+#: Give up on an unresponsive balancer after this many polls, because each poll may run into a timeout.
 _LOOKS_AT_SILENCE = 15
 
 #: How the answer to ``show stat`` begins
@@ -65,7 +65,7 @@ class HealthWait(t.TypedDict):
     seconds: int
     retries: int
     delay: int
-    #: whether it goes on after a failed check, because people have said how long their nodes may need
+    #: whether to keep waiting after a failed check, because the operator has set an explicit wait
     is_patient: bool
 
 
@@ -463,7 +463,7 @@ def _list_unswitched_backends(balancer: _Balancer, step: Data) -> list[str]:
     """Return the other backends in which a node that leaves is enabled, or one that gets the clients is not."""
 
     def of_nodes(nodes: t.Iterable[Data], others: t.Iterable[Data]) -> list[_ServerState]:
-        # A balancer may reach a node at an address that only its servers tell.
+        # A balancer may reach a node at an address that appears only in its server list.
         rows = [*balancer.enable, *balancer.disable, *balancer.others]
         found = [row for node in nodes for one in rows for row in _find_node_servers([one], node, others)]
         targets = {target for row in found for target in row.targets}

@@ -271,6 +271,6 @@ def describe_task_failure(result: Data, task: Data, steps: t.Any) -> str:
         for setting in site_task_files.read_step_settings(step).items()
     ]
     secrets = [str(value).strip() for key, value in settings if _SECRET_NAME.search(str(key))]
-    # Ansible would not find a secret any more once its lines are joined.
+    # Mask secrets first, because Ansible would not recognise a multi-line secret once its lines are joined.
     words = redact_secrets(mask_secrets(said), secrets).split()
     return f"{where} reported: {' '.join(words).rstrip('.') or 'nothing'}."

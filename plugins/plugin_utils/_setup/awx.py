@@ -69,7 +69,7 @@ class InventoryValues(t.NamedTuple):
     with_ssh_args: t.Sequence[str] = ()
     #: the groups of the store and of the second store
     store_groups: t.Sequence[str] = ("dsm_store", "dsm_second_store")
-    #: by what each step in ``dsm_open_service_steps`` of the DR node redirects clients
+    #: the kind of each client redirection step in the DR node's ``dsm_open_service_steps``
     redirect_kinds: t.Sequence[str] = ()
     #: the same for a node at home, by variable. ``dsm_home_service_steps`` is empty unless the inventory sets it.
     home_redirect_kinds: t.Mapping[str, t.Sequence[str]] = {}
@@ -253,7 +253,7 @@ def build_schedule_rule(schedule: Data, zone: str) -> str:
         parts.append(f"BYDAY={to_text(schedule['day']).upper()}")
     if schedule["every"] == "month":
         parts.append(f"BYMONTHDAY={schedule['day']}")
-    # An hour that comes twice, or never, would change the time between two runs.
+    # Hourly jobs use UTC, because a daylight saving change would repeat or skip an hour.
     zone = "UTC" if schedule["every"] == "hour" else zone
     return f"DTSTART;TZID={zone}:20260101T{hour}{minute}00 RRULE:{';'.join(parts)}"
 
@@ -332,7 +332,7 @@ def _plan_success_links(wanted: Data, links: awx_notifications.NotificationLinks
 def _plan_notification_links(wanted: Data, links: awx_notifications.NotificationLinks) -> dict[str, t.Any]:
     """Return the notifications of failures by the name of each object. A workflow has them by event."""
     notify: dict[str, t.Any] = {
-        # Every job inherits those of the project of its playbook, also one that is expected to fail.
+        # Jobs inherit their project's notifications, including jobs that are expected to fail.
         wanted["project"]: links.plan("projects", wanted["project"], with_own=False),
         wanted["inventory_project"]: links.plan("projects", wanted["inventory_project"]),
         wanted["inventory_source"]: links.plan("inventory_sources", wanted["inventory_source"]),
@@ -340,7 +340,7 @@ def _plan_notification_links(wanted: Data, links: awx_notifications.Notification
         **{name: links.keep("job_templates", name) for name in wanted["quiet_templates"]},
     }
     for workflow in wanted["workflows"]:
-        # An interrupted run may have left nothing but the unfinished one.
+        # After an interrupted run, only the unfinished workflow may exist.
         owner = ("workflow_job_templates", workflow["name"], workflow["unfinished"])
         notify[workflow["name"]] = {
             **{event: links.plan(*owner, event=event) for event in ("error", "approvals")},

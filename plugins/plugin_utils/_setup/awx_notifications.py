@@ -17,7 +17,7 @@ MAIL = {"port": 25, "username": "", "password": "", "use_tls": False, "use_ssl":
 HIDDEN = "$encrypted$"
 #: Begins each text that a later run may replace
 SIGNATURE = "{# awx_setup replaces this text. Remove this line to keep your own. -#}\n"
-#: The only text of releases that signed none
+#: The mail body written by releases that predate the signature
 UNSIGNED_MAIL = (
     "{{ job.name }}: {{ url }}\n\n{{ (job.artifacts | default({})).kmsops_summary | default(job_metadata) }}"
 )

@@ -80,7 +80,7 @@ def plan_store_setup(wish: Result, seen: Result) -> dict[str, t.Any]:
     """
     known_hosts, changes = _build_known_hosts(wish, seen)
     changed_keys = list(map(_build_changed_key_reason, changes))
-    # One host must not keep the backups of the others from being shipped.
+    # A changed key on one host must not block shipping from the others.
     refused = {change.name for change in changes}
     has_other_sources = any(source.get("name") not in refused for source in wish["sources"])
     leftovers = _list_unwanted_units(wish, seen)

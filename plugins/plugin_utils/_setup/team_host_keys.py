@@ -20,7 +20,7 @@ from ...module_utils._base.reasons import Reason
 #: Below the directory of the inventory. Ansible would read a file at its top as an inventory.
 FILE = "group_vars/known_hosts"
 _HEADER = "# SSH host keys that jobs in AWX trust. Playbook discover adds hosts, and keeps your lines."
-#: In the copy of the project that one job has: the keys that a person has accepted for this job
+#: Holds the keys approved for a single job, in that job's copy of the project
 ACCEPTED_FILE = ".dsm_accepted_host_keys"
 #: The variable of job templates that has the path of :data:`FILE` in the project
 PATH_VARIABLE = "__dsm_known_hosts"

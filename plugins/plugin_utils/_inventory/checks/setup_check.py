@@ -31,7 +31,7 @@ from ..._shipping.ship_plan import read_source_location
 
 Known = t.Mapping[str, t.Any]
 
-#: Weak spots whose code accepts a risk in other playbooks. To silence them here, they have a code of their own.
+#: These codes override a risk in other playbooks, so they get separate codes that only silence the finding here.
 _FINDINGS = {"COPIES_UNKNOWN": "COPIES_NOT_SHOWN", "RING_UNKNOWN": "RING_NOT_SHOWN"}
 #: The codes of the kinds of ``ApiError`` that a missing route or a firewall causes
 _NOT_REACHED = [f"API_{kind.upper()}" for kind in ("no_route", "timeout", "refused")]
@@ -394,7 +394,7 @@ def check_execution_environment(given: Known) -> list[Reason]:
         "dsm_api_host": ("dsm_api_key",),
         "dsm_control_host": ("dsm_report_directory",),
     }
-    # Task files are meant to run there.
+    # Task files are meant to run in the execution environment.
     if not site_task_files.has_commands(given.get("dsm_open_service_steps")):
         del used["dsm_open_service_host"]
     here = [

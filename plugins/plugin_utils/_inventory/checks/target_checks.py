@@ -75,7 +75,7 @@ def check_inventory(
     wanted = _expand_groups(groups, runs_on)
     unknown = _list_unknown_hosts(groups, wanted, host)
     limit_excludes_all = bool(limit and wanted) and wanted.isdisjoint(in_play)
-    # An empty group is the better explanation of a host that is missing.
+    # If a group is empty, report that instead of the missing host.
     if unknown and not empty:
         found.add(
             "HOST_UNKNOWN",

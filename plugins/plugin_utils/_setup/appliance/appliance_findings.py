@@ -77,7 +77,7 @@ def _check_database_path(answers: ApplianceAnswers) -> ApplianceFinding:
     if not found:
         seen = f"the commit log was not found; the database pod uses {', '.join(mounted) or 'no directory on the node'}"
         return ApplianceFinding("database_path", UNKNOWN, seen if answers.members else NO_MEMBER)
-    # What no pod uses may be a copy that somebody has made.
+    # A directory that no pod uses may be a manual copy.
     used = [path for path in found if is_inside(path, mounted)] or found
     if any(is_inside(path, [answers.settings.database_path]) for path in used):
         return ApplianceFinding("database_path", EXPECTED, f"the database is in {', '.join(used)}")

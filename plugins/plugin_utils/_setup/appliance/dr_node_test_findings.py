@@ -14,9 +14,9 @@ from ....module_utils._cluster.cluster_model import BACKEND
 from . import appliance_findings, site_findings
 from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, ApplianceAnswers, ApplianceFinding, Data
 
-#: Keys that are right if ``create`` and ``reset`` have worked
+#: Keys that are confirmed when ``create`` and ``reset`` succeed
 _TRIED = ("create_args", "reset_args", "environment", "umask", "directory")
-#: Guesses that only production, or a backup of it, can show
+#: Assumptions that can only be verified with production or one of its backups
 _UNTRIED = ("join_args", "remove_args", "remove_dead_args", "other_subnet", "labels", "restored_certificate")
 
 
