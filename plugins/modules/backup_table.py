@@ -85,6 +85,10 @@ table:
   returned: success
   type: list
   elements: str
+fields:
+  description: The content of RV(summary), as fields for the summary of a run.
+  returned: success
+  type: dict
 holds:
   description: For each cluster, the backups that the last pruning has held, and until when.
   returned: success
@@ -104,6 +108,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     ModuleOutcome,
     run_module,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import check_rotation_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
@@ -113,6 +118,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import (
     ClusterBackups,
     build_backup_listing,
+    build_listing_fields,
     format_backup_table,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import convert_to_reasons
@@ -204,6 +210,7 @@ def build_backup_table(context: ModuleContext) -> ModuleOutcome:
         False,
         table=remarks + format_backup_table(listings, fold=False),
         summary=remarks + format_backup_table(listings, fold=True),
+        fields=SummaryFields(warning=remarks).extended(build_listing_fields(listings)).as_result(),
         holds={store.identity.cluster_id: expiry_hold.read_expiry_record(store)._asdict() for store in stores},
     )
 

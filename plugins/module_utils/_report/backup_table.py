@@ -15,6 +15,7 @@ import typing as t
 from .._base.names import normalise_name
 from .._base.output import tables
 from .._base.output.playbook_commands import format_command
+from .._base.output.summary_fields import SummaryFields
 from .._cluster.event_log import EventLog
 from .._cluster.parsers import versions
 from .._plan.facts.backup_choice import rate_decryption_certainty
@@ -30,6 +31,7 @@ from .formatting import UNKNOWN, format_count, format_size
 HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "DECRYPTS ON", "KEPT BECAUSE")
 #: The newest rows of a store, which the summary never folds. Its clusters share them.
 NEWEST_ROWS = 12
+_NO_BACKUP = f"The backup store has no backups. Fix: Ship the delivered backups: {format_command('ship_backups')}"
 
 
 class BackupRow(t.NamedTuple):
@@ -52,7 +54,7 @@ class BackupRow(t.NamedTuple):
 class BackupListing(t.NamedTuple):
     """One cluster's backups, newest first, and the headlines printed above them."""
 
-    headlines: list[str]
+    fields: SummaryFields
     rows: list[BackupRow]
 
 
@@ -101,21 +103,35 @@ def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str]
             kept_because=_describe_retention(item, contents.plan) if contents.has_policy else UNKNOWN,
         )
         rows.append(row)
-    return BackupListing(_format_headlines(contents), rows)
+    return BackupListing(_describe_cluster(contents), rows)
 
 
 def format_backup_table(listings: t.Sequence[BackupListing], fold: bool) -> list[str]:
     """Return the headlines and a single table for all clusters. With ``fold``, collapse similar older rows."""
-    headlines = [line for cluster in listings for line in cluster.headlines]
+    lines: list[str] = []
+    for cluster in listings:
+        lines += [*cluster.fields.result, *cluster.fields.warning, *cluster.fields.note]
+    return [*lines, *(_format_rows(listings, fold) or [_NO_BACKUP])]
+
+
+def build_listing_fields(listings: t.Sequence[BackupListing]) -> SummaryFields:
+    """Return the same content as :func:`format_backup_table` with ``fold``, for the summary of a run."""
+    fields = SummaryFields(table=_format_rows(listings, fold=True))
+    for cluster in listings:
+        fields = fields.extended(cluster.fields)
+    return fields if fields.table else fields.extended(SummaryFields(warning=[_NO_BACKUP]))
+
+
+def _format_rows(listings: t.Sequence[BackupListing], fold: bool) -> list[str]:
     if not any(cluster.rows for cluster in listings):
-        return [*headlines, f"The backup store has no backups. Fix: {format_command('ship_backups')}"]
+        return []
     newest = max(1, NEWEST_ROWS // len(listings))
     rows: list[BackupRow] = []
     for cluster in listings:
         older = cluster.rows[newest:]
         rows += cluster.rows[:newest]
         rows += _collapse_similar_rows(older) if fold else older
-    return [*headlines, *tables.format_table(HEADING, rows)]
+    return tables.format_table(HEADING, rows)
 
 
 def _find_seal_target(node: str, log: EventLog, oldest_first: t.Sequence[BackupEntry]) -> SealTarget:
@@ -141,29 +157,27 @@ def _collapse_similar_rows(rows: t.Iterable[BackupRow]) -> t.Iterator[BackupRow]
             yield from run
 
 
-def _format_headlines(contents: ClusterBackups) -> list[str]:
+def _describe_cluster(contents: ClusterBackups) -> SummaryFields:
     """Return a cluster's backup count, history range and any warnings."""
     items = contents.plan.items
     total = format_size(sum(item.size.bytes for item in items))
     doubted = {*contents.truncated, *(entry.id for entry in contents.entries if entry.not_checked)}
     verified = sum(item.verdict == "ok" and item.id not in doubted for item in items)
-    found = [f"Cluster {contents.cluster_id}: {format_count(len(items), 'backup')} ({total}), {verified:,} verified."]
+    result = f"Cluster {contents.cluster_id}: {format_count(len(items), 'backup')} ({total}), {verified:,} verified."
     whole = [entry for entry in contents.entries if entry.id not in contents.truncated]
-    if not_checked := describe_unchecked_backups(entry.not_checked for entry in whole):
-        found.append(not_checked)
+    notes = [describe_unchecked_backups(entry.not_checked for entry in whole), contents.history]
+    warnings = []
     if contents.log_remedy:
-        found.append(
+        warnings.append(
             f"LEDGER_BROKEN: the event log for {contents.cluster_id} is damaged, so no backup counts as verified. "
             f"Fix: {contents.log_remedy}"
         )
     if contents.truncated:
-        found.append(
+        warnings.append(
             f"Data has gone missing from {format_count(len(contents.truncated), 'backup')} since the last "
-            f"verification. Fix: {format_command('verify_backups')}"
+            f"verification. Fix: Verify the backups: {format_command('verify_backups')}"
         )
-    if contents.history:
-        found.append(contents.history)
-    return [*found, *contents.warnings]
+    return SummaryFields([result], warning=[*warnings, *contents.warnings], note=list(filter(None, notes)))
 
 
 def _describe_source_cluster(entry: BackupEntry, backup: Backup | None, state: EventLogState) -> str:

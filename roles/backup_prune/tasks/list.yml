@@ -26,5 +26,5 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ __backup_prune_listed.summary }}"
+    fields: "{{ __backup_prune_listed.fields }}"
   no_log: false

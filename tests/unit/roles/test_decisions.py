@@ -116,7 +116,7 @@ def test_preflight_tells_what_its_caller_found_among_its_own_reasons_one_a_line(
     }
     reasons = decide("preflight", {**GOOD, **more}, "__preflight_reasons")["__preflight_reasons"]
     assert format_reasons(reasons) == [
-        "CONFIRM_MISSING: this changes dr1 irreversibly and was not confirmed. Fix: add -e dsm_confirm=dr1.",
+        "CONFIRM_MISSING: this run changes dr1 irreversibly and has not been confirmed. Fix: add -e dsm_confirm=dr1.",
         "SOURCE_MISSING: nothing is there. Fix: put it there.",
         "MODULE_SAID: It is gone. Fix: Bring it back.",
     ]
