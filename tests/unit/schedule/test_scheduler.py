@@ -42,6 +42,11 @@ SHIP = "kmsops.fortanix_dsm.ship_backups"
 FAILING = f"echo a step; echo '{BANNER}'; echo It failed.; echo '100% of the disk is used.'; exit 2"
 
 
+def objects_to_a_line(cautions: str) -> bool:
+    """Return whether one of the user's lines is reported as broken or too infrequent."""
+    return "delete the line " in cautions or "delete these lines " in cautions
+
+
 class Controller:
     def __init__(self, home: Path) -> None:
         self.home = self.directory = home
@@ -179,7 +184,7 @@ def test_other_lines_and_other_sites_stay_and_a_second_run_changes_nothing(contr
     (controller.home / "tab").write_bytes(others)
     assert "hunter2" not in str(controller.schedule("staging"))
     with_staging = controller.read("tab")
-    assert "has jobs for the same name" in controller.schedule()["cautions"][0]
+    assert "with the same name" in controller.schedule()["cautions"][0]
     assert not controller.schedule()["changed"]
     assert controller.schedule(forbidden={"rehearse": "a host"})["changed"]
     assert controller.read("tab").endswith(with_staging) and with_staging.endswith(os.fsdecode(others))
@@ -209,7 +214,7 @@ def test_check_mode_only_tries_and_without_an_agent(controller: Controller, monk
 )
 def test_a_job_that_was_written_by_hand_is_not_doubled(controller: Controller, lines: str, is_ours: bool) -> None:
     (controller.home / "tab").write_text(f"{lines}\n")
-    assert ("untried: ship_backups" in str(controller.schedule()["cautions"])) == is_ours
+    assert ("not been tested: ship_backups" in str(controller.schedule()["cautions"])) == is_ours
     assert controller.read("tab").count(SHIP) == (1 if is_ours else 2)
 
 
@@ -229,7 +234,7 @@ def test_a_failure_of_several_hosts_is_quoted_once(controller: Controller) -> No
 
 def test_an_accepted_trial_is_not_called_a_success(controller: Controller) -> None:
     controller.install("ansible-playbook", FAILING)
-    assert "has failed, and you have accepted" in str(controller.schedule(accept="JOB_TRIAL_FAILED")["answer"])
+    assert "failed, but you overrode" in str(controller.schedule(accept="JOB_TRIAL_FAILED")["answer"])
 
 
 @pytest.mark.parametrize(("program", "code"), [("crontab", "CRONTAB_UNUSABLE"), ("sendmail", "COMMAND_FAILED")])
@@ -278,13 +283,13 @@ def test_a_periodic_line_below_the_block_replaces_the_job_and_the_removal_is_rep
 @pytest.mark.parametrize(
     ("playbook", "times", "heartbeat", "warning"),
     [
-        ("ship_backups", ["0 12 24 12 *"], False, "366 days apart. The target for data loss (2 h) will be missed"),
+        ("ship_backups", ["0 12 24 12 *"], False, "366 days apart. The RPO target (2 h) will be missed"),
         ("ship_backups", ["0 */2 * * *"], False, "2 h apart"),
         ("ship_backups", ["*/5 * * * 1-5"], False, "2 days apart"),
         ("ship_backups", ["0 0 30 2 *"], False, "may never run"),
         ("ship_backups", ["0 * * * 1-5", "30 * * * 6-7", "@reboot"], False, ""),
         ("ship_backups", ["@hourly", "0 12 24 12 *"], True, ""),
-        ("report_readiness", ["0 8 * * 7"], False, "7 days apart. A missed target for data loss (2 h)"),
+        ("report_readiness", ["0 8 * * 7"], False, "7 days apart. A missed RPO target (2 h)"),
         ("report_readiness", ["0 */3 * * *", "30 1-23/3 * * *"], True, "hourly heartbeat"),
         ("report_readiness", ["0 */3 * * *", "30 1-23/3 * * *"], False, ""),
         ("report_readiness", ["@hourly"], True, ""),
@@ -300,19 +305,19 @@ def test_rare_lines_replace_the_job_with_a_warning(
     cautions = controller.reschedule(target_data_loss=7200, heartbeat=state)
     assert controller.list_times(playbook) == times
     assert "replace the managed jobs" in cautions
-    assert ("Warning:" in cautions) == bool(warning)
+    assert objects_to_a_line(cautions) == bool(warning)
     assert warning in cautions
 
 
 def test_no_warning_recommends_a_managed_job_that_runs_no_more_often(controller: Controller) -> None:
     (controller.home / "tab").write_text(f"@hourly ansible-playbook -i dsm/inventory {SHIP}\n")
-    assert "Warning:" not in controller.reschedule(target_data_loss=3600)
+    assert not objects_to_a_line(controller.reschedule(target_data_loss=3600))
 
 
 def test_a_rare_line_beside_the_managed_job_is_an_extra_run(controller: Controller) -> None:
     controller.schedule()
     controller.edit(SHIP_LINE, r"0 12 24 12 * \1\n\g<0>")
-    assert "Warning:" not in controller.reschedule()
+    assert not objects_to_a_line(controller.reschedule())
     assert controller.list_times("ship_backups") == ["0 12 24 12 *", "25 * * * *"]
 
 
@@ -379,7 +384,7 @@ def test_a_job_with_other_hours_or_options_becomes_the_users(controller: Control
     controller.schedule()
     controller.edit(r"^30 5 \* \* \* (.*prune_backups.*)", edited)
     before = controller.read("tab")
-    assert "replace the managed jobs, and are untried: prune_backups" in controller.reschedule()
+    assert "replace the managed jobs and have not been tested: prune_backups" in controller.reschedule()
     assert controller.read("tab") == before
     controller.edit(r"^(?=\d.*prune_backups)", "#")
     assert "prune_backups is DISABLED" in controller.reschedule()
@@ -577,5 +582,5 @@ def test_a_line_may_use_the_script_that_this_run_writes(tmp_path: Path, monkeypa
     controller.schedule()
     controller.edit(SHIP_LINE, r"*/20 * * * * \1")
     next(controller.home.rglob("run")).unlink()
-    assert "Warning:" not in controller.reschedule()
+    assert not objects_to_a_line(controller.reschedule())
     assert controller.list_times("ship_backups") == ["*/20 * * * *"]

@@ -152,7 +152,8 @@ def test_what_one_disaster_takes_is_told_however_the_place_is_written() -> None:
     places = {"dr1": "Paris", "store1": "Paris", "dr2": "oor", "s": ""}
     other, reason = setup_check.check_datacenters(["paris", "", "madrid"], places)
     assert (other.code, other.hard) == ("NAME_SPELLING", False)
-    assert reason.code == "SAME_DATACENTER" and reason.message.startswith("dr1, store1 and")
+    assert reason.code == "SAME_DATACENTER"
+    assert "as dr1, store1, so" in reason.message
     assert setup_check.check_datacenters([""], {"dr1": ""}) == []
 
 
@@ -214,7 +215,8 @@ def test_a_store_without_room_gets_a_number_that_fits() -> None:
 def test_localhost_ends_with_the_job_in_an_execution_environment() -> None:
     site = {"dsm_isolate_argv": ["isolate", "{node}"], "dsm_open_service_steps": [{}], "dsm_open_service_host": "lb1"}
     (found,) = setup_check.check_execution_environment({**site, "dsm_report_directory": "reports"})
-    assert found.message.endswith("lead to it: dsm_isolate_host, dsm_control_host") and not found.hard
+    assert found.message.endswith(": dsm_isolate_host, dsm_control_host")
+    assert not found.hard
     assert setup_check.check_execution_environment({**site, "dsm_control_host": "store1"}) == []
     assert (
         setup_check.check_execution_environment({"dsm_open_service_steps": [{}], "dsm_open_service_host": "lb1"}) == []
