@@ -104,16 +104,16 @@ class TaskFileNeeds:
         for step in _list_steps(variable, written):
             if "{{" in step.name and _OF_THIS_CONTROLLER.search(step.name):
                 self._warn(
-                    f"{step.name} in {variable} is another path on another host, so the kit does not find its copy; "
-                    "write the path relative to the inventory"
+                    f"{step.name} in {variable} has a different path on another host, so the kit cannot find its "
+                    "copy; use a path relative to the inventory"
                 )
 
     def _add_unevaluated(self, variable: str, written: t.Any) -> None:
         """Add the steps that have a fixed name. Of a variable with a closed vault, not even these are known."""
         if written is None or any("{{" in step.name for step in _list_steps(variable, written)):
             self._warn(
-                f"the kit cannot tell which task files {variable} names, and does not have them; "
-                "give this run the passwords of all vaults, and define the variables in there"
+                f"the kit cannot determine which task files {variable} refers to, so they are not included; supply "
+                "all vault passwords to this run, and define the variables that it uses"
             )
         else:
             self._add_value(variable, written, written)
@@ -125,7 +125,7 @@ class TaskFileNeeds:
             elif step.kind == "ready":
                 self._add_ready(step)
         except task_files.UnusableTaskFileError as error:
-            self._warn(f"the kit cannot run {step.name} of {step.variable}: {error}; correct that")
+            self._warn(f"the kit cannot run {step.name} in {step.variable}: {error}; correct the file")
             return
         listed = {"variable": step.variable, "name": step.name, "kind": step.kind}
         if listed not in self.steps:
@@ -152,7 +152,7 @@ class TaskFileNeeds:
                 self._add_file(file)
         for text, file in find_named_files(step.settings).items():
             if not self._moves_with_inventory(file) or text in list_strings(written):
-                self._lacks(f"{text}, which the settings of {step.name} name")
+                self._lacks(f"{text}, which the settings of {step.name} refer to")
 
     def _moves_with_inventory(self, file: str) -> bool:
         return any(file.startswith(f"{normalize_path(source)}/") for source in self._inventories)
@@ -164,7 +164,7 @@ class TaskFileNeeds:
         for module, arguments in task_files.list_task_actions(file):
             self._add_action(file, _BUILTIN.sub("", module), arguments)
             if kit_collections.is_outside_collections(module):
-                self._warn(f"the kit does not have the module {module} of {shown}; move it into a collection")
+                self._warn(f"the kit does not include the module {module} used by {shown}; move it into a collection")
         for text in list_strings(document):
             for name in _LOOKUP_OF_FILE.findall(text):
                 self._lacks(f"{name.strip()}, which {shown} reads")
@@ -178,7 +178,7 @@ class TaskFileNeeds:
         if module in ("include_tasks", "import_tasks"):
             name = _read_argument(arguments, "file")
             if "{{" in name:
-                self._warn(f"the kit does not have {name}, which {shown} includes; include it by a fixed name")
+                self._warn(f"the kit does not include {name}, which {shown} includes; include it by a fixed name")
             elif os.path.isabs(name):
                 self._files[file].append(name)
         elif module in ("include_role", "import_role"):
@@ -186,7 +186,9 @@ class TaskFileNeeds:
             if "{{" in name or not kit_collections.find_collection_directory(
                 kit_collections.parse_collection_name(name)
             ):
-                self._warn(f"the kit does not have the role {name} of {shown}; name one of an installed collection")
+                self._warn(
+                    f"the kit does not include the role {name} used by {shown}; use a role from an installed collection"
+                )
         elif module == "include_vars" and (name := _read_argument(arguments, "file")):
             self._add_variables(file, name)
         elif name := _find_input_file(module, arguments):
@@ -207,7 +209,7 @@ class TaskFileNeeds:
         if host in (*_CONTROLLER, *self.hosts) or re.search(r"dsm_step\.(nodes|leaving)|inventory_hostname", host):
             return
         if "{{" in host or host not in self._hostvars:
-            remedy = "write its name there" if "{{" in host else "add it to the inventory"
+            remedy = "use a literal host name" if "{{" in host else "add it to the inventory"
             self._warn(f"the kit may lack the address and the SSH host key of {host}, which {user} uses; {remedy}")
             return
         self.hosts.append(host)
@@ -222,7 +224,7 @@ class TaskFileNeeds:
                 self._collections[collection] = directory
             else:
                 self._warn(
-                    f"the kit does not have {collection}, which {user} needs; install it on the controller that "
+                    f"the kit does not include {collection}, which {user} requires; install it on the controller that "
                     f"builds the kit: ansible-galaxy collection install {collection}"
                 )
         libraries = (
@@ -232,12 +234,12 @@ class TaskFileNeeds:
         )
         if libraries:
             self._warn(
-                f"the kit does not pack what the plugins of {user} require: {', '.join(dict.fromkeys(libraries))}; "
-                "the host that runs the kit needs that installed"
+                f"the kit does not include the requirements of the plugins used by {user}: "
+                f"{', '.join(dict.fromkeys(libraries))}; install them on the host that runs the kit"
             )
 
     def _lacks(self, what: str) -> None:
-        self._warn(f"the kit does not have {what}; put its content into the tasks or into a variable")
+        self._warn(f"the kit does not include {what}; move its contents into the tasks or into a variable")
 
     def _warn(self, gap: str) -> None:
         if gap not in self.gaps:

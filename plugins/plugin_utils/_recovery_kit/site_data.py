@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Collects the data of a site for its recovery kit: hosts, connection variables, and files on the controller."""
+"""Collects a site's data for its recovery kit: hosts, connection variables and controller files."""
 
 from __future__ import annotations
 
@@ -280,16 +280,18 @@ def _list_command_warnings(
     for host, of_host in commands.items():
         for command in of_host:
             found += [
-                f"{command.variable} uses {path}, not its copy in the kit, so the host that runs the kit needs that "
-                "file; to use the copy, make the path an argument of its own, in a variable without !vault"
+                (
+                    f"{command.variable} uses {path} instead of the kit's copy, so the host running the kit needs that "
+                    "file; to use the copy, pass the path as a separate argument, in a variable without !vault"
+                )
                 for path in command.immovable
             ]
             # A command that is meant for DR nodes may have variables that other hosts lack.
             applies = command.value is not None or "dr_node" in purposes[host]
             if applies and not all(name for name, _is_packed in command.programs):
                 found.append(
-                    f"the kit cannot tell which program {command.variable} runs, and does not have it; "
-                    "make its path the first item of the command, and define the variables in the command"
+                    f"the kit cannot determine which program {command.variable} runs, so it is not included; make its "
+                    "path the first item of the command, and define the variables that the command uses"
                 )
     return list(dict.fromkeys(found))
 
@@ -386,14 +388,19 @@ def _build_login_notes(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.
     unresolved = [str(host["asked"]) for host in hosts if not host["address"]]
     notes = []
     if unresolved:
-        notes.append(f"no address is known of {', '.join(unresolved)}; set ansible_host to it, as the kit has no DNS")
+        notes.append(
+            f"no address is known for {', '.join(unresolved)}; set ansible_host to an IP address, because the kit "
+            "cannot rely on DNS"
+        )
     if not without:
         return {"login": "The kit has the SSH keys or passwords of all hosts.", "notes": notes}
     who = "any host" if len(without) == len(hosts) else ", ".join(without)
     notes.append(f"the kit has no SSH key for {who}; set ansible_ssh_private_key_file, or bring a key to the recovery")
     return {
-        "login": f"The kit has **no SSH key for {who}**. Bring one that is accepted there: load it with `ssh-add`, or "
-        "add `--private-key FILE` to each command.",
+        "login": (
+            f"The kit has **no SSH key for {who}**. Bring an authorised key, and either load it with `ssh-add` or "
+            "add `--private-key FILE` to each command."
+        ),
         "notes": notes,
     }
 

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Reads from the inventory which jobs a site gets, and who hears of their failures."""
+"""Reads a site's scheduled jobs and their failure mail recipients from the inventory."""
 
 from __future__ import annotations
 
@@ -69,12 +69,12 @@ def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJo
 
     mail_to = find_value("dsm_mail_to")
     if "dsm_mail_to" in run.typed and str(mail_to).endswith(","):
-        cut_off = f"dsm_mail_to ends after {mail_to} because Ansible splits -e at each blank"
-        reasons.append(Reason("VARIABLE_INVALID", cut_off, "separate the addresses by commas, without blanks"))
+        cut_off = f"dsm_mail_to is cut off after {mail_to} because Ansible splits -e at spaces"
+        reasons.append(Reason("VARIABLE_INVALID", cut_off, "separate the addresses with commas, without spaces"))
     try:
         backups = cron.parse_cron_schedule(str(find_value("dsm_backup_schedule") or HOURLY))
     except cron.CronError as error:
-        reasons.append(Reason("CRON_INVALID", f"the schedule of the backups is wrong: {error}", "correct dsm_backup"))
+        reasons.append(Reason("CRON_INVALID", f"the backup schedule is invalid: {error}", "correct dsm_backup"))
     refuse_unless_accepted(reasons, (), "A setting cannot be read.")
     return SiteJobs(
         name=re.sub(r"[^A-Za-z0-9.-]+", "_", str(find_value("dsm_service_name") or store)),
@@ -90,12 +90,12 @@ def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJo
 
 def check_recipients(recipients: t.Sequence[str]) -> list[Reason]:
     """Return why no mail can be addressed."""
-    naming = build_offer("put your address into the inventory, or name it with", dsm_mail_to="oncall@example.com")
+    naming = build_offer("set your address in the inventory, or specify it with", dsm_mail_to="oncall@example.com")
     if not recipients:
-        problem = "dsm_mail_to is not set, so nobody would hear of a failed job"
+        problem = "dsm_mail_to is not set, so failed jobs would go unreported"
         return [Reason("VARIABLE_MISSING", problem, naming.text, offers=(naming,))]
     if wrong := [recipient for recipient in recipients if not _RECIPIENT.fullmatch(recipient)]:
-        problem = f"dsm_mail_to has {', '.join(wrong)}, which is no plain mail address"
+        problem = f"dsm_mail_to contains {', '.join(wrong)}, which is not a plain mail address"
         return [Reason("VARIABLE_INVALID", problem, naming.text, offers=(naming,))]
     return []
 

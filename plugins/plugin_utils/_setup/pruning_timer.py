@@ -29,8 +29,8 @@ VARIABLES = sorted(variable.name for variable in variables.VARIABLES if _is_chec
 #: The pruning variables for which an unreadable value stops the timer.
 _KEEPING = variables.list_stopping_deletion(UsedBy.PRUNING)
 _STOPPED = (
-    "The pruning timer is stopped, because its settings could delete too much. All other jobs go on. "
-    "Correct this, and run this playbook again to start the timer:"
+    "The pruning timer is stopped because its settings could delete too many backups. All other jobs keep running. To "
+    "start the timer, correct the following and rerun this playbook:"
 )
 
 

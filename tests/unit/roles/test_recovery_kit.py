@@ -352,7 +352,7 @@ def test_names_become_addresses_because_a_recovery_may_have_no_dns(monkeypatch: 
     assert (dr1["address"], dr1["variables"]) == ("192.0.2.1", {"ansible_host": "192.0.2.1"})
     assert (store["address"], store["variables"]) == (None, {})
     notes = found(hostvars, dr_node=["dr1"], store=["store"])["notes"]
-    assert "no address is known of store" in notes[0] and "no SSH key for any host" in notes[1]
+    assert "no address is known for store" in notes[0] and "no SSH key for any host" in notes[1]
 
 
 def test_a_kit_has_the_wheels_for_buckets_only_if_a_source_is_one() -> None:
@@ -483,7 +483,7 @@ def test_a_copy_that_the_kit_cannot_use_is_a_warning(tmp_path: Path, has_vault: 
     written = [program, EncryptedString()] if has_vault else f"{{{{ ['{program}', token] }}}}"
     site = found(Hosts({"dsm_isolate_argv": written}, {"dsm_isolate_argv": [program, "canary-5d"]}), dr_node="dr1")
     (gap,) = site["gaps"]
-    assert f"dsm_isolate_argv uses {program}, not its copy" in gap
+    assert f"dsm_isolate_argv uses {program} instead of the kit" in gap
     page = kit_pages.site_commands(site)
     assert gap in page and "from the kit" not in page and "canary-5d" not in json.dumps(site)
 
@@ -491,7 +491,7 @@ def test_a_copy_that_the_kit_cannot_use_is_a_warning(tmp_path: Path, has_vault: 
 @pytest.mark.parametrize("evaluated", [{}, {"dsm_isolate_argv": ["/opt/fw --token canary-5d"]}])
 def test_a_program_that_the_kit_cannot_name_is_a_warning(evaluated: dict[str, Any]) -> None:
     site = found(Hosts({"dsm_isolate_argv": ["{{ command }}"]}, evaluated), dr_node="dr1")
-    assert "cannot tell which program dsm_isolate_argv runs" in kit_pages.site_commands(site)
+    assert "cannot determine which program dsm_isolate_argv runs" in kit_pages.site_commands(site)
     assert "canary-5d" not in json.dumps(site)
 
 

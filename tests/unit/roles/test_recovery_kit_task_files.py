@@ -184,13 +184,13 @@ def test_a_file_with_a_fixed_name_is_packed_although_a_setting_is_undefined(top:
 @pytest.mark.parametrize("written", ["{{ undefined }}", EncryptedString()])
 def test_a_variable_that_cannot_be_read_is_a_warning(top: Path, written: Any) -> None:
     (gap,) = site_of(top, {"dsm_isolation": Closed}, dsm_isolation=written)["gaps"]
-    assert "cannot tell which task files dsm_isolation names" in gap
+    assert "cannot determine which task files dsm_isolation" in gap
 
 
 def test_a_path_that_only_this_controller_gives_is_a_warning(top: Path) -> None:
     write(top, {"go.yml": NOTHING})
     (gap,) = site_of(top, {"dsm_isolation": f"{top}/go.yml"}, dsm_isolation="{{ lookup('env', 'PWD') }}/go.yml")["gaps"]
-    assert "is another path on another host" in gap
+    assert "a different path on another host" in gap
 
 
 @pytest.mark.parametrize(
@@ -242,13 +242,13 @@ def test_no_kit_has_a_collection_with_its_password(top: Path) -> None:
 @pytest.mark.parametrize(
     ("task", "said"),
     [
-        ("example.balancer.cloud:", "the plugins of redirect.yml require: sdk;"),
+        ("example.balancer.cloud:", "plugins used by redirect.yml: sdk;"),
         ("example.absent.pool:", "ansible-galaxy collection install example.absent"),
-        ("our_module:", "the module our_module of redirect.yml"),
+        ("our_module:", "the module our_module used by redirect.yml"),
         ("include_tasks: '{{ vendor }}.yml'", "{{ vendor }}.yml, which redirect.yml includes"),
         ("include_tasks: absent.yml", "absent.yml does not exist"),
         ("include_vars: {dir: pools}", "pools, which redirect.yml reads"),
-        ("import_role: {name: balancer}", "the role balancer of redirect.yml"),
+        ("import_role: {name: balancer}", "the role balancer used by redirect.yml"),
         ("ansible.builtin.template: {src: pool.j2, dest: /etc/pool}", "pool.j2, which redirect.yml reads"),
         ("copy: src=pool.cfg dest=/etc/pool", "pool.cfg, which redirect.yml reads"),
         (f"script: switch.sh {CANARY}", "switch.sh, which redirect.yml reads"),
@@ -283,7 +283,7 @@ def test_a_file_in_the_settings_is_a_warning_unless_it_moves_with_the_inventory(
     write(top, {"go.yml": NOTHING, "ca.pem": "", "inventory/ca.pem": ""})
     steps = [{"tasks": "go.yml", "settings": {"a": f"{top}/ca.pem", "b": f"{top}/inventory/ca.pem"}}]
     (gap,) = site_of(top, {STEPS: steps}, **{STEPS: "{{ steps }}"})["gaps"]
-    assert f"{top}/ca.pem, which the settings of go.yml name" in gap
+    assert f"{top}/ca.pem, which the settings of go.yml refer to" in gap
 
 
 @pytest.mark.parametrize("step", [{"tasks": "go.yml"}, {"tasks": "haproxy", "settings": {"hosts": "lb1"}}])

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks the operator's commands: which programs they need on which host, and what is wrong with them. Pure."""
+"""Checks the operator's commands, and lists the programs that they require on each host. No side effects."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ def list_needed_programs(given: Given, where: str) -> list[str]:
 
 
 def check_required_variables(given: Given, names: t.Container[str], articles: str = variables.ARTICLES) -> list[Reason]:
-    """Return which of these variables a later step would miss. Without the hard ones there is no recovery at all."""
+    """Return a reason for each missing variable that a later step requires. Hard reasons make recovery impossible."""
     return [
         Reason(
             "REHEARSAL_NOT_ALLOWED" if name == "dsm_rehearsal_allowed" else "TEMPLATE_MISSING",
-            f"{name} is not set, which {purpose} needs",
+            f"{name} is not set, but {purpose} requires it",
             f"set it to {variables.describe_variable(name, articles)}",
             hard=purpose == "a DR node" or name == "dsm_restore_steps",
         )
@@ -48,7 +48,7 @@ def check_required_variables(given: Given, names: t.Container[str], articles: st
 
 
 def _list_needed_variables(needed: t.Sequence[str], given: Given) -> t.Iterator[str]:
-    """Yield needed variables. People who have one of the commands that isolate a node need these instead."""
+    """Yield the required variables. A site that sets either isolation command must set both commands."""
     commands = (site_task_files.ISOLATE_ARGV, site_task_files.UNISOLATE_ARGV)
     for name in needed:
         if name == site_task_files.ISOLATION and any(map(given.get, commands)):
@@ -75,7 +75,7 @@ def check_site_commands(
         reasons += [
             Reason(
                 "BINARY_MISSING",
-                f"{command.name}: {program} is not a program on {', '.join(dict.fromkeys(hosts))}",
+                f"{command.name}: the program {program} was not found on {', '.join(dict.fromkeys(hosts))}",
                 f"install it there, or correct {command.name}",
             )
             for program, hosts in absent.items()
@@ -105,7 +105,7 @@ def _check_steps(variable: variables.Variable, value: t.Any) -> list[Reason]:
     steps = [{**step, "argv": argv} for step in _list_steps(value) for argv in _list_argvs(variable, [step])]
     reasons = []
     if not all(step.get("name") for step in steps):
-        reasons.append(Reason("STEPS_INVALID", "a step has no name", "write name: what the step does"))
+        reasons.append(Reason("STEPS_INVALID", "a step has no name", "add a name that describes what the step does"))
     return reasons + (restore_rules.check_restore_steps(steps) if variable.name == "dsm_restore_steps" else [])
 
 

@@ -90,7 +90,7 @@ def test_a_command_line_in_the_place_of_the_program_is_no_program():
         {"program": program, "host": "dr1", "rc": 1} for program in command_checks.list_needed_programs(given, "dr")
     ]
     said = str(command_checks.check_site_commands(given, looked))
-    assert "restore ******** is not a program on dr1" in said and SECRET not in said
+    assert "restore ******** was not found on dr1" in said and SECRET not in said
 
 
 def test_words_paths_and_addresses_stay_readable_in_the_output():
