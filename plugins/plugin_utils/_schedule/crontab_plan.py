@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Plans the new crontab for one cluster, and describes how it differs from the current one. No side effects."""
+"""Plans the new crontab for one cluster, and describes how it differs from the current one."""
 
 from __future__ import annotations
 
