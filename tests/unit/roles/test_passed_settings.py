@@ -71,3 +71,14 @@ def test_a_report_that_may_be_missing_is_skipped_and_no_other() -> None:
         for task in tasks_of(module):
             skips = task.get("vars", {}).get("__dsm_skip_if_silent", False)
             assert skips == task["ignore_unreachable"], task["name"]
+
+
+@pytest.mark.parametrize("module", MODULES)
+def test_a_task_passes_only_options_that_its_module_has(module: str) -> None:
+    known = set()
+    for name, option in documents()[module]["doc"]["options"].items():
+        known.update([name, *option.get("aliases", ())])
+    for task in tasks_of(module):
+        passed = task[f"{COLLECTION}.{module}"]
+        if isinstance(passed, dict):
+            assert set(passed) <= known, task["name"]

@@ -82,7 +82,7 @@ def test_mistyped_names_get_the_right_ones(tmp_path: Path) -> None:
     assert said(tmp_path, "dsm_isolation", "iptables").endswith("or firewall")
     assert "haproxy, route53, by_hand" in said(tmp_path, STEPS, [{"tasks": "dns"}])
     assert "Did you mean note?" in said(tmp_path, STEPS, [{"tasks": "by_hand", "settings": {"notes": "x"}}])
-    assert "lacks key_secret" in said(tmp_path, STEPS, [{"tasks": "nsupdate", "settings": {"server": "192.0.2.1"}}])
+    assert "is missing key_secret" in said(tmp_path, STEPS, [{"tasks": "nsupdate", "settings": {"server": "192.0.2.1"}}])
     assert said(tmp_path, "dsm_isolation", "firewall") == said(tmp_path, STEPS, [{"tasks": "by_hand"}]) == ""
 
 

@@ -8,7 +8,16 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.pruning_timer import check_pruning_timer
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.declaration import (
+    TYPE_ONLY,
+    OneOf,
+    UsedBy,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import BY_NAME
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.pruning_timer import (
+    _is_checked_in_advance,
+    check_pruning_timer,
+)
 
 SHIP, PRUNE = {"job": "ship"}, {"job": "prune"}
 
@@ -49,3 +58,24 @@ def test_a_setting_that_cannot_be_read(name, given, timers, is_stopped, warnings
     unreadable = [{"variable": name, "code": "VARIABLE_UNREADABLE", "message": "gone", "remedy": "define it"}]
     checked = check_pruning_timer(timers, given, [], unreadable)
     assert (checked["is_stopped"], len(checked["warnings"])) == (is_stopped, warnings)
+
+
+@pytest.mark.parametrize(
+    ("changes", "is_checked"),
+    [
+        ({}, True),
+        ({"used_by": {UsedBy.TIMERS}}, False),
+        ({"type": "int", "checks": TYPE_ONLY}, True),
+        ({"type": "str", "checks": TYPE_ONLY}, False),
+        ({"type": "list", "checks": TYPE_ONLY}, False),
+        ({"type": "str", "checks": [OneOf(("oldest", "largest"))]}, True),
+    ],
+)
+def test_which_pruning_variables_are_checked_before_the_timer_starts(changes: dict[str, Any], is_checked: bool) -> None:
+    assert _is_checked_in_advance(BY_NAME["dsm_keep"]._replace(**changes)) == is_checked
+
+
+def test_a_value_from_a_role_option_does_not_hide_other_unreadable_variables() -> None:
+    problem = {"code": "VARIABLE_UNREADABLE", "message": "gone", "remedy": "define it"}
+    unreadable = [{**problem, "variable": name} for name in ("dsm_keep", "dsm_max_age")]
+    assert check_pruning_timer([PRUNE], {"dsm_keep": 3}, [], unreadable)["is_stopped"]
