@@ -42,7 +42,7 @@ def format_restore_notes(site: Site, node: Node, number: int | None, choice: Bac
     chosen = site.find_numbered_backup(number)
     if not chosen:
         return
-    verb = "Selected" if should_decrypt(chosen, node) else "Decryption may fail. Trying"
+    verb = "Selected" if should_decrypt(chosen, node) else "As a last resort, the run can try"
     yield f"{verb} backup {chosen.name or chosen.number}{_format_time_taken(chosen)}."
     newer = list(list_skipped_backups(site, node, number, choice))
     yield from _explain_skipped_backups(chosen, newer)

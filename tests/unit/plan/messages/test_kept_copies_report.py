@@ -22,12 +22,12 @@ COPY = {
 @pytest.mark.parametrize(
     ("changes", "line"),
     [
-        ({}, "dr1 keeps the database that was wiped on 2026-01-01 (9 bytes) until 2026-01-31: /k/1"),
+        ({}, "dr1 keeps a copy of the database that was wiped on 2026-01-01 (9 bytes) until 2026-01-31: /k/1"),
         ({"notes": ["odd"]}, "(9 bytes; odd) until"),
         ({"expired": True}, "(9 bytes). It has expired, so you may delete it: /k/1"),
         ({"expired": True, "last_backup": "b7"}, "You may delete it if backup b7 is intact: /k/1"),
-        ({"until": ""}, "until you delete it, as it may have keys that exist nowhere else: /k/1"),
-        ({"until": "", "made_at": ""}, "manifest is damaged, until you delete it: /k/1"),
+        ({"until": ""}, "until you delete it, because it may hold keys that exist nowhere else: /k/1"),
+        ({"until": "", "made_at": ""}, "damaged manifest. It is kept until you delete it: /k/1"),
     ],
 )
 def test_each_copy_has_a_line(changes, line):

@@ -1,31 +1,53 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of a summary that comes from the plan keeps an accepted data loss, and puts a risk first."""
+"""The part of a summary that comes from the plan states the outcome, the data loss and each risk once."""
 
 from __future__ import annotations
 
 from typing import Any
 
-import pytest
-from plan_sites import accepted_recovery, backup, production, recovery, site
+from plan_sites import RECORDED, accepted_recovery, backup, cases, names, production, recovery, rehearsal, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import (
     ObservedRun,
     RunSettings,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.newer_data import check_data_loss
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.plan_summary import build_plan_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import InventoryHost, Move, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    InventoryHost,
+    Move,
+    NotedLimit,
+    ProductionGeneration,
+    Site,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+
+HOUR = 3600
+LOST = "p1 p2 p3"
+#: Taken at 01:00
+TAKEN = backup(taken=BackupTime(HOUR, HOUR))
+DISASTER_AT_TWO = NotedLimit("disaster_at", 2 * HOUR, given_at=2.5 * HOUR)
+OPEN = Goal("open", "d1", accepted_by_person=True, accept=frozenset({"IS_IT_OFF"}))
 
 
-def summarise(goal: Goal, seen: Site) -> PlanDigest:
+def observe(goal: Goal, seen: Site, check_mode: bool = False) -> ObservedRun:
     hosts = [InventoryHost(name) for name in seen.nodes]
     reports: Any = {"ledger": {}, "cluster_info": {}, "health_info": {}}
-    run = ObservedRun(goal, seen, hosts, reports, RunSettings(accepted_by="Ada"))
-    return build_plan_summary(run, build_plan(goal, seen), answer=[])
+    return ObservedRun(goal, seen, hosts, reports, RunSettings(accepted_by="Ada", check_mode=check_mode))
+
+
+def summarise(goal: Goal, seen: Site, check_mode: bool = False) -> PlanDigest:
+    return build_plan_summary(observe(goal, seen, check_mode), build_plan(goal, seen), answer=[])
+
+
+def restored_at_five(**fields: Any) -> Site:
+    isolated = site(recovery(keys_proved=True), isolated="d1", silent=LOST, backups=[TAKEN])
+    return isolated._replace(now=5 * HOUR, target_data_loss=2 * HOUR, **fields)
 
 
 def test_an_accepted_data_loss_is_still_reported_when_clients_are_served() -> None:
@@ -37,14 +59,104 @@ def test_an_accepted_data_loss_is_still_reported_when_clients_are_served() -> No
     assert question
     accepting = goal._replace(accept=frozenset({question.token}))
 
-    assert summarise(accepting, isolated).accepted_loss.endswith("Redirecting clients makes it final.")
+    assert summarise(accepting, isolated).accepted_loss.endswith("Redirecting clients will make it final.")
     assert summarise(accepting, served).accepted_loss == f"THIS LOSS IS ACCEPTED by Ada: {question.why}."
     assert not summarise(goal, served).accepted_loss
 
 
-@pytest.mark.parametrize(("members", "line"), [("p1 p2 h1 h2", 0), ("p1 p2 h1", -1)])
-def test_an_unfinished_move_comes_first_only_while_the_sites_are_equal(members: str, line: int) -> None:
-    seen = site(production(members), service="p1 p2", move=Move(("h1", "h2")))
-    standing = summarise(Goal("status"), seen).standing
-    assert len(standing) == 2
-    assert standing[line].startswith("A failback is half done")
+def test_equal_sites_are_a_warning() -> None:
+    seen = site(production("p1 p2 h1 h2"), service="p1 p2", move=Move(("h1", "h2")))
+    fields = summarise(Goal("status"), seen).fields
+    assert ["Losing either site" in warning for warning in fields.warning] == [True]
+    assert fields.clients[0].startswith("Served by p1, p2")
+
+
+def test_a_finished_failover_has_separate_fields() -> None:
+    cluster = accepted_recovery(keys_proved=True, makes_backups=True, was_opened=True)
+    recorded = (*RECORDED, ProductionGeneration(3, "rec", names("d1")))
+    seen = site(cluster, service="d1", silent=LOST, backups=[TAKEN], recorded=recorded, now=5 * HOUR)
+    fields = summarise(OPEN, seen).fields
+    assert fields.result[0].startswith("FAILOVER COMPLETE")
+    assert list(fields.clients) == ["Served by d1 (operational)."]
+    assert list(fields.backups) == ["Enabled."]
+    assert list(fields.warning) == ["Keep p1, p2, p3 powered off."]
+    assert str(fields).count("backup-1") == 1
+    assert "backup-1" in fields.data_loss[0]
+    # The current age of the backup says nothing about a failover that is over.
+    assert "target" not in fields.data_loss[0]
+
+
+def test_a_restore_reports_its_backup_once() -> None:
+    digest = summarise(Goal("fail_over", "d1"), restored_at_five())
+    assert digest.fields.result[0].startswith("Restored on d1")
+    assert str([digest.fields, digest.notes]).count("backup-1") == 1
+
+
+def test_an_unfinished_plan_has_no_result() -> None:
+    digest = summarise(OPEN, restored_at_five())
+    assert digest.goes_on
+    assert not digest.fields.result
+
+
+@cases(
+    "fields age",
+    {
+        "no time is known": ({}, "is 4 hours old"),
+        "an earlier run noted the time": ({"noted_limits": (DISASTER_AT_TWO,)}, "60 minutes old at the disaster"),
+        "a typed time replaces it": (
+            {"noted_limits": (DISASTER_AT_TWO,), "disaster_at": 1.5 * HOUR},
+            "30 minutes old at the disaster",
+        ),
+        "it was noted before the backup": ({"noted_limits": (NotedLimit("disaster_at", 0, 10),)}, "is 4 hours old"),
+        "that recovery was aborted": (
+            {"noted_limits": (DISASTER_AT_TWO, NotedLimit("called_off", 3 * HOUR, 3 * HOUR))},
+            "is 4 hours old",
+        ),
+        "it comes from the inventory": (
+            {"noted_limits": (DISASTER_AT_TWO._replace(is_from_inventory=True),)},
+            "is 4 hours old",
+        ),
+    },
+)
+def test_the_data_loss_is_measured_at_the_disaster(fields: dict[str, Any], age: str) -> None:
+    digest = summarise(Goal("fail_over", "d1"), restored_at_five(**fields))
+    assert age in digest.fields.data_loss[0]
+    assert age in digest.data_loss
+
+
+def test_a_restore_point_does_not_hide_the_current_age() -> None:
+    goal = Goal("fail_over", "d1", choice=BackupChoice(before_time="1970-01-01T01:10:00Z"))
+    (loss,) = summarise(goal, restored_at_five()).fields.data_loss
+    assert "10 minutes old at 1970-01-01T01:10:00Z" in loss
+    assert "now 4 hours old" in loss
+
+
+def test_a_noted_time_does_not_open_the_gate() -> None:
+    days_later = restored_at_five(noted_limits=(DISASTER_AT_TWO,))._replace(now=72 * HOUR)
+    assert [refusal.code for refusal in build_plan(OPEN, days_later).refusals] == ["NEWER_BACKUP"]
+    assert not build_plan(OPEN, days_later._replace(disaster_at=2 * HOUR)).refusals
+
+
+def test_an_abort_ends_the_noted_time_until_another_is_typed() -> None:
+    noted = restored_at_five(noted_limits=(DISASTER_AT_TWO,))
+    note = observe(Goal("abort", "d1"), noted).build_limits_note()
+    assert note == {"disaster_at": [2 * HOUR, 2.5 * HOUR], "called_off": [5 * HOUR, 5 * HOUR]}
+
+    aborted = noted._replace(noted_limits=(DISASTER_AT_TWO, NotedLimit("called_off", 5 * HOUR, 5 * HOUR)))
+    assert observe(Goal("abort", "d1"), aborted).build_limits_note() == {}
+    retyped = observe(Goal("fail_over", "d1"), aborted._replace(disaster_at=4 * HOUR)).build_limits_note()
+    assert retyped == {"disaster_at": [4 * HOUR, 5 * HOUR]}
+
+
+@cases(
+    "seen state",
+    {
+        "a failover has wiped it and restored there": (site(recovery(), isolated="d1"), "taken over"),
+        "it has become production": (site(accepted_recovery(), service="d1"), "taken over"),
+        "the wipe has failed": (site(production(), rehearsal(), isolated="d1"), "isolated"),
+        "its isolation was removed": (site(production(), rehearsal()), "connected"),
+        "it is down": (site(production(), silent="d1"), "unreachable"),
+    },
+)
+def test_a_rehearsal_reports_the_observed_state_of_its_host(seen: Site, state: str) -> None:
+    assert observe(Goal("rehearse", "d1"), seen).judge_rehearsal_host() == state
