@@ -59,11 +59,11 @@ def test_the_option_that_a_refusal_suggests_repeats_what_was_accepted() -> None:
     soft = {"code": "LATE", "message": "m", "remedy": "r", "hard": False}
     hard, other = {**soft, "code": "DEAD", "hard": True}, {**soft, "code": "STALE"}
     assert FILTERS["dsm_sentences"]([soft, hard], "OLD") == [
-        """LATE: m. Fix: r. To accept it: -e dsm_accept=OLD,LATE.""",
+        """LATE: m. Fix: r. To override it: -e dsm_accept=OLD,LATE.""",
         "DEAD: m. Fix: r.",
     ]
     told = FILTERS["dsm_sentences"]([soft, other], None)
-    assert told[2:] == ["""To accept LATE and STALE: -e dsm_accept=LATE,STALE."""]
+    assert told[2:] == ["""To override LATE and STALE: -e dsm_accept=LATE,STALE."""]
 
 
 def test_lists_as_people_type_them() -> None:
