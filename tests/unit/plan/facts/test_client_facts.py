@@ -10,6 +10,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.cl
     ClientUse,
     explain_client_reach,
     find_sign_of_use,
+    is_seen_to_serve,
     judge_client_use,
     never_had_clients,
 )
@@ -108,3 +109,16 @@ def test_only_a_sign_of_clients_stops_what_a_run_does_by_itself(seen, says):
 )
 def test_a_recovery_never_had_clients_if_its_isolation_is_seen_to_hold(seen, is_known):
     assert never_had_clients(seen.clusters["rec"], seen) == is_known
+
+
+@cases(
+    "seen is_seen",
+    {
+        "the service name points to the host": (site(recovery(), service="d1"), True),
+        "only the records say so": (site(recovery(), service="d1", service_is_assumed=True), False),
+        "it points to another cluster": (site(recovery(), production(), service="p1"), False),
+        "the host is empty": (site(production(), service="d1", empty="d1"), False),
+    },
+)
+def test_only_an_observation_shows_that_a_host_serves_clients(seen, is_seen):
+    assert is_seen_to_serve("d1", seen) is is_seen

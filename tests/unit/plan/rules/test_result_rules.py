@@ -45,7 +45,8 @@ def test_a_failover_whose_first_backup_is_not_stored_fails(store, code, advice):
     seen = site(accepted_recovery(), service="d1", store=store)
     planned = build_plan(OPENED, seen)
     assert not planned.steps and [one[:3] for one in verdict(planned.refusals)] == [(code, "store", DELAY)]
-    assert advice in words(planned.refusals) and planned.refusals[0].remedy.offers
+    assert advice in words(planned.refusals)
+    assert [offer.text for offer in planned.refusals[0].remedy.offers] == ["rerun"]
     assert not build_plan(OPENED._replace(accept=names(code)), seen).refusals
 
 

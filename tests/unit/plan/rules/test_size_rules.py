@@ -44,6 +44,12 @@ def test_a_move_is_meant(goal, seen, expected):
     assert verdict(move_is_meant(goal, seen)) == expected
 
 
+@cases("move_to variable", {"a failback": ("", "dsm_home_nodes"), "another move": ("n1,n2", "dsm_move_to")})
+def test_the_fix_for_too_few_nodes_names_the_variable_that_lists_them(move_to, variable):
+    (refusal,) = move_is_meant(move("n1 n2")._replace(move_to=move_to), HEALTHY)
+    assert variable in refusal.remedy.text.split()
+
+
 def test_the_remedy_confirms_all_nodes_that_a_move_wipes():
     assert ". specify -e dsm_confirm=p1,p2." in words(move_is_meant(move(confirmed="p1", dead="p3"), HEALTHY))
 
