@@ -90,4 +90,4 @@ def _refuse_for_the_store(lack: str, site: Site) -> Refusal:
 
 
 def _then_again(repair: str) -> Remedy:
-    return build_remedy(f"{repair}. Then ", build_offer("rerun"))
+    return build_remedy(f"{repair}. Then ", build_offer("rerun the playbook"))

@@ -46,7 +46,7 @@ def test_a_failover_whose_first_backup_is_not_stored_fails(store, code, advice):
     planned = build_plan(OPENED, seen)
     assert not planned.steps and [one[:3] for one in verdict(planned.refusals)] == [(code, "store", DELAY)]
     assert advice in words(planned.refusals)
-    assert [offer.text for offer in planned.refusals[0].remedy.offers] == ["rerun"]
+    assert [offer.text for offer in planned.refusals[0].remedy.offers] == ["rerun the playbook"]
     assert not build_plan(OPENED._replace(accept=names(code)), seen).refusals
 
 
