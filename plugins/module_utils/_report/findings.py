@@ -143,7 +143,7 @@ def render_rehearsal_history(document: Record) -> Html | None:
     )
     if not drills:
         return render_section(
-            HISTORY, render_tag("p", "None have been run yet, so there is no proof that recovery works.")
+            HISTORY, render_tag("p", "No runs are recorded yet, so there is no proof that recovery works.")
         )
     rows = []
     for drill in drills[:MOST]:

@@ -19,8 +19,8 @@ UNKNOWN = "unknown"
 Record = t.Mapping[str, t.Any]
 #: First words of messages that can be capitalised. Any other one may be the name of a host or of a variable.
 _ORDINARY_BEGINNING = re.compile(
-    r"(after|all|an?|backups|canary|check|clients|each|every|from|if|its?|no|nothing|one|only|production|pruning"
-    r"|retention|that|the|there|this|too|without)\s"
+    r"(after|all|an?|backups|canary|cannot|check|clients|could|each|every|from|if|its?|no|nothing|one|only"
+    r"|production|pruning|retention|some|that|the|there|this|too|without)\s"
 )
 
 

@@ -556,7 +556,7 @@ def test_bundles_come_and_are_repaired(stores: Stores, tmp_path: Path) -> None:
     path.write_bytes(b"-----BEGIN CMS-----\ny")
     assert stores.run(state="repaired").parts == done.parts
     assert path.read_bytes() == (tmp_path / "bundle").read_bytes()
-    with pytest.raises(DsmError, match="differs from what was stored"):
+    with pytest.raises(DsmError, match="has changed since it was stored"):
         write_bundle(stores.store(), bundle, b"-----BEGIN CMS-----\nz")
     assert path.read_bytes() == (tmp_path / "bundle").read_bytes()
 

@@ -33,7 +33,7 @@ def test_no_marker_is_no_error(metadata: dict[str, str] | None) -> None:
 @pytest.mark.parametrize("field", [key for key in MARKER.as_metadata() if not key.endswith("schema")])
 def test_half_a_marker_is_an_error(field: str) -> None:
     metadata = {key: value for key, value in MARKER.as_metadata().items() if key != field}
-    with pytest.raises(CanaryError, match="lacks"):
+    with pytest.raises(CanaryError, match="is missing"):
         read_canary_marker(metadata)
 
 

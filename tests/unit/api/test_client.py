@@ -128,7 +128,7 @@ def test_a_firewall_is_taken_neither_for_a_wrong_credential_nor_for_a_missing_ke
     server.answer = refusal
     api = server.api()
     for request in (lambda: api.log_in(api_key=SECRET), lambda: api.call("GET", "/crypto/v1/keys/1", allow=(404,))):
-        with pytest.raises(ApiError, match="by a firewall or a proxy, not by DSM") as caught:
+        with pytest.raises(ApiError, match="from a firewall or proxy, not from DSM") as caught:
             request()
         assert not re.search("credential|permission|secret words", str(caught.value.as_result()))
 
@@ -139,10 +139,10 @@ def test_a_refusal_in_plain_text_is_about_the_credential_unless_everybody_gets_i
 ) -> None:
     refusal = http(status, b"access denied", b"Via: 1.1 balancer\r\n")
     server.answers = [refusal, http(204), refusal, refusal]
-    with pytest.raises(ApiError, match="Logging in") as caught:
+    with pytest.raises(ApiError, match="Login to") as caught:
         server.api().log_in(api_key=SECRET)
     assert caught.value.remedy.startswith("The credential")
-    with pytest.raises(ApiError, match="by a firewall or a proxy, not by DSM: the health check"):
+    with pytest.raises(ApiError, match="from a firewall or proxy, not from DSM: the health check"):
         server.api().log_in(api_key=SECRET)
 
 

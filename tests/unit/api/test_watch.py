@@ -68,7 +68,7 @@ def test_an_hour_without_reliable_writes_is_reported_once_and_soon(lost: str, st
     memory = WatchMemory("full")
     for one in hour[:minutes]:
         memory, events = watch_rules.plan_reports(memory, WatchObservation(one, "seen", {}), 0, 0)
-    assert "Writes fail" in events[0].next_step and "cluster_status" in events[0].next_step
+    assert "Writes are failing" in events[0].next_step and "cluster_status" in events[0].next_step
 
 
 def test_writes_that_are_back_are_reported_although_a_node_comes_and_goes() -> None:
@@ -209,7 +209,7 @@ def test_references(text: str, place: tuple[str, int] | None) -> None:
 )
 def test_a_reference_that_cannot_be_used_is_written_right_in_the_remedy(text: Any, better: str) -> None:
     (reason,) = watch_rules.check_reference_hosts([text])
-    assert f"write {better}," in reason.remedy and watch_rules.parse_reference_host(better)
+    assert f"use {better}," in reason.remedy and watch_rules.parse_reference_host(better)
 
 
 @pytest.mark.parametrize(
@@ -232,20 +232,20 @@ def test_what_a_command_says_is_in_the_log_without_its_secrets() -> None:
     arguments = ["Authorization: Bearer t0ken-t0ken", "ops:passw0rd", "https://x.example/hook/S3", "/etc/token"]
     said = watch.run_notify_command({}, ["sh", "-c", 'echo "$@"; exit 22', "sh", *arguments])
     assert said == (
-        "ended with exit code 22: Authorization: Bearer ******** ops:******** https://x.example/******** /etc/token"
+        "exited with code 22: Authorization: Bearer ******** ops:******** https://x.example/******** /etc/token"
     )
 
 
 @pytest.mark.parametrize("script", ['echo "{message}"; false', "echo '{message}'; false"])
 def test_text_of_an_event_stays_text_in_the_script_of_a_shell(script: str) -> None:
     said = watch.run_notify_command({"message": """$(id) `id` '; id; ' "; id; " \\"""}, ["sh", "-c", script])
-    assert said == "ended with exit code 1: (id) id ; id; ; id;"
+    assert said == "exited with code 1: (id) id ; id; ; id;"
 
 
 def test_what_a_failing_command_prints_is_one_line_of_the_log() -> None:
     for stream in (1, 2):
         said = watch.run_notify_command({}, ["sh", "-c", f"printf 'no queue\\nno mail\\n' >&{stream}; exit 75"])
-        assert said == "ended with exit code 75: no queue no mail"
+        assert said == "exited with code 75: no queue no mail"
 
 
 @pytest.mark.system
@@ -271,7 +271,7 @@ def test_the_documented_command_delivers_json_with_an_old_curl() -> None:
     event = {"state": "down", "previous": "full", "message": "DSM is down", "next_step": "wait"}
     assert watch.run_notify_command(event, argv) == "" and got == [("application/json", event)]
     assert "--json" not in manual
-    assert "exit code 22: curl: (22) The requested URL returned error: 401" in watch.run_notify_command(event, argv)
+    assert "code 22: curl: (22) The requested URL returned error: 401" in watch.run_notify_command(event, argv)
     server.shutdown()
     server.server_close()
 
@@ -291,7 +291,7 @@ def test_one_report_tests_each_new_command(api: Site, tmp_path: Path) -> None:
         return re.findall(r'"kind": "(\w+)"', told.read_text()) if told.exists() else []
 
     broken = run()
-    assert broken.returncode == 1 and "dsm_watch_notify_argv: false ended with exit code 1." in broken.stderr
+    assert broken.returncode == 1 and "dsm_watch_notify_argv: false exited with code 1." in broken.stderr
     tee = ["tee", "-a", str(told)]
     assert run(notify_argv=tee).returncode == run(notify_argv=tee).returncode == 0
     assert kinds() == ["test", "changed"], "the test of the broken command is not sent as well"
@@ -308,13 +308,13 @@ def test_the_program_as_the_role_installs_it(api: Site, tmp_path: Path) -> None:
     run = Watcher(api, tmp_path, notify_argv=["tee", "-a", str(told)], metrics=str(tmp_path / "dsm.prom"))
     first, second, third = run(), run(), run()
     assert first.returncode == 0 and first.stdout.startswith("This is a test"), first.stderr
-    assert second.stdout.startswith("DSM is healthy: 1 of 1 nodes serve requests.") and third.stdout == ""
+    assert second.stdout.startswith("DSM is healthy: 1 of 1 nodes are serving requests.") and third.stdout == ""
     api.store.quorum = False
     run()
     failing = run(notify_argv=["ls", "/absent"], references=["127.0.0.1"])
     assert failing.returncode == 1 and "queued for the next run: 2" in failing.stderr
-    assert "ls ended with exit code 2: " in failing.stderr and "No such file" in failing.stderr
-    assert "write 127.0.0.1:22" in failing.stderr
+    assert "ls exited with code 2: " in failing.stderr and "No such file" in failing.stderr
+    assert "use 127.0.0.1:22" in failing.stderr
     assert "DSM is read-only, previously healthy" in failing.stdout
     assert run().returncode == 0
     events = [json.loads(line) for line in told.read_text().replace("}{", "}\n{").splitlines()]
@@ -334,6 +334,6 @@ def test_the_program_as_the_role_installs_it(api: Site, tmp_path: Path) -> None:
     twice = run(replaced=again).stdout
     assert "TWO CLUSTERS" in twice and "n1 (127.0.0.1)" in twice and "Run cluster_status now" in twice
     unwritten = run(metrics=str(tmp_path / "absent" / "dsm.prom"))
-    assert unwritten.returncode == 2 and f"nothing can be written in {tmp_path}/absent: No such" in unwritten.stderr
+    assert unwritten.returncode == 2 and f"cannot write to {tmp_path}/absent: No such" in unwritten.stderr
     broken = run(ca_path=str(tmp_path / "absent.pem"))
     assert broken.returncode == 2 and "Traceback" not in broken.stderr and "absent.pem" in broken.stderr

@@ -181,7 +181,7 @@ def test_only_commands_stand_in_boxes() -> None:
 def test_a_finding_is_a_sentence_that_keeps_names_and_stands_apart_from_its_remedy(message: str, shown: str) -> None:
     document = example("readiness")
     document["facts"][0].update(message=message, remedy="start it")
-    assert f"<p>{shown}</p><p>Remedy: start it</p>" in render_report_page(document)
+    assert f"<p>{shown}</p><p>Fix: start it</p>" in render_report_page(document)
 
 
 def test_a_real_recovery_with_a_scenario_is_not_called_a_rehearsal() -> None:
@@ -209,4 +209,4 @@ def test_a_drill_in_the_lab_says_so_at_the_top() -> None:
     document = example("drill")
     assert "stand-in" not in render_report_page(document)
     document["versions"]["node"] = "5.4.2031-standin"
-    assert "not against DSM" in render_report_page(document).partition("</header>")[0]
+    assert "not a real DSM" in render_report_page(document).partition("</header>")[0]

@@ -32,7 +32,7 @@ def test_the_playbook_shows_its_plan_removes_and_is_quiet_then(tmp_path: Path, p
     }
     planned = play_store("prune_backups", "--check", **wanted)
     assert "changed=1" in planned and "failed=0" in planned, planned
-    assert "delete" in planned and "enough newer ones" in planned and "among the newest" in planned
+    assert "delete" in planned and "enough newer backups" in planned and "among the newest" in planned
     assert sorted(os.listdir(filler.backups)) == filler.ids and not metrics.exists()
     done = play_store("prune_backups", **wanted)
     assert "changed=1" in done and "failed=0" in done, done

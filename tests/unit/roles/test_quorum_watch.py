@@ -63,7 +63,7 @@ def test_a_mail_program_can_send_from_the_unit(decide: Callable[..., dict[str, A
     ("works", "log", "told"),
     [
         (True, "", ""),
-        (False, "curl ended with exit code 22: error 401.", "failed (curl ended with exit code 22: error 401.)"),
+        (False, "curl exited with code 22: error 401.", "failed (curl exited with code 22: error 401.)"),
         (False, "", "failed (Unable to start service"),
     ],
 )

@@ -192,7 +192,7 @@ def test_lag() -> None:
     assert [problem.code for problem in check_replication_lag(behind, NOW + 1, 60)] == ["BEHIND"]
     assert [problem.code for problem in check_replication_lag(behind, NOW + 61, 60)] == ["UNSEEN", "BEHIND"]
     (unknown,) = check_replication_lag(behind._replace(missing_since=None), NOW, 60)
-    assert unknown.code == "BEHIND" and "it is unknown since when" in unknown.message
+    assert unknown.code == "BEHIND" and "unknown length of time" in unknown.message
 
 
 def test_a_report_tells_what_was_done_then_how_new_each_site_is() -> None:
@@ -217,8 +217,8 @@ def test_a_report_tells_what_was_done_then_how_new_each_site_is() -> None:
         "bring 1, 7 bytes, verified and stored",
         "repair 2, 0 bytes, not stored; a; b",
         "bundle config",
-        "4 backups were already here",
-        "oor (here): 2 of 3 copies verified, the newest of them none",
-        "dc1: 3 of 3 copies verified, the newest of them 2026-11-22, 1 missing",
+        "4 backups were already present",
+        "oor (here): 2 of 3 copies verified, newest verified: none",
+        "dc1: 3 of 3 copies verified, newest verified: 2026-11-22, 1 missing",
         "look there",
     ]

@@ -85,7 +85,7 @@ def test_the_answer_is_one_sentence(filler: Filler, monkeypatch: pytest.MonkeyPa
 def test_a_backup_that_cannot_be_read_to_its_end_is_not_checked_and_still_counts(filler: Filler) -> None:
     fill(filler, "", files=(("backup", archive()),))
     fill(filler, "", files=(("backup", b"Salted__" + bytes(30_000)),))
-    sentence = "1 backup is not checked for completeness: the format is unknown, or encrypted."
+    sentence = "1 backup was not checked for completeness: the format is unknown, or encrypted."
     result = verify(filler)
     assert result.summary.startswith("All 2 backups match their checksums, the newest is")
     assert sentence in result.summary
@@ -238,7 +238,7 @@ def test_what_an_older_release_recorded_is_compared_fact_by_fact(filler: Filler)
     resealed(filler.backups / filler.ids[0] / "manifest.json", sealed_for=[], version="5.4.2032")
     (verdict, _right) = verify(filler).verdicts
     assert verdict.reasons[0].message == (
-        f"{filler.ids[0]} has a manifest that differs from the event log (sealed_for, version): one was changed"
+        f"the manifest of {filler.ids[0]} differs from the event log (sealed_for, version), so one of them was modified"
     )
 
 

@@ -125,7 +125,7 @@ def test_a_ledger_of_a_newer_release_is_not_repaired(store: Path, unknown: dict[
         file.write(encode_canonical_json({**newer, "hash": hash_json(newer)}) + b"\n")
     before = files(store)
     refused = module(store, state="repaired")
-    assert refused["error_code"] == "NEWER_RELEASE" and "update the collection" in refused["remedy"]
+    assert refused["error_code"] == "NEWER_RELEASE" and "Update the collection" in refused["remedy"]
     assert files(store) == before
 
 

@@ -207,13 +207,13 @@ def test_a_key_that_cannot_sign_is_refused_with_what_to_do(tmp_path: Path, make:
 
 def test_a_log_that_was_exchanged_during_the_run_is_not_signed(site: Site) -> None:
     began = dict(site.head(), hash="0" * 64)
-    with pytest.raises(DsmError, match="event 2 is missing or another one"):
+    with pytest.raises(DsmError, match="event 2 is missing or different"):
         ledger_signatures.draft_statement(site.store, began, ())
 
 
 def test_a_missing_report_and_a_changed_signature_are_refused(site: Site) -> None:
     site.run("dr1")
-    with pytest.raises(DsmError, match="no report"):
+    with pytest.raises(DsmError, match=r"report .* does not exist"):
         ledger_signatures.draft_statement(site.store, {}, [str(site.root / "none.html")])
     (signature,) = site.directory.glob("evidence/*.json")
     signature.write_bytes(signature.read_bytes().replace(b'"format":1', b'"format":2'))

@@ -172,8 +172,8 @@ def test_stale_skewed_shrunk_and_absent() -> None:
     old = published("2026-11-22T11:59:00Z", started="2026-11-14T10:00:00Z")
     assert codes(old, max_age=259200.0) == ["STALE"] and codes(old, max_age=9 * 86400.0) == []
     (told,) = freshness.check_freshness([old], now=NOW, max_age=259200.0)
-    assert "taken 2026-11-14T10:00:00Z and stored 2026-11-22T11:59:00Z" in told.message
-    assert "8.1 days old; 3 days are allowed" in told.message
+    assert "taken at 2026-11-14T10:00:00Z and stored at 2026-11-22T11:59:00Z" in told.message
+    assert "8.1 days old; the limit is 3 days" in told.message
     assert codes(last, now=NOW - 3900) == [] and codes(last, now=NOW - 3901) == ["CLOCK_SKEW"]
     assert codes(published(SAID.at, 200), last, min_ratio=0.5) == []
     assert codes(published(SAID.at, 201), last, min_ratio=0.5) == ["SHRUNK"]

@@ -105,7 +105,7 @@ def test_it_removes_what_the_plan_says_and_records_it(filler: Filler) -> None:
     assert (done.verified, done.verified_after) == (4, 2)
     assert (done.frozen, done.next_expiry, done.plan[0].age) == ("", None, 14400)
     told = {line.split()[0]: re.split("  +", line)[3:5] for line in done["table"][1:]}
-    assert told[ids[0]] == ["delete", "enough newer ones"] and told[ids[5]][0] == "keep"
+    assert told[ids[0]] == ["delete", "enough newer backups"] and told[ids[5]][0] == "keep"
 
 
 def test_metrics_report_a_full_store_that_was_never_pruned(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -381,7 +381,7 @@ def test_a_job_gives_up_after_an_hour(filler: Filler, monkeypatch: pytest.Monkey
     with store_of(filler).locked():
         result = refused(filler, if_locked="queue")
         assert refused(filler, if_locked="look").error_code == "LOCKED"
-    assert result.error_code == "LOCKED" and "waited for 60 minutes" in result.msg
+    assert result.error_code == "LOCKED" and "60 minutes" in result.msg
     assert files(filler.path) == before
 
 
@@ -511,7 +511,7 @@ def test_surplus_makes_room_for_the_next_backup(filler: Filler, monkeypatch: pyt
     assert events(filler)[ids[0]]["codes"] == ["SPACE"]
     space["free"] = 0
     error = refused(filler, keep_all, need=None)
-    assert error.error_code == "STORE_FULL" and "1 bytes are missing" in error.reasons[0].message
+    assert error.error_code == "STORE_FULL" and "another 1 bytes" in error.reasons[0].message
     assert here(filler) == ["2", "3", "4"]
     assert run(filler, keep_all, need=None, headroom=0.0).removed == [ids[1]]
     assert refused(filler, keep_all, need=None, headroom=0.0, check=True).error_code == "STORE_FULL"
@@ -571,7 +571,7 @@ def test_what_is_found_lacking_is_not_removed_by_the_same_run(
     plan = {one["id"]: one for one in error.details["plan"]}
     assert plan[ids[1]]["verdict"] == verdict and plan[ids[1]]["reasons"][0]["code"] == hold
     assert [reason["code"] for reason in plan[ids[0]]["reasons"]] == ["LAST_PAIR"]
-    assert "It is kept for now" in error.reasons[0].remedy and here(filler) == ["1", "2", "3", "4"]
+    assert "kept for now" in error.reasons[0].remedy and here(filler) == ["1", "2", "3", "4"]
     if trouble == "once":
         assert run(filler).removed == ids[:1]
 
@@ -920,7 +920,7 @@ def test_a_store_without_inodes_recovers_by_itself(filler: Filler, monkeypatch: 
 
     monkeypatch.setattr(ClusterStore, "free", free)
     error = refused(filler, {"keep": 5}, need=None)
-    assert error.error_code == "STORE_FULL" and "4 inodes are missing" in error.reasons[0].message
+    assert error.error_code == "STORE_FULL" and "another 4 inodes" in error.reasons[0].message
     assert (error.details["missing"], error.details["missing_inodes"]) == (0, 4)
     assert run(filler, {"keep": 3}, need=None).removed == ids[:2]
 

@@ -90,7 +90,7 @@ def test_failed_copies_wait_for_repair_and_then_go() -> None:
     assert went(decide(items, ONE._replace(failed_grace=2 * HOUR))) == {}
     made = decide(items, ONE._replace(failed_grace=2 * HOUR - 1))
     assert went(made) == {"b2": ["FAILED"]}
-    assert "1 or more verified copies are newer" in went_message(made, "b2")
+    assert "at least 1 newer verified" in went_message(made, "b2")
     assert went(decide(items, ONE._replace(keep=4, failed_grace=0.0))) == {}
 
 
@@ -105,7 +105,10 @@ def test_nothing_grows_older_during_an_outage(days: int) -> None:
     assert went(made) == {}
     assert bool(made.frozen) is (days > 3)
     if made.frozen:
-        assert made.frozen == "nothing new was verified since 2027-01-15T12:00:00Z (by the slowest clock involved)"
+        assert (
+            made.frozen
+            == "no new backup has been verified since 2027-01-15T12:00:00Z (according to the slowest clock involved)"
+        )
         assert stayed(made) == {"b1": ["FROZEN"], "b2": ["FROZEN"], "b3": ["FROZEN"], "b4": ["FLOOR"]}
 
 

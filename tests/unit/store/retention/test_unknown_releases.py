@@ -36,7 +36,7 @@ def test_the_last_known_one_stays_and_those_around_an_upgrade(
     ids = [filler.publish("failed" if release is DAMAGED else "ok", version=release or "") for release in releases]
     assert prune(filler.close(), keep=1, max_copies=1).removed == [ids[index] for index in deleted]
     table = module("backup_table", filler, keep=1, dr_nodes={"dr1": ""}).table
-    assert any("dr1 (release unknown)" in row for row in table) == (last_seen == NEW)
+    assert any("dr1 (version unknown)" in row for row in table) == (last_seen == NEW)
 
 
 def fill_by_timer(tmp_path: Path) -> Filler:
