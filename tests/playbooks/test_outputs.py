@@ -75,10 +75,10 @@ VARYING = (
     (r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ", "2030-01-01T00:00:00Z"),
     (r"\d{4}-\d\d-\d\d \d\d:\d\d(?=  )", "2030-01-01 00:00"),
     (r"\b[0-9a-f]{16,64}\b", "0123456789abcdef"),
-    (r"\b(less than a minute|\d+ minutes?)\b", "1 s"),
-    (r"\d+ [A-Z][a-z]{2} \d{4}, \d\d:\d\d UTC", "1 Jan 2030, 00:00 UTC"),
-    (r"(?<=to )\d+ [A-Z][a-z]{2} \d{4}", "1 Jan 2030"),
-    (r"\b((\d+ h )?\d+ min( \d+ s)?|(less than )?[\d.]+ s)\b", "1 s"),
+    (r"\b(less\s+than\s+a\s+minute|\d+\s+minutes?)\b", "1 s"),
+    (r"\d+\s+[A-Z][a-z]{2}\s+\d{4},\s+\d\d:\d\d\s+UTC", "1 Jan 2030, 00:00 UTC"),
+    (r"(?<=to)\s+\d+\s+[A-Z][a-z]{2}\s+\d{4}", " 1 Jan 2030"),
+    (r"\b((\d+\s+h\s+)?\d+\s+min(\s+\d+\s+s)?|(less\s+than\s+)?[\d.]+\s+s)\b", "1 s"),
     (r"line \d+|\.yml:\d+:\d+", "line 1"),
 )
 #: Lines to leave out: names of plays and tasks, results without a message, known warnings, and the recap.
@@ -94,11 +94,14 @@ def shown(site: Site, output: str) -> str:
     output = re.sub(r"(?m)^Origin: .*\n(\n( *\d+ .*\n| *\d+\n)+ +\^ column \d+\n)?", "", output)
     lines = [line for line in output.replace(str(site.top), "/tmp/site-00000000").split("\n") if line.strip()]
     text = "\n".join(line for line in lines if not USUAL.match(line)) + "\n"
-    # Where a line is wrapped depends on the times in it.
-    text = re.sub(r"(?m)^((?:Passed on|Restored on|The recovery on|From) .*)\n  (?=\S)", r"\1 ", text)
     for pattern, same in VARYING:
         text = re.sub(pattern, same, text)
     return text
+
+
+def unwrapped(text: str) -> str:
+    """Join continuation lines, because where a line is wrapped depends on the times in it. Commands stay apart."""
+    return re.sub(r"\n(?: {2}| {11,})(?=\S)", " ", text)
 
 
 @pytest.fixture(scope="session")
@@ -146,7 +149,9 @@ def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:
     if os.environ.get("WRITE_OUTPUTS"):
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(text, encoding="utf-8")
-    assert text == file.read_text("utf-8"), "look at the difference; make outputs writes the file again"
+    assert unwrapped(text) == unwrapped(file.read_text("utf-8")), (
+        "look at the difference; make outputs writes the file again"
+    )
 
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)

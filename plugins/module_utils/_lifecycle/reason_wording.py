@@ -49,10 +49,10 @@ def format_reasons(reasons: t.Iterable[Given], accepted: Codes = (), condensed: 
     return lines
 
 
-def _merge_alike_reasons(reasons: t.Sequence[Reason]) -> list[Reason]:
+def _merge_alike_reasons(reasons: t.Sequence[Reason], separator: str = "; ") -> list[Reason]:
     """Return one reason for those that differ only in their messages, such as the same one for several hosts."""
     messages = group_by_key((replace(reason, message=""), reason.message.rstrip(".")) for reason in reasons)
-    return [replace(reason, message="; ".join(dict.fromkeys(alike))) for reason, alike in messages.items()]
+    return [replace(reason, message=separator.join(dict.fromkeys(alike))) for reason, alike in messages.items()]
 
 
 def build_refusal_result(
@@ -60,7 +60,7 @@ def build_refusal_result(
 ) -> dict[str, t.Any]:
     """Return the result of a task that refuses: its message, the same content as data, and its offers."""
     lines = [*notes, *format_reasons(reasons, accepted, condensed=True)]
-    merged = _merge_alike_reasons([Reason.from_dict(given) for given in reasons])
+    merged = _merge_alike_reasons([Reason.from_dict(given) for given in reasons], ".\n")
     return {
         "msg": "\n".join(lines),
         "refusal": {"reasons": [reason.as_dict() for reason in merged], "notes": list(notes)},

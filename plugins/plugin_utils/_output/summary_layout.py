@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ...module_utils._base.output.command_lines import COMMAND
 from ...module_utils._base.output.line_wrapping import LineWrapper, is_command_line
 from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import LABELS, SummaryFields
@@ -117,8 +118,12 @@ def _lay_out_entry(wrapper: LineWrapper, entry: str, prefix: str) -> list[str]:
 def _split_entry(entry: str) -> list[str]:
     """Return the lines of an entry. Each fix starts a new line."""
     cause, *fixes = _FIX.split(entry)
-    text = "\n".join([cause, *(f"Fix: {capitalise(fix)}" for fix in fixes)])
+    text = "\n".join([cause, *map(_label_fix, fixes)])
     return [line for line in text.split("\n") if line.strip()]
+
+
+def _label_fix(fix: str) -> str:
+    return f"Fix: Run: {fix}" if COMMAND.match(fix) else f"Fix: {capitalise(fix)}"
 
 
 def _limit_rows(table: t.Sequence[str]) -> list[str]:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ...module_utils._base import host_access
@@ -26,7 +27,7 @@ def build_unreachable_fields(
     :param others: the rest of the summary, which may already report a host or a fix
     :param expected: hosts that are known to be lost, and are not reported
     """
-    said = "\n".join([*others.result, *others.error, *others.warning, *others.next]).lower()
+    said = [entry.lower() for entry in (*others.result, *others.error, *others.warning, *others.next)]
     is_offline = len(run.silent) > 1 and not run.heard and not run.inaccessible
     entries = _describe_inaccessible_hosts(run, failed, said)
     entries += _describe_silent_hosts(run, () if is_offline else failed, said, expected)
@@ -36,28 +37,27 @@ def build_unreachable_fields(
     return SummaryFields(warning=entries, next=steps)
 
 
-def _describe_inaccessible_hosts(run: RunNotes, failed: t.Collection[str], said: str) -> list[str]:
+def _describe_inaccessible_hosts(run: RunNotes, failed: t.Collection[str], said: t.Sequence[str]) -> list[str]:
     entries = []
     for problem, hosts in group_by_key((problem, host) for host, problem in sorted(run.inaccessible.items())).items():
         fix = ""
         if run.template and problem.kind == "host key":
             fix = awx_launch.format_host_key_remedy(hosts)
-        elif problem.remedy.lower() not in said:
+        elif not any(problem.remedy.lower() in entry for entry in said):
             test = host_access.format_login_test(hosts) if set(hosts) & set(failed) else ""
             fix = f"Fix: {problem.remedy}. {test}"
-        unreported = [host for host in hosts if problem.describe(host).lower() not in said]
+        unreported = [host for host in hosts if not _is_reported(host, problem.why, said)]
         if unreported or fix:
             entries.append(f"Cannot query {', '.join(unreported or hosts)}: {problem.why}. {fix}".strip())
     return entries
 
 
 def _describe_silent_hosts(
-    run: RunNotes, failed: t.Collection[str], said: str, expected: t.Collection[str]
+    run: RunNotes, failed: t.Collection[str], said: t.Sequence[str], expected: t.Collection[str]
 ) -> list[str]:
     unreported = []
     for host, why in sorted(run.silent.items()):
-        is_reported = host_access.AccessProblem("silent", why, "").describe(host).lower() in said
-        if host not in expected and not is_reported:
+        if host not in expected and not _is_reported(host, why, said):
             unreported.append((why, host))
     entries = []
     for why, hosts in group_by_key(unreported).items():
@@ -66,3 +66,9 @@ def _describe_silent_hosts(
             entry += f" Fix: {host_access.START}. {host_access.format_login_test(lost)}"
         entries.append(entry)
     return entries
+
+
+def _is_reported(host: str, why: str, said: t.Sequence[str]) -> bool:
+    """Return whether one entry already contains both the host's name and the cause."""
+    name = re.compile(rf"(?<![\w.-]){re.escape(host.lower())}(?!\.?[\w-])")
+    return any(why.lower() in entry and name.search(entry) for entry in said)

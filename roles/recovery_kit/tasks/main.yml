@@ -105,8 +105,8 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        result: "{{ __recovery_kit_built.lines[:1] }}"
-        note: "{{ __recovery_kit_built.lines[1:] }}"
+        result: "{{ __recovery_kit_built.lines[:2] | map('trim') | join(' ') }}"
+        note: "{{ __recovery_kit_built.lines[2:] }}"
       no_log: false
 
   always:

@@ -210,10 +210,10 @@ def test_hosts_with_the_same_cause_share_one_entry() -> None:
 
 def test_a_host_that_an_error_reports_as_unreachable_is_not_listed_again() -> None:
     problem = diagnose_connection("Connection timed out")
-    run = RunNotes("x", failures={"dr1": f"NO_STORE: {problem.describe('a')}."}, heard={"dr1"})
-    run.note_unasked("a", problem)
-    run.note_unasked("b", problem)
-    assert summarise(run, "dr1")["error"][1:] == ["SSH timed out: b"]
+    run = RunNotes("x", failures={"dr1": f"NO_STORE: a, b.example, c-1: {problem.why}."}, heard={"dr1"})
+    for host in "abc":
+        run.note_unasked(host, problem)
+    assert summarise(run, "dr1")["error"][1:] == ["SSH timed out: b, c"]
 
 
 def test_a_failed_login_reports_the_option_that_helps() -> None:

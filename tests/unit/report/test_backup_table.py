@@ -15,10 +15,9 @@ from store_runs import module, pin, prune
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import line_wrapping
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import (
-    MessageKey,
-    MessagePart,
     RunNotes,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import (
     HEADING,
     NEWEST_ROWS,
@@ -92,10 +91,12 @@ def test_many_backups_are_folded_in_the_summary_and_whole_in_the_table(tmp_path:
 def test_the_summary_of_a_run_keeps_the_columns(tmp_path: Path) -> None:
     filler = Filler(tmp_path, 20)
     fill(filler, *["ok"] * 20, sealed=(golden(),))
-    table = listed(filler, dr_nodes={"a-long-host-name": "dr1"}).summary
-    assert min(map(len, table[2:])) > line_wrapping.COLUMNS and any("more)" in line for line in table)
-    shown = {MessageKey(MessagePart.ANSWER, "list.yml"): {"store": table}}
-    assert summary.format_run_summary(RunNotes("list_backups", shown=shown), []) == table
+    fields = SummaryFields.from_result(listed(filler, dr_nodes={"a-long-host-name": "dr1"}).fields)
+    table = list(fields.table)
+    assert min(map(len, table)) > line_wrapping.COLUMNS and any("more)" in line for line in table)
+    notes = RunNotes("list_backups")
+    notes.note_message("list.yml", "store", fields)
+    assert summary.format_run_summary(notes, [])[1 : len(table) + 1] == table
 
 
 def test_each_cluster_of_a_store_has_its_headline_and_its_rows(tmp_path: Path) -> None:
@@ -116,7 +117,7 @@ def test_damage_is_shown_and_does_not_stop_the_list(tmp_path: Path) -> None:
     with open(filler.path / "ledger.jsonl", "a") as log:
         log.write("no event\nnor this\n")
     table = listed(filler).table
-    assert re.match(r"LEDGER_BROKEN: .* What to do: \w", table[1])
+    assert re.match(r"LEDGER_BROKEN: .* Fix: \w", table[1])
     newest, damaged = rows(table)
     assert newest.verified == "not yet"
     assert (damaged.taken, damaged.cluster, damaged.verified) == ("unknown", "unknown", "FAILED")
@@ -155,7 +156,7 @@ def test_an_empty_store_says_what_to_do(tmp_path: Path, has_cluster: bool) -> No
     if has_cluster:
         Filler(tmp_path).close()
     last = run("backup_table", {"store": str(tmp_path), "keep": 3}).result["summary"][-1]
-    assert last.startswith("The store has no backup.") and last.endswith("ship_backups")
+    assert last.startswith("The backup store has no backups.") and last.endswith("ship_backups")
 
 
 @pytest.mark.parametrize(

@@ -278,7 +278,7 @@ def test_no_command_is_printed_twice() -> None:
     assert commands(run) == ["ship_backups"]
     assert (
         summary.format_run_summary(run, ["dr1"])[-1]
-        == "           Fix: (use the ship_backups command above). Then wait."
+        == "           Fix: Run: (use the ship_backups command above). Then wait."
     )
 
 
