@@ -386,8 +386,8 @@ def test_a_member_is_not_invited(site: Site) -> None:
 @pytest.mark.parametrize(
     ("options", "knob", "told"),
     [
-        ({"api_key": "bm8tc3VjaDprZXk="}, {}, "api_key: Logging in"),
-        ({"password": "secret-that-expired"}, {}, "user and password: Logging in"),
+        ({"api_key": "bm8tc3VjaDprZXk="}, {}, "api_key: Login to"),
+        ({"password": "secret-that-expired"}, {}, "user and password: Login to"),
         ({}, {"status": 423, "text": "locked"}, "failed with status 423"),
         ({}, {"status": 302}, "status 302 from a firewall or proxy"),
         ({}, {"status": 204}, "did not return a session"),

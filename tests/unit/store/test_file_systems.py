@@ -102,4 +102,4 @@ def test_a_timer_that_never_comes_is_refused() -> None:
     timers = [{"job": "verify", "calendar": "*-02-30"}]
     wish = {"timers": timers, "second": False, "leave_timers": True, "sources": []}
     (reason,) = store_setup._check_timers(wish, {"calendars": [{"rc": 0, "stdout": "  Next elapse: never"}]}, [])
-    assert "never come" in reason.message
+    assert "never occur" in reason.message
