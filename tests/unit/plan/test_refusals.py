@@ -452,7 +452,7 @@ TABLE = [
     Row(
         "NEWER_BACKUP",
         OLDER_DATA,
-        "of the recovery on d1 itself",
+        "itself restored from",
         FAIL_OVER._replace(start_over=True),
         lost(accepted_recovery(makes_backups=True), backups=[*TWO_BACKUPS, backup(3, of="rec")]),
     ),
@@ -599,4 +599,4 @@ def test_a_refusal_names_all_hosts_that_accepting_it_would_wipe() -> None:
     goal, seen = FAIL_OVER._replace(start_over=True), lost(recovery("d1 n1 n2", was_opened=True))
     all_but_the_token = frozenset(one.token for one in build_plan(goal, seen).refusals if one.code != "WAS_OPENED")
     planned = build_plan(goal._replace(accept=all_but_the_token), seen)
-    assert warn_of_accepted_wipes(planned) == ["If you accept or confirm what follows, this run wipes n1, n2, d1."]
+    assert warn_of_accepted_wipes(planned) == ["If you override or confirm the errors, this run will wipe n1, n2, d1."]

@@ -208,8 +208,8 @@ UNHASHED = {
         {"__backup_ship_host": LANDING, "unreachable": True, "msg": "No route to host.\nmore"},
         "is unreachable (No route to host.).",
     ),
-    "the module failed": (LOOK, {"__backup_ship_host": LANDING, "msg": "no Python"}, "hashed nothing (no Python)"),
-    "it failed without a word": (LOOK, {"__backup_ship_host": LANDING}, "hashed nothing (no reason was given)"),
+    "the module failed": (LOOK, {"__backup_ship_host": LANDING, "msg": "no Python"}, "any files (no Python)"),
+    "it failed without a word": (LOOK, {"__backup_ship_host": LANDING}, "any files (no reason was given)"),
     "there was nothing to hash": ({"backups": []}, None, ""),
     "the look was refused": ({"msg": "GROWING"}, None, "was not queried, because the sources could not be listed"),
     "it was refused for another": ({"msg": "EMPTY", "details": LOOK}, {**HASHED, "unhashed": []}, ""),
@@ -246,7 +246,7 @@ def test_what_is_new_is_verified_also_where_the_module_refused_something():
 def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
     found = ship_plan.build_shipment_report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
     assert found["lines"] == [
-        "New among the delivered backups: 2 of 3, 14 bytes transferred in 1.3 s",
+        "New backups: 2 of 3 delivered, 14 bytes transferred in 1.3 s.",
         "2, 7 bytes, stored, dr1 has decrypted it",
         "3, 7 bytes, to be stored, dr1 cannot decrypt it",
     ]
@@ -254,7 +254,7 @@ def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
         found["golden"] == ["1", "2"] and ship_plan.build_shipment_report({"backups": BACKUPS}, "dr2")["golden"] == []
     )
     assert ship_plan.build_shipment_report({"backups": [], "bytes": 0}, "")["lines"] == [
-        "New among the delivered backups: 0 of 0"
+        "New backups: 0 of 0 delivered."
     ]
 
 
@@ -282,10 +282,10 @@ def test_what_a_former_production_delivers_is_left_where_it_is():
 @pytest.mark.parametrize(
     ("made_by", "running", "words"),
     [
-        ("5.4.1", "5.4.1", "should decrypt it (not tried yet)"),
-        ("", "5.6.1", "cannot decrypt it unless it is from before the change from DSM 5.4.1 to 5.6.1"),
-        ("", "5.4.1", "should decrypt it if DSM 5.4.1 made it (not tried yet)"),
-        ("", "", "should decrypt it if DSM 5.4.1 made it (not tried yet)"),
+        ("5.4.1", "5.4.1", "should decrypt it (not tested yet)"),
+        ("", "5.6.1", "cannot decrypt it unless it was taken before the change from DSM 5.4.1 to 5.6.1"),
+        ("", "5.4.1", "should decrypt it if it was made by DSM 5.4.1 (not tested yet)"),
+        ("", "", "should decrypt it if it was made by DSM 5.4.1 (not tested yet)"),
     ],
 )
 def test_a_backup_of_an_unknown_release_is_not_promised(made_by, running, words):
@@ -297,11 +297,11 @@ def test_a_backup_of_an_unknown_release_is_not_promised(made_by, running, words)
 @pytest.mark.parametrize(
     ("kind", "serial", "release", "words"),
     [
-        ("presumed", "SN-1", "5.4.1", "should decrypt it (not tried yet)"),
-        ("presumed", "", "", "should decrypt it (not tried yet)"),
+        ("presumed", "SN-1", "5.4.1", "should decrypt it (not tested yet)"),
+        ("presumed", "", "", "should decrypt it (not tested yet)"),
         ("presumed", "SN-2", "5.4.1", "cannot decrypt it: its hardware has changed since it was prepared"),
         ("golden", "SN-2", "", "cannot decrypt it: its hardware has changed since it was prepared"),
-        ("presumed", "SN-1", "5.6.1", "cannot decrypt it: it was prepared with DSM 5.4.1, and runs 5.6.1"),
+        ("presumed", "SN-1", "5.6.1", "cannot decrypt it: it was prepared with DSM 5.4.1, but now runs 5.6.1"),
     ],
 )
 def test_what_a_node_reports_counts_before_the_records(kind, serial, release, words):
@@ -315,7 +315,7 @@ def test_many_backups_share_their_lines_and_one_that_differs_stands_out():
     backups = [shipped(str(number), kind="impossible" if number == 24 else "proved") for number in range(1, 26)]
     assert ship_plan.build_shipment_report({"backups": backups})["lines"][1:] == [
         "23, 7 bytes, stored, dr1 has decrypted it",
-        "The same holds for the 22 backups before it, from 1 on.",
+        "The same applies to the previous 22 backups, starting with 1.",
         "24, 7 bytes, stored, dr1 cannot decrypt it",
         "25, 7 bytes, stored, dr1 has decrypted it",
     ]

@@ -237,7 +237,7 @@ def test_starting_over_asks_before_old_data_gets_a_new_date(newer, facts, offere
     (refusal,) = start_over(newer, **facts)
     assert verdict([refusal]) == [Refused("NEWER_BACKUP", "d1", OLDER_DATA, IN_WORDS)]
     assert [dict(offer.variables)["dsm_backup_id"] for offer in refusal.remedy.offers] == offered
-    assert "began with backup 1-id" in refusal.why
+    assert "restored from backup 1-id" in refusal.why
     assert refusal.remedy.text.startswith("either") and "Or keep" in refusal.remedy.text
 
 

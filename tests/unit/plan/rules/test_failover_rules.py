@@ -150,7 +150,7 @@ def test_a_restore_that_is_under_way_is_not_wiped_by_a_schedule(do: str) -> None
 def test_a_visiting_node_may_have_the_last_copy() -> None:
     stranded = Cluster("old", DR, DR, NO_MAJORITY, generation=1, guests=DR, missing=HOME)
     site = lost(on_dr=stranded)
-    assert refused(FAIL_OVER, site) == {"STRANDED_MEMBER": True} and "start a1, a2, a3:" in told(FAIL_OVER, site)
+    assert refused(FAIL_OVER, site) == {"STRANDED_MEMBER": True} and "start a1, a2, a3" in told(FAIL_OVER, site)
     removed = lost(on_dr=stranded._replace(members=frozenset(), up=frozenset(), guests=frozenset()))
     assert steps(FAIL_OVER, removed)[0] == "reset"
 
@@ -209,7 +209,7 @@ def test_a_choice_only_counts_in_a_command_that_repeats_it() -> None:
     site = plan_sites.with_host(site, "dr", requested_by="Ada", requested_at="noon")
     assert refused(OPEN, site) == {"NEWER_BACKUP": True} and refused(FAIL_OVER, site) == {}
     for said in (told(OPEN, site), build_plan(FAIL_OVER, site).warning):
-        assert "The choice of before:2026-01-01T02:00:00Z was made by Ada at noon" in said
+        assert "before:2026-01-01T02:00:00Z was chosen by Ada at noon" in said
         assert "lose all keys created since then, add -e dsm_backup_id=before:2026-01-01T02:00:00Z" in said
         assert "bring back any damage" in said
     assert "-e dsm_backup_id=id3 -e dsm_start_over=true" in said
@@ -348,7 +348,7 @@ def test_a_step_without_a_visible_effect_says_what_was_expected_and_seen() -> No
     site = accepted()
     site.nodes["dr"] = site.nodes["dr"]._replace(isolated=False)
     text = told(advance_goal(OPEN, Step(REDIRECT, "dr", nodes=frozenset({"dr"}))), site)
-    assert "should point to dr only, but it points to a1,a2,a3" in text and "run this again" not in text
+    assert "should point to dr only, but it points to a1,a2,a3" in text and "rerun the playbook" not in text
     for kind in STEP_KINDS.values():
         assert (
             "{" not in plan_wording.build_refusal_reason(kind.no_progress(Step(kind, "dr", cluster="new"), site)).remedy
@@ -405,7 +405,7 @@ def test_a_node_that_was_never_prepared_is_told_so_and_promised_no_restore() -> 
     site = lost(backup(1, sealed_for=frozenset(), may_open_on=frozenset()))
     lines = " ".join(plan_wording.format_plan(build_plan(FAIL_OVER, site), site))
     assert "the store has no record that this machine was prepared" in lines
-    assert "Can only try backup" in lines and "Selected backup" not in lines
+    assert "can try backup" in lines and "Selected backup" not in lines
 
 
 # -- the gate ----------------------------------------------------------------------------------------------------------
@@ -460,7 +460,7 @@ def test_old_data_is_announced_and_restored_and_only_clients_are_kept_out() -> N
 
 def test_no_loss_is_claimed_for_a_recovery_that_may_never_have_had_clients() -> None:
     said = told(OPEN, lost(backup(1), backup(2, "called off", is_last=True), on_dr=RECOVERED))
-    assert "No run could see whether clients wrote there" in said
+    assert "unknown whether clients wrote" in said
     assert "This loses" not in said and "replaced" not in said
 
 
