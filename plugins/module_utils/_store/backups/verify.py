@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Verifies backups: reads their files again and compares them with the manifest."""
+"""Verifies backups by rereading their files and comparing them with their manifests."""
 
 from __future__ import annotations
 
@@ -42,18 +42,21 @@ _NOTHING_NEW = (
     "Override this only if no backup can arrive now, for example while production is lost."
 )
 _REMEDIES = {
-    "NO_BACKUP": f"Ship one: {format_command('ship_backups')}.",
+    "NO_BACKUP": f"Ship a backup: {format_command('ship_backups')}.",
     "STALE": _NOTHING_NEW,
     "LATE": _NOTHING_NEW,
-    "CLOCK_SKEW": "Repair time synchronisation of the store.",
-    "NOT_REPLICATED": "Run module backup_replicate here.",
+    "CLOCK_SKEW": "Fix time synchronisation on the backup store.",
+    "NOT_REPLICATED": "Run the backup_replicate module on this store.",
     "UNSEEN": "Check the last run of backup_replicate.",
     "BEHIND": "Check the last run of backup_replicate.",
-    "SHRUNK": "Check whether this much data was deleted in DSM; if so, accept SHRUNK once.",
+    "SHRUNK": "Check whether this much data was really deleted in DSM. If so, override SHRUNK once.",
     "PROVENANCE": "Set identify_argv for the transfer, or restore the backup in a rehearsal.",
-    "INCOMPLETE": "Create the bundle again, and store it with module backup_part.",
-    "UNRECORDED": "If ship_backups was killed, its next run records it. Otherwise find out where it came from.",
-    "STILL_FAILED": "Verify it with ids. If it fails again, repair it or transfer it again.",
+    "INCOMPLETE": "Recreate the bundle and store it with the backup_part module.",
+    "UNRECORDED": (
+        "If ship_backups was killed, its next run will record the backup. Otherwise, find out where the backup "
+        "came from."
+    ),
+    "STILL_FAILED": "Verify the backup by listing it in ids. If it fails again, repair it or transfer it again.",
 }
 
 
@@ -127,9 +130,11 @@ def _list_differences(data: str, manifest: Manifest, verdict: BackupVerdict) -> 
                 yield DocumentProblem("NOT_A_FILE", f"{name} is not a regular file")
             else:
                 if status.st_size != item.size:
-                    yield DocumentProblem("WRONG_SIZE", f"{name} has {status.st_size} bytes, {item.size} were stored")
+                    yield DocumentProblem(
+                        "WRONG_SIZE", f"{name} has {status.st_size} bytes, but {item.size} were stored"
+                    )
                 if not verdict.partial and _hash_from_disk(os.path.join(data, name), verdict) != item.sha256:
-                    yield DocumentProblem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the stored one")
+                    yield DocumentProblem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the manifest")
         yield from (DocumentProblem("MISSING_FILE", f"{name} is missing") for name in sorted(wanted))
     except OSError as error:
         yield DocumentProblem("UNREADABLE", f"{error.filename or data}: {error.strerror or error}")
@@ -143,7 +148,7 @@ def _walk_files(root: str, below: str = "") -> t.Iterator[tuple[str, os.stat_res
 
 
 def _hash_from_disk(path: str, verdict: BackupVerdict) -> str:
-    """Return the hash of a file as it is on the disk, and not in the page cache. Counts it in ``verdict``."""
+    """Hash a file from the disk rather than the page cache, and add it to the totals in ``verdict``."""
     with open(path, "rb") as file:
         os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
     hasher = hashlib.sha256()
@@ -155,7 +160,7 @@ def _hash_from_disk(path: str, verdict: BackupVerdict) -> str:
 
 
 class Verification:
-    """One run. It can take hours while others prune and repair, so each backup is looked up when its turn comes."""
+    """One verification run. It may take hours while other runs prune and repair, so each backup is looked up late."""
 
     def __init__(self, store: ClusterStore, request: VerifyOptions, write: bool) -> None:
         self.store = store
@@ -189,7 +194,7 @@ class Verification:
         self._doubt(
             "INCONSISTENT",
             f"the checkpoint {log.checkpoint_path} contradicted the event log, so earlier runs may have reported "
-            "wrong facts. This run has used only the log",
+            "incorrect information. This run used only the log",
             "Find out who or what changed that file. Verification replaces it, except in check mode, so the next run "
             f"should pass: {format_command('verify_backups')}",
         )
@@ -218,9 +223,9 @@ class Verification:
             self._compare_with_log(entries)
 
     def _chosen(self, entries: t.Sequence[BackupEntry]) -> t.Sequence[str]:
-        """Return the ids of the backups to verify. For ``newest`` these are all candidates, the best one first.
+        """Return the IDs of the backups to verify. For ``newest``, return all candidates, best first.
 
-        A damaged backup of which the store has an intact copy only waits to be pruned.
+        A damaged backup is skipped if the store has an intact copy, because it is only waiting to be pruned.
         """
         if self.request.newest:
             return [entry.id for entry in reversed(entries) if entry.manifest]
@@ -230,11 +235,11 @@ class Verification:
         replaced = {
             entry.id: intact[entry.content] for entry in entries if not entry.usable and entry.content in intact
         }
-        self.notes += [f"{name} is damaged, and was shipped again as {copy}." for name, copy in replaced.items()]
+        self.notes += [f"{name} is damaged and was shipped again as {copy}." for name, copy in replaced.items()]
         return [entry.id for entry in entries if entry.state != "incomplete" and entry.id not in replaced]
 
     def _read_chosen(self, entries: t.Sequence[BackupEntry]) -> None:
-        """Verify the chosen backups. One that is gone only fails if it was asked for by its id."""
+        """Verify the chosen backups. A backup that has disappeared fails only if it was requested by ID."""
         chosen = self._chosen(entries)
         listed = {entry.id for entry in entries}
         due = self._due([entry for entry in entries if entry.manifest])
@@ -250,7 +255,7 @@ class Verification:
             else:
                 self.notes.append(f"{name} was pruned before it could be read.")
         if chosen and not self.verdicts:
-            self._doubt("NO_BACKUP", "all backups to read were pruned in the meantime")
+            self._doubt("NO_BACKUP", "all selected backups were pruned before they could be read")
 
     def _check_unread(self, entries: t.Sequence[BackupEntry]) -> None:
         """Add a reason if a backup that failed earlier was not due, so that only its sizes were compared."""
@@ -258,7 +263,7 @@ class Verification:
         if failed := [entry.id for entry in entries if entry.id in unread and not entry.usable]:
             self._doubt(
                 "STILL_FAILED",
-                f"{_format_first_names(failed)} failed an earlier verification, and was not read in this run",
+                f"{_format_first_names(failed)} failed an earlier verification and was not reread in this run",
             )
 
     def _doubt(self, code: str, message: str, remedy: str = "") -> None:
@@ -267,7 +272,7 @@ class Verification:
     def _doubt_suspects(self, suspect: t.Sequence[BackupEntry]) -> None:
         """The newest backups are suspect, so a failover would take an older one."""
         newest = suspect[-1]
-        others = f" (so are {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
+        others = f" (as are the {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
         message = f"the newest backup {newest.id} is suspect{others}: {suspects.describe_suspicion(newest.suspect)}"
         self._doubt(
             "SUSPECT",
@@ -283,7 +288,9 @@ class Verification:
         limits = {name: getattr(request, name) for name in ("max_age", "schedule", "grace", "min_ratio")}
         yield from freshness.check_freshness(latest, now=now, **limits)
         if request.provenance and latest and self._provenance(latest[-1]) == "by_source":
-            message = f"only its delivery host shows that the newest backup {latest[-1].id} belongs to this cluster"
+            message = (
+                f"the delivery host is the only evidence that the newest backup {latest[-1].id} belongs to this cluster"
+            )
             yield DocumentProblem("PROVENANCE", message)
         parts_by_cluster = bundles.read_bundle_states(self.store) if request.require else {}
         for cluster, parts in parts_by_cluster.items():
@@ -304,10 +311,10 @@ class Verification:
         if begun := [entry.id for entry in absent if entry.state == "removing" and entry.record]:
             # A run that holds the lock is still deleting them.
             with contextlib.suppress(Refused), store.locked(write=False):
-                remedy = f"Pruning puts intact backups back: {format_command('prune_backups')}."
+                remedy = f"Run pruning, which puts intact backups back: {format_command('prune_backups')}."
                 self._doubt(
                     "LOST",
-                    f"{_format_first_names(begun)} was half removed by an interrupted run, and may be intact",
+                    f"{_format_first_names(begun)} was partly deleted by an interrupted run and may still be intact",
                     remedy,
                 )
         if lost := [entry.id for entry in absent if entry.state == "incomplete"]:
@@ -323,9 +330,9 @@ class Verification:
             self._doubt("UNRECORDED", f"the event log has no record of {_format_first_names(unknown)}")
 
     def _due(self, entries: t.Sequence[BackupEntry]) -> set[str]:
-        """Return the ids in this slice: a fixed share, or the share that was read longest ago and all unverified ones.
+        """Return the IDs in this slice: either a fixed share, or the least recently read share plus unverified backups.
 
-        In the second case, it also advances :attr:`turn`.
+        In the second case, also advance :attr:`turn`.
         """
         turns = self.request.turns
         if self.turn:
@@ -393,9 +400,9 @@ class Verification:
             )
 
     def _record(self, verdict: BackupVerdict, known: int) -> t.Iterator[events.Record]:
-        """Yield the event of a first, changed or failed verdict. Any other waits for :meth:`_record_unchanged`.
+        """Yield an event for a first, changed or failed verdict. Other verdicts wait for :meth:`_record_unchanged`.
 
-        An ``ok`` does not overrule what others recorded after the first ``known`` events.
+        An ``ok`` verdict does not override anything that other runs recorded after the first ``known`` events.
         """
         name = verdict.id
         summary = self.store.ledger.chain().summary
@@ -403,10 +410,10 @@ class Verification:
         failure = summary.last_failures.get(name)
         if not verdict.reasons and failure and failure.sequence > known:
             found = ", ".join(failure.data.get("codes") or ["failed"])
-            verdict.reasons.append(DocumentProblem("CONTRADICTED", f"another run found it damaged meanwhile: {found}"))
+            verdict.reasons.append(DocumentProblem("CONTRADICTED", f"another run has since found it damaged: {found}"))
             return
         if not verdict.reasons and record.get("sequence", 0) > known:
-            self.notes.append(f"{name} was recorded as transferred while it was read: it remains unverified.")
+            self.notes.append(f"{name} was recorded as transferred while it was being read, so it remains unverified.")
             return
         codes = sorted({reason.code for reason in verdict.reasons})
         data = {"verdict": verdict.verdict, "digest": verdict.digest, "bytes": verdict.bytes, "codes": codes}
@@ -434,7 +441,10 @@ class Verification:
             yield self._build_record(UNCHANGED, data)
 
     def _is_repeated(self, subject: str, data: t.Mapping[str, t.Any]) -> bool:
-        """Return whether this run has recorded that before. In a rotation, each read counts: it advances the queue."""
+        """Return whether this run already recorded the verdict.
+
+        In a rotation, every read counts to advance the queue.
+        """
         last = self.store.ledger.chain().summary.last_verdicts.get(subject)
         if last is None or self.request.turns > 1:
             return False
@@ -451,7 +461,7 @@ class Verification:
         verdicts = [verdict.as_dict() for verdict in self.verdicts]
         headline = self._summary(standing, entries)
         summary = f"{headline} {self._not_checked()}".strip()
-        remedy = f"Ship it again while the delivery host still has it: {format_command('ship_backups')}."
+        remedy = f"Ship the backup again while the delivery host still has it: {format_command('ship_backups')}."
         damage = [
             Reason(code, f"{verdict.id}: {why}", remedy) for verdict in self.verdicts for code, why in verdict.reasons
         ]
@@ -475,7 +485,7 @@ class Verification:
         }
 
     def _summary(self, standing: t.Sequence[Reason], entries: t.Sequence[BackupEntry]) -> str:
-        """Return the answer in one sentence."""
+        """Summarise the result in one sentence."""
         if not self.verdicts:
             return "Verification failed: no backup was read."
         if failed := sum(bool(verdict.reasons) for verdict in self.verdicts):
