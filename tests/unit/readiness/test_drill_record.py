@@ -184,7 +184,7 @@ def test_the_page_says_isolated_only_if_that_check_has_passed(has_run: bool, acc
     proved, _heading, not_proved = page.render_report_page(record).partition("What was not proved")
     assert ("dr1 was isolated by its own firewall" in proved) is is_proved
     assert ("DR node, isolated" in proved) is is_proved
-    assert ("That dr1 was isolated" in not_proved) is not is_proved
+    assert ("The isolation of dr1 was not confirmed" in not_proved) is not is_proved
     assert ("it was rejected" in not_proved) is (accepted == "ISOLATION_UNPROVED")
 
 
@@ -192,7 +192,7 @@ def test_the_page_says_isolated_only_if_that_check_has_passed(has_run: bool, acc
     ("wipe", "claim"),
     [
         ({"has_run": True, "is_empty": True, "kept": ""}, "The wipe kept no copy"),
-        ({"has_run": True, "is_empty": True, "kept": "/kept/1"}, "was kept there, in /kept/1"),
+        ({"has_run": True, "is_empty": True, "kept": "/kept/1"}, "was kept on the node in /kept/1"),
         # Only the remains of an earlier rehearsal were wiped.
         ({"has_run": True, "is_empty": False}, ""),
         ({"has_run": False, "is_empty": True}, ""),
@@ -203,7 +203,7 @@ def test_the_page_says_wiped_only_if_the_node_was_empty_after_a_reset(wipe: dict
     record = drill_record.add_wipe(drill_record.end_record(*played(), proved=["canary"], nodes=NODES), wipe)
     proved, _heading, not_proved = page.render_report_page(record).partition("What was not proved")
     assert claim in proved and ("dr1 was wiped" in proved) is bool(claim)
-    assert ("That dr1 was wiped" in not_proved) is not bool(claim)
+    assert ("The wipe of dr1 was not confirmed" in not_proved) is not bool(claim)
 
 
 def test_the_page_names_the_checksum_the_release_that_recorded_it_and_the_operator() -> None:

@@ -95,7 +95,7 @@ def test_a_record_of_an_earlier_release_counts_as_untried() -> None:
         "Untried: the redirection of clients, the delivery to dsm_recovery_backup."
         in wording.format_readiness_report([report])
     )
-    assert "no run can try it" in page.render_report_page(report).partition("What a failover needs")[2]
+    assert "cannot be tested" in page.render_report_page(report).partition("Failover requirements")[2]
 
 
 def test_each_step_of_a_rehearsal_counts_for_its_node() -> None:

@@ -343,7 +343,7 @@ def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() ->
 def test_a_backup_that_is_not_checked_is_called_so_and_changes_no_verdict() -> None:
     backups = [{**backup, "not_checked": "the format is unknown"} for backup in READY.backups]
     found = readiness_verdict.judge_readiness(replace(READY, backups=backups))
-    sentence = "That backup is not checked for completeness: the format is unknown."
+    sentence = "That backup was not checked for completeness: the format is unknown."
     assert found["verdict"] == "ready"
     assert sentence in wording.format_readiness_report([found])
     assert sentence in str(heading.render_targets(found))

@@ -102,8 +102,8 @@ def test_the_steps_of_an_earlier_release_count_as_a_run() -> None:
 def test_the_page_has_the_shares_and_says_where_the_copy_counts(record: Record) -> None:
     before = page.render_report_page(record)
     after = page.render_report_page(served_by(record, RunTime(id="second", seconds=30, vendor=0, site=10), after=200))
-    assert "Until clients were served" not in before
-    assert "Your commands <strong>12 s</strong>" in after and "copying the backup count here" in after
+    assert "Time until clients were served" not in before
+    assert "Your commands <strong>12 s</strong>" in after and "copying count as playbook time" in after
     # Each page may have been signed, and the second must not look like a forgery of the first.
     assert 'content="c1 recovery-1 2026-12-15T10:01:40Z"' in before
     assert 'content="c1 recovery-1 2026-12-15T10:03:20Z"' in after
