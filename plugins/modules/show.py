@@ -111,6 +111,11 @@ msg:
   description: The printed text.
   returned: success
   type: str
+parts:
+  description: The text of each option that was given.
+  returned: success
+  type: dict
+  version_added: 0.3.0
 fields:
   description: The entries of each field that is not empty.
   returned: success
@@ -134,8 +139,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.s
 
 #: Options of earlier releases, and their fields
 FORMER_OPTIONS = {"standing": "clients", "outcome": "result", "answer": "result", "msg": "note"}
+TEXT_OPTIONS = (*LABELS, *FORMER_OPTIONS, "details")
 ARGUMENT_SPEC = {
-    **{name: {"type": "raw"} for name in (*LABELS, *FORMER_OPTIONS, "details")},
+    **{name: {"type": "raw"} for name in TEXT_OPTIONS},
     "severity": {"type": "str"},
     "fields": {"type": "dict"},
     "is_lasting": {"type": "bool"},
@@ -154,6 +160,7 @@ def build_message_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
         printed += [label_entry(name, entry) for entry in getattr(fields, name)]
     return {
         "msg": "\n".join([*printed, *details]),
+        "parts": {name: "\n".join(list_entries(options[name])) for name in TEXT_OPTIONS if options.get(name)},
         "fields": fields.as_result(),
         "details": list(details),
         "is_lasting": bool(options.get("is_lasting") or options.get("outcome")),

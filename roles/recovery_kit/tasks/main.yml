@@ -105,8 +105,9 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        result: "{{ __recovery_kit_built.lines[:2] | map('trim') | join(' ') }}"
-        note: "{{ __recovery_kit_built.lines[2:] }}"
+        # The indented lines list the places that hold the kit.
+        result: "{{ __recovery_kit_built.lines[:1] + __recovery_kit_built.lines | select('match', '  ') | map('trim') | list }}"
+        note: "{{ __recovery_kit_built.lines[1:] | reject('match', '  ') | list }}"
       no_log: false
 
   always:
