@@ -21,6 +21,7 @@ from model.story import Outcome
 from model.world import World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
     Action,
     Way,
@@ -29,6 +30,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_ste
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import OLDER_DATA
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import RESTORE
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
 
 #: The rules that advice can break
 LOOP, UNANNOUNCED, STILL_OPEN, NOTHING_TO_DO = "loop", "unannounced refusal", "still open", "nothing to do"
@@ -40,6 +43,8 @@ MOST_RERUNS = 6
 #: A step of a story begins with these words if the operator follows the advice.
 FOLLOW = "follow advice"
 _FAILBACK, _WITHOUT = " and fail back", " without "
+#: The fixes that tell the operator to ship a newer backup and rerun the command
+_SHIPPING = (RemedyAction.SHIP, RemedyAction.SHIP_FIRST)
 
 
 class End(enum.Enum):
@@ -167,7 +172,8 @@ def _list_offered_ways(world: World, operator: Operator) -> list[tuple[Work, Way
 
 def _choose_way(world: World, work: Work, operator: Operator) -> Way | None:
     """Return the first way whose condition holds. A blocked way is only chosen if there is no other."""
-    possible = [way for way in work.ways if operator.agrees(world, way.condition)]
+    wanted = [way for way in work.ways if operator.agrees(world, way.condition)]
+    possible = [way for way in wanted if all(map(operator.can_perform, way.first))]
     return min(possible, key=lambda way: bool(way.blocked), default=None)
 
 
@@ -201,6 +207,9 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
         repaired = _repair_surroundings(before)
         if repaired != before and _ends_differently(outcome, run_command(repaired, pasted)):
             return outcome._replace(world=repaired)
+        if before.landing and any(refusal.remedy.action in _SHIPPING for refusal in outcome.refusals):
+            outcome = run_command(run_command(before, Pasted(AnsibleCommand("ship_backups", {}))).world, pasted)
+            continue
         tokens = _list_offered_overrides(outcome)
         if not tokens:
             break
@@ -252,8 +261,11 @@ def _judge_refusals(before: World, move: Move) -> Iterator[Finding]:
     """A command that was offered as runnable is not refused outright.
 
     No advice can foresee what a powered-off host without a cluster will report: it may have been exchanged or upgraded.
-    Starting such a host excuses a refusal, unless the refusal is about a different host.
+    Starting such a host excuses a refusal, unless the refusal is about a different host. A run that stops because a
+    restore or a last backup has failed was not refused outright either. Repeating such advice still counts as a loop.
     """
+    if any(step.kind in (RESTORE, TAKE_LAST_BACKUP) for step in move.outcome.steps):
+        return
     hard = [refusal for refusal in move.outcome.refusals if refusal.is_hard]
     started = {name for name, host in move.outcome.world.hosts.items() if host.up and not before.hosts[name].up}
     if unknown := {name for name in started if not before.hosts[name].cluster}:

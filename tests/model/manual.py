@@ -34,14 +34,16 @@ class Operator(NamedTuple):
         """Return whether the condition of a way holds."""
         if condition is None:
             return True
-        hosts = _find_hosts(world, condition.hosts)
+        # A condition without hosts is about a production cluster that the inventory does not list.
+        hosts = _find_hosts(world, condition.hosts or PRODUCTION)
         cluster = next((host.cluster for host in hosts if host.cluster), "")
-        may_return = any(self._can_bring_back(world, host) for host in hosts)
+        may_return = any(self._may_return(world, host) for host in hosts)
+        is_retired = _was_replaced(world, cluster) and not world.works(cluster)
         answers: dict[When, Callable[[], bool]] = {
             When.MAY_RETURN: lambda: may_return,
             When.NO_FAILOVER: lambda: may_return and not _was_replaced(world, cluster),
             When.FAILOVER_CANCELLED: lambda: may_return,
-            When.STAYS_DOWN: lambda: not may_return,
+            When.STAYS_DOWN: lambda: not may_return or is_retired,
             When.NO_RUN_ACTIVE: lambda: True,
             When.CLIENTS_USE: lambda: _has_clients(world, cluster),
             When.KEEP_CLUSTER: lambda: cluster == self._choose_cluster(world),
@@ -53,6 +55,11 @@ class Operator(NamedTuple):
             When.NOT_TESTED: lambda: False,
         }
         return answers[condition.when]()
+
+    def can_perform(self, step: ManualStep) -> bool:
+        """Return false for a step that only starts lost hosts."""
+        is_start = step.action in (Action.START, Action.START_APART)
+        return not is_start or not self.lost.issuperset(step.hosts)
 
     def perform(self, world: World, step: ManualStep) -> World:
         """Return the world after a manual step. An operator who is asked for a new machine has none."""
@@ -89,9 +96,13 @@ class Operator(NamedTuple):
             return world._replace(landing_up=True).reading(frozenset("AB"))
         return repair_store(world) if "store" in names else self._start(world, names)
 
-    def _can_bring_back(self, world: World, host: Host) -> bool:
+    def _may_return(self, world: World, host: Host) -> bool:
+        """Return whether a host can be brought back. A running member that its cluster cannot use is beyond help."""
         is_hidden = "controller" in world.cut and host.name in PRODUCTION
-        return host.name not in self.lost and (not host.up or host.starting or is_hidden)
+        if not host.up or host.starting or is_hidden:
+            return host.name not in self.lost
+        is_outside_production = bool(world.used()) and host.name not in world.clusters[world.used()].members
+        return world.answers(host.name) or is_outside_production
 
     def _choose_cluster(self, world: World) -> str:
         """Return the cluster to keep: one that has all writes, else the one that clients use, else the newest one."""

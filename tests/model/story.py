@@ -157,6 +157,8 @@ def run(world: World, command: Command) -> Outcome:
         goal = goal._replace(choice=parse_backup_choice(f"before:{world.time}", (), observe(world, command.store)))
     if goal.kind == "prepare" and goal.start_over:
         goal = goal._replace(prepared_after=observe(world, command.store).last_number)
+    if goal.kind == "move" and set(goal.hosts) != set(world.groups.home_nodes or world.groups.nodes) - goal.dead_nodes:
+        goal = goal._replace(move_to=":".join(goal.hosts))
     return _Run(world, goal, command, COMMANDS[command.name].accept | command.accept).outcome()
 
 

@@ -8,17 +8,13 @@
 from __future__ import annotations
 
 import itertools
-import re
 
 import pytest
-from model.answers import Tried, observation
+from model.follower import End, follow
+from model.manual import Operator
 from model.search import GROWN, OPEN, SAVED
 from model.story import Command, run, tell
 from model.world import BALANCER, PRODUCTION, REDIRECT_FAILS, STANDBY, World, beginning
-
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import build_site_overview
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import build_status_advice
 
 LOST = f"{SAVED}; power lost at A"
 AWAY = f"{LOST}; {OPEN}; {GROWN}"
@@ -42,39 +38,6 @@ RUNS = {
     "third stage": (f"{AWAY}; {FIRST_STAGE}; lead to a1,a2,a3", "move to a1,a2,a3", PRODUCTION),
     "first stage of a single node": (f"{LOST}; {OPEN}; power back at A", FIRST_STAGE, PRODUCTION),
 }
-MOST_COMMANDS = 5
-
-
-def told(world: World) -> str:
-    """Return all that ``cluster_status`` advises."""
-    hosts, reports, site = observation(world, "store", Tried())
-    log = EventLog(reports["ledger"]["store"].get("folded"))
-    overview = build_site_overview(site, hosts, reports, log=log, listed=PRODUCTION)
-    advice = build_status_advice(
-        {"hosts": [], "compared": [], "compared_briefly": []}, overview.as_result(), ["d1", "d2"], ["s1"]
-    )
-    return " ".join([*advice["told"], advice["urgent"]]).strip()
-
-
-def in_the_model(advice: str, members: tuple[str, ...]) -> list[str]:
-    """Return the runs that the only command in an advice stands for."""
-    (playbook,) = re.findall(r"kmsops\.fortanix_dsm\.(\w+)", advice)
-    confirmed = "".join(re.findall(r"dsm_confirm=(\S+)", advice))
-    if playbook == "fail_over":
-        return [f"open {confirmed} accepting IS_IT_OFF"]
-    if playbook == "expand_cluster":
-        return ["expand s1 with d1", "expand d2 with d1"]
-    if playbook == "abort_recovery":
-        return [f"abort {confirmed}"]
-    if playbook == "prepare_dr_node":
-        return [f"prepare {confirmed}"]
-    if playbook == "replace_node":
-        return ["replace {} by {}".format(*re.findall(r"_node=(\S+)", advice))]
-    assert playbook == "fail_back", advice
-    if members == STANDBY:
-        return ["move to d1,d2,s1"]  # The model has this move in one stage.
-    stage = "move to" if "dsm_accepted_by" in advice else "lead to" if "dsm_open_service" in advice else "join at"
-    return [f"{stage} a1,a2,a3" + (" accepting RETIRED_MEMBER" if "dsm_attested_by" in advice else "")]
 
 
 def with_token(world: World, text: str) -> Command:
@@ -84,17 +47,13 @@ def with_token(world: World, text: str) -> Command:
     return command._replace(accept=command.accept | tokens)
 
 
-def followed(world: World, members: tuple[str, ...]) -> World:
-    """Return the world after people have done what they are told, until at most the inventory is left."""
-    for _command in range(MOST_COMMANDS):
-        advice = told(world)
-        if not advice or advice.endswith("fortanix_dsm.discover"):
-            return world
-        for text in in_the_model(advice, members):
-            outcome = run(world, with_token(world, text))
-            assert (outcome.result, outcome.findings) == ("done", ()), (advice, outcome.refusals, outcome.why)
-            world = outcome.world
-    raise AssertionError(f"it never ends: {told(world)}")
+def followed(world: World) -> World:
+    """Return the world after the operator has followed the advice. Hosts that are down stay down."""
+    walk = follow(world, Operator(frozenset(name for name, host in world.hosts.items() if not host.up)))
+    moves = [str(move) for move in walk.moves]
+    assert walk.end in (End.PROTECTED, End.NEEDS_HARDWARE), (walk.findings, moves)
+    assert all(move.outcome.result == "done" for move in walk.moves), moves
+    return walk.world
 
 
 @pytest.mark.parametrize("trait", ["", BALANCER], ids=["DNS", "load balancer"])
@@ -107,7 +66,7 @@ def test_the_advice_leads_to_the_goal_after_each_step(name: str, trait: str) -> 
     for steps in itertools.count(1):
         outcome = run(before, with_token(before, killed)._replace(after=steps))
         assert outcome.result in ("cut", "done"), outcome.refusals
-        world = followed(outcome.world, members)
+        world = followed(outcome.world)
         assert world.clusters[world.used()].members == set(members), outcome.steps
         others = [host for host in world.hosts.values() if host.up and host.name not in members]
         assert [host.name for host in others if host.cluster or host.isolated] == [], outcome.steps

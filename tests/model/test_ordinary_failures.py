@@ -2,13 +2,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The cells of the table of ordinary failures that the model can show: no run does harm, and there is a way on.
 
-The model has no summaries. ``tests/playbooks/test_ordinary_failures.py`` reads those.
+The model follows the list of open work. ``tests/playbooks/test_ordinary_failures.py`` reads the printed summaries.
 """
 
 from __future__ import annotations
 
 import pytest
 from explore import cells
+from model.follower import follow
+from model.manual import Operator
 from model.search import GROWN, OPEN, SAVED, go_on
 from model.story import tell
 from model.world import REDIRECT_FAILS, beginning
@@ -54,3 +56,7 @@ def test_no_harm_is_done_and_there_is_a_way_on(cell: cells.Cell) -> None:
             pytest.skip("the model cannot let that happen then")
         world = told.world or world
     assert list(go_on(world)) == []
+    down = frozenset(name for name, host in world.hosts.items() if not host.up)
+    for lost in {frozenset[str](), down}:
+        walk = follow(world, Operator(lost))
+        assert walk.findings == (), (lost, [str(move) for move in walk.moves])

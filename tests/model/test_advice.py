@@ -1,0 +1,212 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Following the advice protects a site, and the follower notices advice that does not."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from unittest import mock
+
+import pytest
+import yaml
+from model import follower
+from model.follower import LOOP, NO_WAY, NOTHING_TO_DO, STILL_OPEN, UNANNOUNCED, End, Walk
+from model.playbooks import NEED_CURRENT_INVENTORY
+from model.safety import find_exposure
+from model.search import GROWN, OPEN, SAVED, Search, try_tell
+from model.world import BALANCER, NEXT, PRODUCTION, Groups, World, beginning
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import open_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
+    Action,
+    Blocker,
+    Kind,
+    ManualStep,
+    Way,
+    Work,
+)
+
+FAILED_OVER = f"{SAVED}; power lost at A; {OPEN}"
+UPGRADED = "prepare d1; production upgraded; upgrade d1"
+WITHOUT_A = "follow advice without a1,a2,a3"
+#: Replaces the ways of a work item, or drops the item by returning None
+Fault = Callable[[Work], "list[Way] | None"]
+
+
+def play(line: str) -> World:
+    world = beginning()
+    for text in filter(None, line.split("; ")):
+        told = try_tell(world, text)
+        assert told.world, text
+        assert not (told.outcome and told.outcome.findings), told.outcome.findings
+        world = told.world
+    return world
+
+
+def walk(line: str) -> Walk:
+    """Play a story whose last step follows the advice."""
+    story, _, last = line.rpartition("; ")
+    return follower.follow(play(story), follower.parse_step(last))
+
+
+def list_playbooks(walked: Walk) -> list[str]:
+    return [move.way.command.playbook for move in walked.moves if move.way.command]
+
+
+@contextmanager
+def broken_advice(kind: Kind, fault: Fault) -> Iterator[None]:
+    """Apply a fault to each work item of one kind."""
+    intact = open_work.list_open_work
+
+    def list_broken_work(*observed: object) -> Iterator[Work]:
+        for work in intact(*observed):
+            ways = fault(work) if work.kind is kind else work.ways
+            if ways is not None:
+                yield work._replace(ways=tuple(ways))
+
+    follower.forget()
+    try:
+        with mock.patch.object(open_work, "list_open_work", list_broken_work):
+            yield
+    finally:
+        follower.forget()
+
+
+# -- the advice -------------------------------------------------------------------------------------------------------
+
+
+def test_an_upgraded_dr_node_is_prepared_again_and_keeps_its_version() -> None:
+    walked = walk(f"{UPGRADED}; follow advice")
+    assert (walked.end, walked.findings) == (End.PROTECTED, ())
+    assert list_playbooks(walked) == ["prepare_dr_node"]
+    assert walked.world.hosts["d1"].release == NEXT
+
+
+def test_a_failover_behind_a_load_balancer_ends_and_the_cluster_grows() -> None:
+    walked = walk(f"{BALANCER}; prepare d1; power lost at A; fail_over d1; clients led to d1; {WITHOUT_A}")
+    assert (walked.end, walked.findings) == (End.NEEDS_HARDWARE, ())
+    assert list_playbooks(walked)[:2] == ["fail_over", "expand_cluster"]
+
+
+def test_no_command_is_offered_for_a_dead_member_of_the_restored_cluster() -> None:
+    story = f"prepare d1; power lost at A; {OPEN}; expand s1 with d1; expand d2 with d1; d1 dies"
+    walked = walk(f"{story}; follow advice without a1,a2,a3,d1")
+    assert (walked.end, walked.findings) == (End.NEEDS_HARDWARE, ())
+    assert walked.world.serving() in ("d2", "s1")
+
+
+def test_the_advice_leads_from_a_lost_region_back_to_a_protected_home_site() -> None:
+    walked = walk(f"{SAVED}; power lost at A; {WITHOUT_A}; follow advice and fail back")
+    assert (walked.end, walked.findings) == (End.PROTECTED, ())
+    assert walked.world.clusters[walked.world.used()].members == set(PRODUCTION)
+    assert walked.world.clusters[walked.world.used()].data == {1}
+    assert (walked.world.groups.nodes, walked.world.groups.home_nodes) == (PRODUCTION, ())
+
+
+def test_a_site_that_was_never_prepared_has_nothing_to_restore() -> None:
+    assert walk(f"write; A burns; {WITHOUT_A}").end is End.NOTHING_TO_RESTORE
+
+
+# -- the follower -----------------------------------------------------------------------------------------------------
+
+
+def without_manual_steps(work: Work) -> list[Way]:
+    return [way._replace(first=()) for way in work.ways]
+
+
+def with_useless_command(_work: Work) -> list[Way]:
+    return [Way(command=AnsibleCommand("ship_backups", {}))]
+
+
+def preparing_a_spare_node(_work: Work) -> list[Way]:
+    return [Way(command=AnsibleCommand("prepare_dr_node", {"dsm_confirm": "s1"}))]
+
+
+def blocked(work: Work) -> list[Way]:
+    return [way._replace(blocked=(Blocker("VERSION", ""),)) for way in work.ways]
+
+
+def powering_off_production(_work: Work) -> list[Way]:
+    return [Way(first=(ManualStep(Action.POWER_OFF, PRODUCTION),))]
+
+
+@pytest.mark.parametrize(
+    ("rule", "story", "kind", "fault"),
+    [
+        (LOOP, "prepare d1; a3 dies", Kind.MEMBER_DOWN, without_manual_steps),
+        (UNANNOUNCED, "production upgraded", Kind.NO_DR_NODE, without_manual_steps),
+        (UNANNOUNCED, "backup of a1; ship", Kind.NO_DR_NODE, preparing_a_spare_node),
+        (STILL_OPEN, "backup of a1; ship", Kind.NO_DR_NODE, with_useless_command),
+        (NOTHING_TO_DO, "backup of a1; ship", Kind.NO_DR_NODE, lambda _work: None),
+        (NOTHING_TO_DO, "prepare d1; a3 dies", Kind.MEMBER_DOWN, lambda _work: None),
+        (NO_WAY, "backup of a1; ship", Kind.NO_DR_NODE, blocked),
+        ("serving", "backup of a1; ship", Kind.NO_DR_NODE, powering_off_production),
+    ],
+)
+def test_broken_advice_is_noticed(rule: str, story: str, kind: Kind, fault: Fault) -> None:
+    assert walk(f"{story}; follow advice").end is End.PROTECTED
+    with broken_advice(kind, fault):
+        walked = walk(f"{story}; follow advice")
+    assert [finding.rule for finding in walked.findings] == [rule]
+
+
+def test_the_search_reports_broken_advice_with_a_line_that_replays_it() -> None:
+    with broken_advice(Kind.NO_DR_NODE, lambda _work: None):
+        search = Search(seed=1)
+        search.follow_advice(10)
+        report = next(text for text in search.report(0) if text.startswith(NOTHING_TO_DO))
+        replayed = walk(report.split('--replay "')[1].rstrip('"'))
+    assert report.startswith(str(replayed.findings[0]))
+
+
+def test_the_operator_ships_a_waiting_backup_rather_than_giving_up_its_writes() -> None:
+    walked = walk(f"prepare d1; write; backup of a1; {WITHOUT_A}")
+    assert walked.world.clusters[walked.world.used()].data == {1}
+
+
+def test_the_operator_does_not_override_a_refusal_that_protects_the_only_copy_of_a_write() -> None:
+    def wiping_a1(_work: Work) -> list[Way]:
+        steps = (ManualStep(Action.START, ("a1",)), ManualStep(Action.ADD_TO_GROUP, ("a1",), "dsm_dr_nodes"))
+        command = AnsibleCommand("prepare_dr_node", {"dsm_confirm": "a1", "dsm_attested_by": "Ada"})
+        return [Way(first=steps, command=command)]
+
+    story = f"{SAVED}; write; power lost at A; {OPEN}; expand s1 with d1; expand d2 with d1"
+    with broken_advice(Kind.NO_DR_NODE, wiping_a1):
+        assert walk(f"{story}; follow advice without a3").end is End.KEEPS_DATA
+        # Without the other two members, that write can no longer be recovered.
+        assert walk(f"{story}; follow advice without a2,a3").end is End.PROTECTED
+
+
+def test_the_model_knows_which_playbooks_refuse_an_outdated_inventory() -> None:
+    playbooks = Path(__file__).resolve().parents[2] / "playbooks"
+    for name in (*NEED_CURRENT_INVENTORY, "abort_recovery", "expand_cluster", "fail_over", "ship_backups"):
+        first_play = yaml.safe_load((playbooks / f"{name}.yml").read_text())[0]
+        assert (first_play["vars"]["dsm_if_outdated"] == "refuse") == (name in NEED_CURRENT_INVENTORY), name
+
+
+def test_discover_moves_the_former_production_to_the_home_group() -> None:
+    walked = walk(f"{FAILED_OVER}; {WITHOUT_A}")
+    assert Groups(*map(tuple, map(sorted, walked.world.groups))) == Groups(("d1", "d2", "s1"), (), (), PRODUCTION)
+
+
+@pytest.mark.parametrize(
+    ("story", "exposure"),
+    [
+        ("prepare d1", ""),
+        ("this DSM deletes the copy of who leaves; prepare d1; backup of a1; ship", ""),
+        ("prepare d1; power lost at A", "clients are not served"),
+        (f"{FAILED_OVER}; {GROWN}", "a second cluster with production's keys can take writes"),
+        ("prepare d1; power lost at A; fail_over d1; clients led to d1", "production makes no backups"),
+        ("prepare d1; store full", "new backups cannot reach the store"),
+        ("", "the store has no backup of production"),
+        ("prepare d1; a3 dies", "production has too few running members"),
+        ("prepare d1; d1 dies", "no DR node can restore production"),
+        ("prepare d1; key rotated", "no DR node can restore production"),
+        ("prepare d1; production upgraded", "no DR node can restore production"),
+    ],
+)
+def test_protection_is_judged_from_the_truth(story: str, exposure: str) -> None:
+    assert find_exposure(play(story)) == exposure
