@@ -31,13 +31,13 @@ def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Reason]:
     for variable, name in (("dsm_accepted_by", people.accepted_by), ("dsm_attested_by", people.attested_by)):
         if is_name_placeholder(name):
             remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {format_extra_var(variable, YOUR_NAME)}"
-            found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is no person", remedy))
+            found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is a placeholder", remedy))
     fence: object = people.fence_attested
     if not isinstance(fence, t.Mapping):
-        found.append(Reason("VARIABLE_TYPE", "dsm_fence_attested must be a dictionary", "give it by and reason"))
+        found.append(Reason("VARIABLE_TYPE", "dsm_fence_attested must be a dictionary", "set its keys by and reason"))
     elif is_name_placeholder(fenced_by := str(fence.get("by") or "")):
-        why = f"dsm_fence_attested.by is {fenced_by}, which is no person"
-        found.append(Reason("NAME_IS_PLACEHOLDER", why, "write the name of the person who has stopped production"))
+        why = f"dsm_fence_attested.by is {fenced_by}, which is a placeholder"
+        found.append(Reason("NAME_IS_PLACEHOLDER", why, "enter the name of the person who stopped production"))
     return found
 
 

@@ -161,7 +161,7 @@ class Step(t.NamedTuple):
         readable = {
             "backup": (backup and backup.name) or self.backup or 0,
             "nodes": ", ".join(sorted(self.nodes)),
-            "former": f"the recovery on {self.source}" if self.source else "the former production",
+            "former": f"the restored cluster on {self.source}" if self.source else "the former production cluster",
         }
         return self.kind.summary.format(**{**self._asdict(), **readable})
 

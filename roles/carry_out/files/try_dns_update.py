@@ -92,7 +92,7 @@ def change_and_restore(name: Name, kind: str, records: dns.rrset.RRset) -> bool:
         try:
             name.set_ttl(records, records.ttl)
         except Failed as error:
-            raise Failed(f"{error}, and the TTL stays {changed} in place of {records.ttl}") from None
+            raise Failed(f"{error}, and the TTL was left at {changed} instead of {records.ttl}") from None
     return seen is not None and seen.ttl == changed
 
 

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The entry for the play in which all hosts are asked at once.
+# Entry point for the play that queries all hosts in parallel.
 - name: Read the settings
   ansible.builtin.import_tasks: settings.yml
 
-- name: Ask the API endpoints
+- name: Query the API endpoints
   ansible.builtin.import_tasks: observe/ask_api.yml
   when: inventory_hostname == __dsm_api_host
 

@@ -1,20 +1,20 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Observes, plans, and carries out the first step of the plan, until nothing is missing. The goal status only observes and plans.
+# Repeatedly observes the site, makes a plan and runs its first step, until the goal is reached. The status goal only observes and plans.
 #
-#   observe/   asks the nodes, the API and the store
-#   probe/     tries what a later step needs
+#   observe/   queries the nodes, the API and the store
+#   probe/     checks the prerequisites for later steps
 #   steps/     one file for each kind of step
-#   isolate/   the ways to isolate a node
-#   redirect/  the ways to redirect clients
+#   isolate/   methods of isolating a node
+#   redirect/  methods of redirecting clients
 #   record/    the event log, reports, and notes on hosts
 #
-# An include names its file from this folder, and an import from the folder of its own file: Ansible finds them there
-# without a search through all parents. Files for tasks_from lie in this folder, because ansible-core 2.16.3 drops
+# Include paths are relative to this folder, and import paths to the importing file, so that Ansible finds them
+# without searching every parent. Files for tasks_from must be in this folder, because ansible-core 2.16.3 drops
 # the folder from that option.
 
-# Read once, and here, because a delegated task sees the connection variables of its delegate.
+# Read once at the start, because a delegated task sees the connection variables of its delegate.
 - name: Read the role options
   ansible.builtin.set_fact:
     __carry_out_options: >-
@@ -29,7 +29,7 @@
 - name: Read the settings
   ansible.builtin.import_tasks: settings.yml
 
-- name: List the backups in the other store, which may have newer ones
+- name: Check the other store for newer backups
   kmsops.fortanix_dsm.backup_info:
     store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(__carry_out_other_store) }}"
     cluster_id: "{{ __carry_out_cluster_id | default(omit, true) }}"
@@ -45,8 +45,8 @@
   vars:
     ansible_ssh_timeout: 5
 
-# Results of nodes from the last minute count, unless a cluster was changed since.
-- name: Ask all hosts that this may be about, and plan the steps to the goal
+# Node results from the last minute are reused, unless a cluster has changed since.
+- name: Query the relevant hosts and plan the steps
   ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
   loop: [observe/ask_hosts, observe/ask_api, observe/ask_store, plan]
   loop_control:
@@ -54,12 +54,12 @@
   vars:
     __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", spoken_for: {}, reuse: 60}
 
-- name: Try what later steps need, and plan again
+- name: Check the prerequisites for later steps and update the plan
   ansible.builtin.include_tasks: run_probes.yml
   when: carry_out_plan.tries | length > 0
 
-# A rehearsal that may not begin is recorded with all reasons.
-- name: Begin the record of the rehearsal
+# A refused rehearsal is also recorded, with all the reasons.
+- name: Start the rehearsal record
   ansible.builtin.include_tasks: record/begin_or_end_report.yml
   when:
     - __carry_out_cleans_up
@@ -71,29 +71,29 @@
        'dsm_node_name' | kmsops.fortanix_dsm._setting | default(inventory_hostname, true)]
     - __carry_out_checks | selectattr('refuse') | list | length == 0
 
-# Also in a run that is refused: a command that leaves them out is asked the same question.
-- name: Note on the host which times and which target for data loss this command has
+# Recorded even if the run is refused, so that omitting these values from a later command does not skip the check.
+- name: Record this command's timestamps and RPO target on the host
   kmsops.fortanix_dsm.node_notes:
     notes:
       limits.json: "{{ carry_out_plan.around.limits }}"
   when:
     - carry_out_plan.around.limits | length > 0
     - not ansible_check_mode
-  # It is a record of the run, and no recovery waits for one.
+  # This is only a record of the run and must never delay a recovery.
   changed_when: false
   failed_when: false
 
-# The summary takes what it needs from the plan itself.
+# The summary reads its data directly from the plan.
 - name: Show the steps
   kmsops.fortanix_dsm.show:
     details: "{{ carry_out_plan.lines }}"
   no_log: false
-  # In check mode no step runs, so this task stands for them in the recap.
+  # No steps run in check mode, so this task represents them in the recap.
   changed_when: ansible_check_mode and carry_out_plan.steps | length > 0 and carry_out_plan.refusals | length == 0
   when:
     - carry_out_goal.goal != 'status'
     - carry_out_plan.steps | length > 0 or carry_out_plan.answer | length == 0
-    # The preflight checks say why a plan is refused. The steps of a move are worth reading all the same.
+    # The preflight checks explain why a plan is refused. The steps of a move are still useful in that case.
     - carry_out_plan.refusals | length == 0 or carry_out_goal.goal == 'move'
 
 - name: Run the preflight checks
@@ -126,12 +126,12 @@
       loop: "{{ carry_out_plan.around.expired }}"
       loop_control:
         loop_var: __carry_out_expired_copy
-      # No recovery waits for that.
+      # This clean-up must never delay a recovery.
       failed_when: false
       ignore_unreachable: true
       any_errors_fatal: false
 
-    - name: Remove the SSH key of the store that a killed run has left
+    - name: Remove the store's SSH key left by an interrupted run
       ansible.builtin.lineinfile:
         path: "{{ __carry_out_left_key.path }}"
         regexp: "{{ __carry_out_push_key_pattern }}"
@@ -146,7 +146,7 @@
       ignore_unreachable: true
       any_errors_fatal: false
 
-    # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
+    # A condition on the block would apply to every task in it, and would skip the refusal of a later plan that has no steps.
     - name: Carry out the first step
       ansible.builtin.include_tasks: next_round.yml
       when: carry_out_plan.steps | length > 0
@@ -159,24 +159,24 @@
       vars:
         carry_out_problem: "{{ __carry_out_failure }}"
 
-    - name: Record the time of a run that has failed after the check of the keys
+    - name: Record the duration of a run that failed after the key check
       ansible.builtin.include_tasks: record/record_run_time.yml
       when: carry_out_goal.goal == 'open'
 
     # A rehearsal cleans up first.
-    - name: Find out what the failure has left
+    - name: Check the site's state after the failure
       ansible.builtin.include_tasks: observe/outlook.yml
       when: not __carry_out_cleans_up or carry_out_goal.ended | default(false)
       vars:
         __carry_out_has_changed: true
 
-    - name: Fail with the error of the step
+    - name: Report the step's error
       ansible.builtin.fail:
         msg: "{{ __carry_out_failure }}"
       no_log: false
       when: __dsm_awaits_approval is not defined
   always:
-    - name: Write the page of a recovery that has no record of served clients
+    - name: Write the report for a recovery that is not yet recorded as serving clients
       ansible.builtin.include_tasks: record/write_report_page.yml
       when:
         - carry_out_goal.goal == 'open'

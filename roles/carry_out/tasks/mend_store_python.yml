@@ -14,7 +14,7 @@
       {{ 'dsm_store_wheelhouse' | kmsops.fortanix_dsm._setting(__carry_out_store)
          | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
     backup_store_sources: "{{ __carry_out_sources }}"
-    # The next shipment adds what they need.
+    # The next shipping run installs what the timers need.
     backup_store_timers: []
 
 - name: Copy the backup with the new environment

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Plans with all that the hosts have reported in this run. The action of the module has kept that.
+# Plans from everything that the hosts have reported in this run, which the module's action plugin has cached.
 - name: Plan the steps to the goal
   kmsops.fortanix_dsm.plan:
     goal: "{{ carry_out_goal.goal }}"

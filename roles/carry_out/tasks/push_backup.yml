@@ -21,5 +21,5 @@
   register: __carry_out_copied
   failed_when:
     - __carry_out_copied is failed
-    # A module that has not started has no code.
+    # A module that failed to start returns no error code.
     - __carry_out_copied.error_code | default('NO_PARAMIKO') not in __carry_out_handled_codes

@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Runs the task file of __carry_out_site_step, which reads dsm_step.
-- name: Note when the tasks of the site begin
+# Runs the task file specified in __carry_out_site_step. The file reads dsm_step.
+- name: Save the start time of the site's tasks
   ansible.builtin.set_fact:
     __carry_out_tasks_began: "{{ now().timestamp() }}"
 
-- name: Run the tasks of the site
+- name: Run the site's tasks
   block:
     # If the file imports another one, Ansible evaluates this path again, without the variables of any host.
     # Without the loop, it would also evaluate become only once, and not for the host of each task.
@@ -22,9 +22,9 @@
       loop_control:
         loop_var: __carry_out_task_file
 
-    - name: Run the handlers that the tasks have notified
+    - name: Run the notified handlers
       ansible.builtin.meta: flush_handlers
   always:
-    - name: Add the time of the site's tasks
+    - name: Add up the time spent in site tasks
       ansible.builtin.set_fact:
         __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + now().timestamp() - __carry_out_tasks_began | float }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The option, else the variable, else the default. Saved, because Ansible would evaluate them again for each task.
+# Each setting comes from the role option, the variable or the default, in that order. Saved to avoid evaluating them for every task.
 - name: Read the settings
   ansible.builtin.set_fact:
     __carry_out_api_ca: >-
@@ -14,13 +14,13 @@
     __carry_out_config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
     __carry_out_service_address: "{{ 'dsm_service_address' | kmsops.fortanix_dsm._setting | trim }}"
     __carry_out_service_name: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | trim }}"
-    # Any node of the inventory may belong to a production that still runs.
+    # Any node in the inventory may belong to a production cluster that is still running.
     __carry_out_nodes: "{{ (__carry_out_known + carry_out_hosts) | unique }}"
     __carry_out_sources: >-
       {{ carry_out_sources | kmsops.fortanix_dsm._merge_sources(
            __carry_out_recovery_sources, 'dsm_former_sources' | kmsops.fortanix_dsm._setting, carry_out_store,
            is_outdated=hostvars.localhost.__dsm_production.outdated | default(false) | kmsops.fortanix_dsm._from_host) }}
-    # The inventory may have the variables of the store for the store alone.
+    # The inventory may define the store's variables for that host only.
     __carry_out_store: "{{ carry_out_store }}"
     # Ansible refuses an empty delegate_to even in a task that is skipped because there is no store.
     __carry_out_store_host: "{{ carry_out_store | default(inventory_hostname, true) }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Show what the plan did not say before
+- name: Show changes to the plan
   kmsops.fortanix_dsm.show:
     details: "{{ carry_out_plan.news }}"
   no_log: false

@@ -87,7 +87,9 @@ def plan_next_round(
 ) -> TaskRound:
     """Return what comes next: tries, else a refusal, else the first step, else the chores that are left."""
     if tries := [f"probe/try_{name}" for name in next_observation.list_due_probes(run, planned)]:
-        return TaskRound(title="Try what later steps need", files=[*tries, "plan"], then=_NOTHING, after=after.tries)
+        return TaskRound(
+            title=("Check the prerequisites for later steps"), files=[*tries, "plan"], then=_NOTHING, after=after.tries
+        )
     first = _list_chore_files(chores) if run.goal.done else _list_record_files(run, planned)
     if chores.clients_have_come:
         first = ["record/record_clients_served", *first]

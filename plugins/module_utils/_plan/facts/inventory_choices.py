@@ -94,7 +94,7 @@ def _describe_for_failover(choice: InventoryChoice, requested_backup: str) -> st
     if choice.variable in (START_OVER, OPEN_SERVICE, FENCE_STATEMENT):
         return f"{choice.setting}, so {choice.effect}"
     if choice.variable == DISASTER_TIME:
-        return f"{choice.setting}, so {choice.effect}. The data loss check does not allow older data because of it"
+        return f"{choice.setting}, so {choice.effect}. This setting does not relax the data loss check"
     if find_backup_request([choice], requested_backup):
         return f"the backup was chosen by the inventory, not by this command: {choice.name} is {choice.value}"
     return f"{choice.setting}, which this run ignores"

@@ -17,7 +17,7 @@ from ..._lifecycle.survey.config_outline import Outline
 
 _SETTING = format_appliance_keys("recovery_address")
 _BY_HAND = (
-    f"make the file by hand, and name it in {format_appliance_keys('recovery_config_path')} "
+    f"create the file manually, and set {format_appliance_keys('recovery_config_path')} to its path "
     "(docs/reference/appliance.md)"
 )
 
@@ -43,27 +43,27 @@ class NodeConfigs(t.NamedTuple):
         """
         new = strip_prefix_length(self.address)
         found = self.list_virtual_addresses(source)
-        choose = f"set {_SETTING} to a free address at the site of this host"
+        choose = f"set {_SETTING} to an unused address at this host's site"
         if new in self.virtual:
             return Reason(CODE, f"{_SETTING} is {new}, which production uses", choose)
         if self.address_owner:
-            return Reason(CODE, f"{_SETTING} is {new}, which is an address of {self.address_owner}", choose)
+            return Reason(CODE, f"{_SETTING} is {new}, which belongs to {self.address_owner}", choose)
         if not found:
             why = (
-                f"the virtual address that {_SETTING} is to replace cannot be found: {name} has neither the service "
-                "address nor one that only a member holds"
+                f"cannot find the virtual address that {_SETTING} should replace: {name} contains neither the service "
+                "address nor an address held only by a member"
             )
             remedy = (
-                f"check dsm_service_address, and that all members respond. If the file has no virtual address, remove "
-                f"{_SETTING}. Otherwise {_BY_HAND}"
+                "check dsm_service_address, and check that all members are responding. If the file has no virtual "
+                f"address, remove {_SETTING}. Otherwise, {_BY_HAND}"
             )
             return Reason(CODE, why, remedy)
         if len(found) > 1:
-            why = f"{name} has the virtual addresses {' and '.join(found)}, and {_SETTING} can replace only one"
+            why = f"{name} contains the virtual addresses {' and '.join(found)}, but {_SETTING} can replace only one"
             return Reason(CODE, why, _BY_HAND)
         if (":" in new) != (":" in found[0]):
-            why = f"{_SETTING} is {new}, and cannot replace {found[0]} in {name}: one is IPv4 and the other IPv6"
-            return Reason(CODE, why, f"set {_SETTING} to an address of the same kind, or {_BY_HAND}")
+            why = f"{_SETTING} is {new}, which cannot replace {found[0]} in {name}: one is IPv4 and the other IPv6"
+            return Reason(CODE, why, f"set {_SETTING} to an address of the same IP version, or {_BY_HAND}")
         return None
 
     def find_address_to_replace(self, source: Outline) -> str:

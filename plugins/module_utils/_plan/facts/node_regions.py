@@ -40,9 +40,9 @@ def check_redirection_home(host: str, steps: t.Mapping[str, t.Any]) -> list[Reas
     return [
         Reason(
             "REDIRECTS_AWAY",
-            f"it is at home, {HOME_STEPS} is not set, and {AWAY_STEPS} is the same for both sites, so that it "
-            "would send clients to the DR site",
-            f"set {HOME_STEPS} to the commands that redirect clients to the nodes at home",
+            f"it is at the home site, but {HOME_STEPS} is not set. {AWAY_STEPS} is the same for both sites and would "
+            "send clients to the DR site",
+            f"set {HOME_STEPS} to the commands that redirect clients to the home nodes",
             hard=False,
         )
     ]

@@ -30,7 +30,10 @@ def check_members_agree(site: Site) -> Reason | None:
     first = next(iter(outlines), "")
     for other, outline in outlines.items():
         if sections := config_outline.list_differing_sections(outlines[first], outline, operator.eq):
-            why = f"{first} and {other} differ in {', '.join(sections)} of config.yaml, so either may be outdated"
+            why = (
+                f"config.yaml differs between {first} and {other} in {', '.join(sections)}, so either file may be "
+                "outdated"
+            )
             remedy = "copy the current file over the others, or delete the outdated ones"
             return Reason("CONFIG_DIFFERS", why, remedy, hard=False)
     return None
@@ -39,7 +42,7 @@ def check_members_agree(site: Site) -> Reason | None:
 def check_config_derivation(host: str, source: str, site: Site) -> Reason | None:
     """Return why the file of a host cannot be derived from the ``config.yaml`` of a source."""
     node = site.nodes[source]
-    return site.nodes[host].configs.objection(node.configs.of_node, f"{node.inventory.config_path} of {source}")
+    return site.nodes[host].configs.objection(node.configs.of_node, f"{node.inventory.config_path} on {source}")
 
 
 def is_config_outdated(host: str, source: str, site: Site) -> bool:
@@ -56,9 +59,11 @@ def check_recovery_config(host: str, site: Site) -> Reason | None:
         return None
     source = members[0]
     if configs.address and (against := check_config_derivation(host, source, site)):
-        return Reason(against.code, f"the config.yaml for {host} cannot be made: {against.message}", against.remedy)
+        return Reason(against.code, f"cannot generate the config.yaml for {host}: {against.message}", against.remedy)
     if configs.address and not configs.of_recovery:
-        return Reason("CONFIG_MISSING", f"{host} has no config.yaml for a recovery yet", format_prepare_command(host))
+        return Reason(
+            "CONFIG_MISSING", f"{host} does not have a recovery config.yaml yet", format_prepare_command(host)
+        )
     if not configs.of_recovery:
         # A failover is refused for that.
         return None
@@ -72,11 +77,11 @@ def _check_config_is_current(host: str, source: str, site: Site) -> Reason | Non
     if configs.lacks_address:
         return Reason("CONFIG_DIFFERS", _describe_missing_address(host, site), format_prepare_command(host))
     sections = ", ".join(configs.differences(site.nodes[source].configs.of_node))
-    why = f"the config.yaml for a recovery on {host} is not production's present one: they differ in {sections}"
+    why = f"the recovery config.yaml on {host} differs from production's current file in {sections}"
     by_hand = (
-        f"Update {configs.recovery_path} there. Or let runs make that file: "
-        f"set {format_appliance_keys('recovery_address')}, and "
-        f"remove {format_appliance_keys('recovery_config_path')}. If the difference is meant, say so in dsm_attested"
+        f"Update {configs.recovery_path} on that host. To have the file generated instead, set "
+        f"{format_appliance_keys('recovery_address')} and remove {format_appliance_keys('recovery_config_path')}. If "
+        "the difference is intentional, declare it in dsm_attested"
     )
     return Reason("CONFIG_DIFFERS", why, format_prepare_command(host) if configs.address else by_hand)
 
@@ -87,13 +92,13 @@ def list_config_notes(host: str, site: Site) -> list[str]:
     if not configs.of_recovery or not configs.lacks_address:
         return []
     return [
-        f"The run goes on although {_describe_missing_address(host, site)}. To make that file again, delete it first."
+        f"The run will continue although {_describe_missing_address(host, site)}. Delete the file to regenerate it."
     ]
 
 
 def _describe_missing_address(host: str, site: Site) -> str:
     configs = site.nodes[host].configs
     return (
-        f"{configs.recovery_path} on {host} lacks {configs.address}, "
-        f"the value of {format_appliance_keys('recovery_address')}"
+        f"{configs.recovery_path} on {host} does not contain {configs.address}, the value of "
+        f"{format_appliance_keys('recovery_address')}"
     )

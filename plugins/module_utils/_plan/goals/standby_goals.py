@@ -82,19 +82,19 @@ def explain_needed_preparation(goal: Goal, site: Site) -> str:
     production = site.production_cluster()
     backup = find_golden_backup(site.backups, node, site.production().cluster)
     if not backup and find_golden_only_evidence(site, node):
-        return f"a backup from after the last visit of {goal.host} has not decrypted there"
+        return f"{goal.host} failed to decrypt a backup taken after it last joined production"
     if not backup:
-        return f"no good backup is from a time when {goal.host} was a member with its present machine and release"
+        return f"no usable backup was taken while {goal.host} was a member with its current hardware and DSM version"
     if backup.number <= goal.prepared_after:
         return "it was requested"
     if backup.is_old and not goal.prepared_after and find_golden_only_evidence(site, node):
-        return f"{goal.host} decrypts no backup from after its last visit, which is too long ago"
+        return f"{goal.host} last joined production too long ago and cannot decrypt later backups"
     if not production:
         return ""
     if production.has_quorum and versions.releases_differ(backup.release or node.release, production.release):
-        return f"production was upgraded to DSM {production.release} since the last visit"
+        return f"production has been upgraded to DSM {production.release} since the node last joined"
     if backup.key_rotations < production.key_rotations:
-        return "the master key was rotated since the last visit"
+        return "the master key has been rotated since the node last joined"
     return ""
 
 

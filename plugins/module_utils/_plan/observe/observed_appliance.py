@@ -45,14 +45,14 @@ def check_creation_config(
         return ()
     if config["is_own"] and not config["readable"]:
         remedy = (
-            f"put the config.yaml of the recovery there, or correct {format_appliance_keys('recovery_config_path')}"
+            f"put the recovery config.yaml at that path, or correct {format_appliance_keys('recovery_config_path')}"
         )
         if read_recovery_address(reports[host.name]):
             remedy = (
-                f"put production's config.yaml at {host.config_path} there, from which the run makes it. "
-                f"While production runs: {format_prepare_command(host.name)}"
+                f"copy production's config.yaml to {host.config_path} on that host, so that the run can generate the "
+                f"file. If production is running: {format_prepare_command(host.name)}"
             )
-        return (Reason("CONFIG_MISSING", f"there is no {config['path']}", remedy),)
+        return (Reason("CONFIG_MISSING", f"{config['path']} does not exist", remedy),)
     # A host without a file gets a copy from another one.
     copied = (report.get("create_config") or {} for report in reports.values())
     source = config if config["readable"] else next((other for other in copied if other.get("readable")), config)

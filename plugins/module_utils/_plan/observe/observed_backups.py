@@ -148,7 +148,7 @@ def _read_unshipped_delivery(entry: Result) -> Backup:
         cluster=str(entry["fingerprint"]),
         size=int(entry["bytes"]),
         taken=backup_time.read_result_time(entry),
-        suspect="it was seen at its source, and could not be shipped",
+        suspect="it was seen at its source but could not be shipped",
         can_be_fetched=bool(entry["can_be_fetched"]),
     )
 

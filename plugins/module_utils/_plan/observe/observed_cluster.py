@@ -388,11 +388,11 @@ def _judge_state_without_quorum(
     if certificate_problem:
         return UNKNOWN, f"its API certificate is not trusted: {certificate_problem}"
     if not expected:
-        return UNKNOWN, "its control plane does not respond"
+        return UNKNOWN, "its control plane is not responding"
     present = len(responding & expected)
     if is_majority(present, len(expected)):
-        return STARTING, "its hosts respond, and DSM reports no quorum there"
-    return NO_MAJORITY, f"only {present} of its {len(expected)} members respond"
+        return STARTING, "its hosts are responding, but DSM reports no quorum"
+    return NO_MAJORITY, f"only {present} of its {len(expected)} members are responding"
 
 
 def _has_marker(report: NodeReport, cluster: str) -> bool:

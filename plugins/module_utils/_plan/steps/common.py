@@ -13,9 +13,9 @@ from ..plan_types import Refusal, Step
 from ..site import Backup, Cluster, Node, ProductionGeneration, Site
 
 #: What people check if a step has had no effect
-CHECK_DISK = "check that /var/lib/kmsops on {subject} can be written"
-CHECK_STORE = "check the disk and the event log of the store"
-CHECK_DELIVERY = "check that DSM delivers its backups to the place from which the store pulls them"
+CHECK_DISK = "check that /var/lib/kmsops on {subject} is writable"
+CHECK_STORE = "check the backup store's disk and event log"
+CHECK_DELIVERY = "check that DSM is delivering its backups to the location that the store pulls from"
 
 
 def build_no_progress_refusal(expected: str, but: str, remedy: str) -> t.Callable[[Step, Site], Refusal]:

@@ -22,13 +22,11 @@ def _predict_isolation(step: Step, site: Site) -> Site:
 
 def _refuse_failed_isolation(step: Step, site: Site) -> Refusal:
     if site.nodes[step.host].firewall:
-        remedy = "see what removes them: journalctl -u kmsops-isolation on {subject}"
-        return build_no_progress_refusal("the firewall of {subject} should have our rules", "it has not", remedy)(
-            step, site
-        )
-    return build_no_progress_refusal("{subject} should have a note that it is isolated", "it has none", CHECK_DISK)(
-        step, site
-    )
+        remedy = "find out what is removing the rules: journalctl -u kmsops-isolation on {subject}"
+        return build_no_progress_refusal(
+            "the firewall on {subject} should have the isolation rules", "they are missing", remedy
+        )(step, site)
+    return build_no_progress_refusal("{subject} should be marked as isolated", "it is not", CHECK_DISK)(step, site)
 
 
 ISOLATE = StepKind(
@@ -53,7 +51,7 @@ def _predict_lifted_isolation(step: Step, site: Site) -> Site:
 
 LIFT_ISOLATION = StepKind(
     name="lift_isolation",
-    summary="lift the isolation of {host}",
+    summary="remove network isolation from {host}",
     rules=(
         host_rules.commands_are_for_the_host,
         service_rules.service_name_is_free_while_isolated,
@@ -64,7 +62,7 @@ LIFT_ISOLATION = StepKind(
     effect=_predict_lifted_isolation,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "{subject} should no longer have a note that it is isolated", but="it has one", remedy=CHECK_DISK
+        "{subject} should no longer be marked as isolated", but="it still is", remedy=CHECK_DISK
     ),
 )
 
@@ -85,7 +83,7 @@ COPY_CONFIG = StepKind(
     effect=_predict_config_copy,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "{subject} should have a config.yaml", but="it has none", remedy="check dsm_config_path for {subject}"
+        "{subject} should have a config.yaml", but="the file is missing", remedy="check dsm_config_path for {subject}"
     ),
 )
 
@@ -100,7 +98,7 @@ def _predict_derived_config(step: Step, site: Site) -> Site:
 
 DERIVE_CONFIG = StepKind(
     name="derive_config",
-    summary="make the config.yaml for a recovery on {host} from that of {source}",
+    summary="generate the recovery config.yaml on {host} from the file on {source}",
     rules=(setup_rules.address_can_be_replaced, setup_rules.members_agree_on_the_config),
     needs=(),
     observe_before=ObservationScope.NOTHING,
@@ -108,21 +106,23 @@ DERIVE_CONFIG = StepKind(
     changes_backups=False,
     no_progress=build_no_progress_refusal(
         "{subject} should have production's config.yaml with dsm_appliance.recovery_address",
-        but="it has another file, or none",
-        remedy="check that nobody is editing production's file, and that the disk of {subject} has room",
+        but="the file is different or missing",
+        remedy="check that production's config.yaml is not being edited, and that {subject} has free disk space",
     ),
 )
 
 INSPECT = StepKind(
     name="inspect",
-    summary="look at {host}",
+    summary="inspect {host}",
     rules=(),
     needs=(),
     observe_before=ObservationScope.NOTHING,
     effect=leaves_no_trace,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "{subject} should have been looked at", but="the run has no note of that", remedy="run test_dr_node again"
+        "{subject} should have been inspected",
+        but=("the run has no record of the inspection"),
+        remedy="rerun test_dr_node",
     ),
 )
 
@@ -160,6 +160,6 @@ RESET = StepKind(
     no_progress=build_no_progress_refusal(
         "{subject} should be empty",
         but="it still has a cluster",
-        remedy="check which files are left in dsm_appliance.state_paths and dsm_appliance.database_path there",
+        remedy="check which files remain in dsm_appliance.state_paths and dsm_appliance.database_path on that host",
     ),
 )

@@ -11,7 +11,7 @@ from ..rules import host_rules, join_rules, leave_rules, service_rules, setup_ru
 from ..site import Site
 from .common import CHECK_STORE, build_no_progress_refusal, leaves_no_trace, update_site_cluster, update_site_node
 
-_CHECK_MEMBERS = "compare kubectl get nodes with nodetool status on a member"
+_CHECK_MEMBERS = "on a member, compare the output of kubectl get nodes and nodetool status"
 _CHECK_COPIES = "check that dsm_replication_steps change every keyspace"
 
 
@@ -69,7 +69,7 @@ def _predict_guest_join(step: Step, site: Site) -> Site:
 
 JOIN_AS_GUEST = StepKind(
     name="join_as_guest",
-    summary="join {host} to production, only to prepare it",
+    summary="join {host} to production temporarily",
     rules=(
         host_rules.is_the_right_host,
         host_rules.has_the_expected_hostname,
@@ -106,7 +106,7 @@ KEEP_MEMBER = StepKind(
     effect=_predict_kept_member,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "{subject} should be recorded as a member that stays", but="it is not", remedy=CHECK_STORE
+        "{subject} should be recorded as a permanent member", but="it is not", remedy=CHECK_STORE
     ),
 )
 
@@ -152,40 +152,40 @@ def _predict_changed_copies(step: Step, site: Site) -> Site:
 
 RAISE_COPIES = StepKind(
     name="raise_copies",
-    summary="raise the copies in data centre {datacenter} to {copies}, and let {node} fetch its data",
+    summary="raise the replica count in data centre {datacenter} to {copies} and stream data to {node}",
     rules=(),
     needs=("dsm_replication_steps",),
     observe_before=ObservationScope.NOTHING,
     effect=_predict_changed_copies,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "{subject} should have a copy of the data", but="the database lists none there", remedy=_CHECK_COPIES
+        "{subject} should hold a replica of the data", but="the database does not list one there", remedy=_CHECK_COPIES
     ),
 )
 
 LOWER_COPIES = StepKind(
     name="lower_copies",
-    summary="lower the copies in data centre {datacenter} to {copies}",
+    summary="lower the replica count in data centre {datacenter} to {copies}",
     rules=(),
     needs=("dsm_replication_steps",),
     observe_before=ObservationScope.NODES,
     effect=_predict_changed_copies,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "the keyspaces should name fewer copies", but="they name as many as before", remedy=_CHECK_COPIES
+        "the keyspaces should have a lower replica count", but="the count is unchanged", remedy=_CHECK_COPIES
     ),
 )
 
 REPAIR = StepKind(
     name="repair",
-    summary="complete all copies with a full repair of the database",
+    summary="run a full database repair",
     rules=(join_rules.cluster_has_quorum, join_rules.all_members_up),
     needs=(),
     observe_before=ObservationScope.NOTHING,
     effect=leaves_no_trace,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "all copies should be complete", but="the run has no note of that", remedy=_CHECK_MEMBERS
+        "all replicas should be complete", but="the run has no record of the repair", remedy=_CHECK_MEMBERS
     ),
 )
 
@@ -199,6 +199,6 @@ AWAIT_QUORUM = StepKind(
     effect=leaves_no_trace,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "the cluster should have a majority", but="it has none", remedy=_CHECK_MEMBERS
+        "the cluster should have a majority", but="it does not", remedy=_CHECK_MEMBERS
     ),
 )

@@ -37,8 +37,8 @@ CREATE = StepKind(
     effect=_predict_creation,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "{subject} should have a cluster that can be filled",
-        but="it shows none",
+        "{subject} should have a cluster to restore into",
+        but="it does not report one",
         remedy="check dsm_kubeconfig for {subject}",
     ),
 )
@@ -134,6 +134,6 @@ CHECK_KEYS = StepKind(
     effect=_predict_key_check,
     changes_backups=True,
     no_progress=build_no_progress_refusal(
-        "{subject} should have a note that the canary was checked", but="it has none", remedy=CHECK_DISK
+        "{subject} should have a record of the canary check", but="the record is missing", remedy=CHECK_DISK
     ),
 )

@@ -46,10 +46,12 @@ RECORD_MEMBERS = StepKind(
     effect=_predict_member_record,
     changes_backups=True,
     no_progress=build_no_progress_refusal(
-        "the store should know the members of production",
-        but="its event log has others",
-        remedy=f"{CHECK_STORE}. If it has missed a failover, repeat the redirection of clients with this store, which "
-        "records it",
+        "the store should have a record of production's members",
+        but="its event log lists different members",
+        remedy=(
+            f"{CHECK_STORE}. If the store missed a failover, repeat the client redirection with this store to "
+            "record the failover"
+        ),
     ),
 )
 
@@ -68,7 +70,7 @@ RECORD_MOVE = StepKind(
     effect=_predict_move_record,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "the store should know the state of the move", but="it does not", remedy=CHECK_STORE
+        "the store should have recorded the state of the move", but="it has not", remedy=CHECK_STORE
     ),
 )
 
@@ -87,13 +89,15 @@ def _predict_missed_record(step: Step, site: Site) -> Site:
 #: It records the restore of a cluster; with a generation, also its acceptance; if it is gone, its cancellation.
 CATCH_UP = StepKind(
     name="catch_up",
-    summary="record what the store has missed",
+    summary="record missed events in the store",
     rules=(),
     needs=(),
     observe_before=ObservationScope.NOTHING,
     effect=_predict_missed_record,
     changes_backups=True,
-    no_progress=build_no_progress_refusal("the store should have recorded that", but="it has not", remedy=CHECK_STORE),
+    no_progress=build_no_progress_refusal(
+        "the store should have recorded the events", but="it has not", remedy=CHECK_STORE
+    ),
 )
 
 
@@ -125,8 +129,8 @@ BACK_UP = StepKind(
     changes_backups=True,
     no_progress=build_no_progress_refusal(
         "the store should have a backup that each new member can decrypt",
-        but="none is known to fit",
-        remedy=f"{CHECK_DELIVERY}. If it does, see whether a node that has just joined has another release of DSM",
+        but="no such backup was found",
+        remedy=f"{CHECK_DELIVERY}. If it is, check whether a node that has just joined runs a different DSM version",
     ),
 )
 
@@ -145,7 +149,7 @@ TAKE_LAST_BACKUP = StepKind(
     effect=_predict_last_backup,
     changes_backups=True,
     no_progress=build_no_progress_refusal(
-        "the store should have a last backup of the former production", but="it has none", remedy=CHECK_DELIVERY
+        "the store should have a last backup of the former production cluster", but="it does not", remedy=CHECK_DELIVERY
     ),
 )
 
@@ -166,9 +170,9 @@ SHIP = StepKind(
     effect=_predict_shipping,
     changes_backups=True,
     no_progress=build_no_progress_refusal(
-        "the store should have all deliveries",
-        but="one still waits",
-        remedy=f"see why: {format_command('ship_backups')}",
+        "the store should have every delivered backup",
+        but="a backup is still waiting to be shipped",
+        remedy=f"find the cause: {format_command('ship_backups')}",
     ),
 )
 
@@ -186,7 +190,9 @@ VERIFY = StepKind(
     observe_before=ObservationScope.NOTHING,
     effect=_predict_verification,
     changes_backups=True,
-    no_progress=build_no_progress_refusal("the backup should have a verdict", but="it has none", remedy=CHECK_STORE),
+    no_progress=build_no_progress_refusal(
+        "the backup should have a verification result", but="it does not", remedy=CHECK_STORE
+    ),
 )
 
 
@@ -204,6 +210,6 @@ PRUNE = StepKind(
     effect=_predict_pruning,
     changes_backups=True,
     no_progress=build_no_progress_refusal(
-        "the backup should be deleted", but="the store still lists it", remedy=CHECK_STORE
+        "the backup should have been deleted", but="the store still lists it", remedy=CHECK_STORE
     ),
 )

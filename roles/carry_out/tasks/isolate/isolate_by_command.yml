@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Runs the site's command __carry_out_isolating. Any of its arguments may be a secret.
+# Runs the site's command, described by __carry_out_isolating. Any of its arguments may be a secret.
 # Saved first, because a delegated task sees the connection variables of its delegate.
 - name: Read the command
   ansible.builtin.set_fact:
@@ -21,15 +21,15 @@
       no_log: true
       register: __carry_out_commands
   rescue:
-    - name: Fail because the command did
+    - name: Report the failed command
       ansible.builtin.fail:
         msg: >-
           COMMAND_FAILED: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_as_step]) }}
-          What to do: repair that, then run this again.
+          Fix: Correct the problem, then rerun the playbook.
       no_log: false
       vars:
         __carry_out_as_step: {name: "{{ __carry_out_isolating.variable }}", argv: "{{ __carry_out_isolating_argv }}"}
   always:
-    - name: Add the time of the site's commands
+    - name: Add up the time spent in site commands
       ansible.builtin.set_fact:
         __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._sum_command_seconds }}"

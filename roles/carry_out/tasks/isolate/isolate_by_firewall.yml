@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Isolates the host of __carry_out_firewall with its own firewall, or changes whom that lets through.
-- name: Read from which address each host checks the API
+# Isolates the host in __carry_out_firewall with its own firewall, or updates the hosts that the firewall allows.
+- name: Find the source address of each host that checks the API
   kmsops.fortanix_dsm.node_firewall:
     state: source
     address: "{{ __carry_out_firewall.address }}"
@@ -17,7 +17,7 @@
   failed_when: false
   register: __carry_out_checkers
 
-- name: Load the rules into the firewall of the host
+- name: Load the isolation rules into the host's firewall
   kmsops.fortanix_dsm.node_firewall: &rules
     state: present
     address: "{{ __carry_out_firewall.address }}"
@@ -30,8 +30,8 @@
   register: __carry_out_loaded
   vars: {__dsm_node_options: true}
 
-# SSH arrives from another address than the controller's. A jump host needs no more than SSH, but a gateway does.
-- name: Check whether a gateway translates the address of the controller
+# SSH is not arriving from the controller's address. A jump host only needs SSH access, but a NAT gateway also needs the API.
+- name: Check whether a gateway translates the controller's address
   kmsops.fortanix_dsm.node_firewall:
     state: source
     address: "{{ __carry_out_firewall.address }}"
@@ -42,7 +42,7 @@
   when: __carry_out_loaded.other_client | length > 0 and __carry_out_api_host == 'localhost'
   register: __carry_out_route
 
-- name: Let that gateway through to the API
+- name: Allow the gateway to reach the API
   kmsops.fortanix_dsm.node_firewall: *rules
   vars:
     __dsm_node_options: true
@@ -50,14 +50,14 @@
   delegate_to: "{{ __carry_out_firewall.host }}"
   when: __carry_out_route.is_translated | default(false)
 
-- name: Show what is wrong with dsm_isolation_allow
+- name: Warn about problems with dsm_isolation_allow
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_loaded.note }}"
   no_log: false
   when: __carry_out_loaded.note | length > 0
 
-# A login may need more than the port of SSH, such as a directory service. Without this, the host removes the rules itself.
-- name: Log in again, and keep the rules
+# A login may need more than the SSH port, for example a directory service. Without this confirmation, the host removes the rules.
+- name: Log in again and confirm the rules
   kmsops.fortanix_dsm.node_firewall:
     state: confirmed
     notes: "{{ __carry_out_notes_of_firewall | default({}) }}"
@@ -73,8 +73,8 @@
 - name: Fail if the rules prevent a login
   ansible.builtin.fail:
     msg: >-
-      HOST_UNREACHABLE: no new login to {{ __carry_out_firewall.host }} works while its firewall isolates it, so it removes the rules within
-      {{ __carry_out_loaded.seconds_to_confirm | kmsops.fortanix_dsm._format_duration_setting }}. What to do: add the servers that a login needs, such as
-      LDAP or Kerberos, to dsm_isolation_allow, then run this again.
+      HOST_UNREACHABLE: cannot log in to {{ __carry_out_firewall.host }} while its firewall isolates it. The host will remove the rules within
+      {{ __carry_out_loaded.seconds_to_confirm | kmsops.fortanix_dsm._format_duration_setting }}. Fix: Add the servers that a login needs, such as
+      LDAP or Kerberos, to dsm_isolation_allow, then rerun the playbook.
   no_log: false
   when: __carry_out_confirmed is unreachable

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Runs the task file in dsm_isolation. __carry_out_isolation_state is present or absent.
-- name: Change the isolation with the tasks of the site
+- name: Change the isolation with the site's task file
   block:
     - name: Run the task file
       ansible.builtin.import_tasks: ../run_site_task_file.yml
@@ -10,9 +10,9 @@
         __carry_out_site_step: {tasks: "{{ __carry_out_isolation_file }}"}
         dsm_step: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks, {'state': __carry_out_isolation_state}) }}"  # noqa: var-naming
   rescue:
-    - name: Fail because a task did
+    - name: Report the failed task
       ansible.builtin.fail:
         msg: >-
-          COMMAND_FAILED: in the file of dsm_isolation, {{ __carry_out_failed_task }}
-          What to do: repair that, then run this again.
+          COMMAND_FAILED: in the dsm_isolation task file, {{ __carry_out_failed_task }}
+          Fix: Correct the problem, then rerun the playbook.
       no_log: false

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The store only reaches nodes that clients and other clusters can reach, too. The controller also reaches isolated ones.
+# The store can reach only the nodes that clients and other clusters can reach. The controller can also reach isolated nodes.
 - name: Query the API of each node and the service name
   kmsops.fortanix_dsm.health_info:
     endpoints: >-

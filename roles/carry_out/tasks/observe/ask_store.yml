@@ -7,7 +7,7 @@
   ignore_unreachable: true
   any_errors_fatal: false
   block:
-    - name: Read the event log of the store
+    - name: Read the store's event log
       kmsops.fortanix_dsm.ledger:
         store: "{{ __carry_out_store_path }}"
         cluster_id: "{{ __carry_out_cluster_id | default(omit, true) }}"
@@ -18,12 +18,12 @@
       vars:
         ansible_ssh_timeout: 5
         __dsm_skip_if_silent: true
-        # Nothing from before a restore is reused, so this is the answer to the record at its end.
+        # Results from before a restore are never reused, so a cached result comes from recording the end of the restore.
         __carry_out_log_is_fresh: "{{ 'steps/restore' in carry_out_plan.round.files | default([]) + carry_out_plan.round.then.files | default([]) }}"
         __dsm_reuse_seconds: "{{ 60 if __carry_out_log_is_fresh else __carry_out_ask.reuse | default(0) }}"
       register: carry_out_ledger
 
-    # No call is needed if the list has come with the log.
+    # No remote call is needed if the list was returned with the event log.
     - name: List the backups in the store
       kmsops.fortanix_dsm.backup_info:
         store: "{{ __carry_out_store_path }}"
@@ -35,7 +35,7 @@
         __dsm_reuse_seconds: "{{ 60 if carry_out_ledger.has_listed | default(false) else __carry_out_ask.reuse | default(0) }}"
       register: carry_out_catalogue
 
-    - name: Look for backups that the store lacks
+    - name: Look for backups that have not been shipped
       kmsops.fortanix_dsm.backup_ship:
         store: "{{ __carry_out_store_path }}"
         cluster:

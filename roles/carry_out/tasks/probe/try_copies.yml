@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Read which nodes have copies of the data
+- name: Find the nodes that hold replicas
   kmsops.fortanix_dsm.cluster_copies:
   delegate_to: "{{ carry_out_plan.production.member }}"
   failed_when: false

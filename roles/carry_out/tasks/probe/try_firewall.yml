@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Another controller may have isolated these hosts, or a node may have been added to the inventory since.
-- name: Let this run and the other nodes through the isolation
+- name: Allow this run and the other nodes through the isolation firewall
   ansible.builtin.include_tasks: isolate/isolate_by_firewall.yml
   loop: "{{ carry_out_plan.around.firewalls }}"
   loop_control:

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# There is no backup on the host yet, so the module only reports what is wrong with the secrets.
-- name: Check the Kubernetes secrets of production
+# There is no backup on the host yet, so the module only reports problems with the secrets.
+- name: Check production's Kubernetes secrets
   kmsops.fortanix_dsm.restore:
     candidates: []
     steps: "{{ 'dsm_restore_steps' | kmsops.fortanix_dsm._setting }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The old production and a recovery have the same canary keys. Only a new value shows which cluster clients reach.
+# The old production cluster and a restored cluster have the same canary keys. Only a new value shows which one clients reach.
 - name: Write a new canary value on the host
   kmsops.fortanix_dsm.canary:
     endpoint:

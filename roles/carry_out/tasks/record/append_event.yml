@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Appends __carry_out_event, which may be empty, to the event log of the store.
+# Appends __carry_out_event, which may be empty, to the store's event log.
 - name: Record the step in the event log
   kmsops.fortanix_dsm.ledger:
     store: "{{ __carry_out_store_path }}"

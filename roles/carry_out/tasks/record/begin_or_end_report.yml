@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Begins the report of a drill or a recovery. With carry_out_problem, which may be empty, ends it.
-- name: Name the run
+# Starts the record of a rehearsal or recovery. If carry_out_problem is defined (it may be empty), ends the record instead.
+- name: Set the run ID
   ansible.builtin.set_fact:
     __carry_out_run: "{{ carry_out_plan.host.run_id | default(carry_out_run_id, true) | default(__carry_out_new_run, true) }}"
   when: carry_out_problem is not defined
@@ -24,7 +24,7 @@
   when: __carry_out_rehearses
   register: __carry_out_configs
 
-- name: Record the beginning or the result of the rehearsal or recovery
+- name: Record the start or result of the rehearsal or recovery
   kmsops.fortanix_dsm.drill:
     store: "{{ __carry_out_store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
@@ -42,7 +42,7 @@
     version: "{{ carry_out_plan.host.release }}"
     target_data_loss: "{{ 'dsm_target_data_loss' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     target_recovery_time: "{{ 'dsm_target_recovery_time' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    # Only a rehearsal has to leave production as it was.
+    # Only a rehearsal must leave production unchanged.
     production: "{{ carry_out_plan.production.described if __carry_out_rehearses or not __carry_out_ends else {} }}"
     configs: "{{ __carry_out_configs.results | default([]) }}"
     objects: "{{ (carry_out_proof if __carry_out_ends else carry_out_canary).objects | default(omit, true) }}"
@@ -74,7 +74,7 @@
     __carry_out_new_report: "{{ __carry_out_new_run if __carry_out_rehearses else __carry_out_run }}"
   register: carry_out_reported
 
-- name: Show that the run is not recorded
+- name: Warn that the run was not recorded
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_not_recorded }}"
   no_log: false

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A person has vouched for the keys, so no check of them ends the record. It would take the blame for later failures.
+# An operator has vouched for the keys, so no key check will end the record. If left open, it would record later, unrelated failures.
 - name: Record the result of the recovery
   ansible.builtin.include_tasks: end_report.yml
   when: __carry_out_report | length > 0 and __carry_out_restored.restored_id is defined

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Written before the first step, so that a run without dsm_backup_id does not go on with the newest backup.
-- name: Note on the host which backup was requested
+# Written before the first step, so that a rerun without dsm_backup_id does not continue with the newest backup.
+- name: Record the requested backup on the host
   kmsops.fortanix_dsm.node_notes:
     notes:
       requested: "{{ carry_out_plan.host.requested }}"

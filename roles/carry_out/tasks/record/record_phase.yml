@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A recovery continues even if its report cannot be written. No call is needed if the phase has begun with an event.
-- name: Record that the next phase begins, or why the last one failed
+# A recovery continues even if its record cannot be written. No remote call is needed if an event has already started the phase.
+- name: Record the start of the next phase or the failure of the last
   kmsops.fortanix_dsm.drill:
     store: "{{ __carry_out_store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A later run adds its own time to this, and ends the record.
-- name: Record how long this run of the recovery has taken
+# A later run adds its own duration and ends the record.
+- name: Record the duration of this recovery run
   kmsops.fortanix_dsm.drill:
     store: "{{ __carry_out_store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"

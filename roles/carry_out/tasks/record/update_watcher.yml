@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A watcher that is not installed, or that does not respond, holds nothing up.
-- name: Read the configuration of the quorum watcher, which may have a token
+# A missing or unreachable watcher does not stop the run.
+- name: Read the quorum watcher's configuration, which may contain a token
   ansible.builtin.slurp:
     src: /opt/kmsops/quorum-watch/config.json
   delegate_to: "{{ __carry_out_watcher }}"
@@ -17,7 +17,7 @@
     ansible_ssh_timeout: 5
   register: __carry_out_watchers
 
-- name: Write the members of production to the configuration of the quorum watcher
+- name: Update the production members in the quorum watcher's configuration
   ansible.builtin.copy:
     content: "{{ __carry_out_config.content | kmsops.fortanix_dsm._replace_watched_nodes(carry_out_plan.around.watched) | to_nice_json }}\n"
     dest: /opt/kmsops/quorum-watch/config.json

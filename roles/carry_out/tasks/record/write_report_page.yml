@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Writes the page of __carry_out_document. A recovery continues without it.
-- name: Write the page of the rehearsal or recovery  # noqa: ignore-errors
+# Writes the HTML report for __carry_out_document. A recovery continues even if this fails.
+- name: Write the rehearsal or recovery report  # noqa: ignore-errors
   when: __carry_out_report_directory | length > 0
   delegate_to: "{{ carry_out_report_host }}"
   become: "{{ carry_out_report_host | kmsops.fortanix_dsm._become(hostvars) }}"
@@ -11,23 +11,23 @@
   ignore_unreachable: "{{ not __carry_out_rehearses }}"
   any_errors_fatal: false
   block:
-    - name: Create the directory for reports
+    - name: Create the report directory
       ansible.builtin.file:
         path: "{{ __carry_out_report_directory }}"
         state: directory
         mode: '0755'
 
-    - name: Write the page
+    - name: Write the report
       kmsops.fortanix_dsm.report_page:
         document: "{{ __carry_out_document }}"
         path: "{{ __carry_out_report_directory }}/{{ __carry_out_document.id }}.html"
-        # The playbook signs the page at the end of the run.
+        # The playbook signs the report at the end of the run.
         log: {signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"}
       register: carry_out_page
 
-- name: Show that the recovery has no page
+- name: Warn that the report could not be written
   kmsops.fortanix_dsm.show:
-    warning: "The report could not be written to {{ __carry_out_report_directory }} on {{ carry_out_report_host }}. The store has its record."
+    warning: "The report could not be written to {{ __carry_out_report_directory }} on {{ carry_out_report_host }}. The run is recorded in the store."
   no_log: false
   when:
     - carry_out_page is not skipped

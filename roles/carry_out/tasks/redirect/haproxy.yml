@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The step "haproxy": leaves the nodes of dsm_step as the only enabled servers of its backends.
-# No rescue follows a task whose host is unreachable, so these tasks go on, and a later one fails.
-- name: Read the servers of each HAProxy
+# The "haproxy" step: makes the nodes in dsm_step the only enabled servers in the backends.
+# Ansible does not run a rescue section for an unreachable host, so these tasks continue and a later task reports the failure.
+- name: List the servers in each HAProxy
   ansible.builtin.command: &read_servers
     argv:
       - python3
@@ -39,8 +39,8 @@
       no_log: false
       when: __carry_out_switch.problem | length > 0
 
-    # First, so that a backend whose new servers do not work keeps its old ones
-    - name: Enable the servers of the nodes
+    # Enable first, so that a backend keeps its old servers if the new ones do not work.
+    - name: Enable the new servers
       community.general.haproxy:
         socket: *socket
         backend: "{{ __carry_out_server.backend }}"
@@ -58,7 +58,7 @@
       any_errors_fatal: false
       register: __carry_out_enabled
 
-    # HAProxy does not check a disabled server, and shows one that was just enabled as up.
+    # HAProxy does not check disabled servers, and reports a newly enabled server as up.
     - name: Wait until HAProxy has checked these servers (at most {{ __carry_out_wait.seconds | kmsops.fortanix_dsm._format_duration_setting }})
       ansible.builtin.command: *read_servers
       loop: &switched_balancers "{{ __carry_out_switch.enable | map(attribute='balancer') | unique | list }}"
@@ -75,7 +75,7 @@
       retries: "{{ __carry_out_wait.retries }}"
       delay: "{{ __carry_out_wait.delay }}"
 
-    - name: Disable the other servers, and end their sessions
+    - name: Disable the other servers and close their sessions
       community.general.haproxy: &disable_server
         socket: *socket
         backend: "{{ __carry_out_server.backend }}"
@@ -92,18 +92,18 @@
       any_errors_fatal: false
       register: __carry_out_disabled
 
-    - name: Say what the switch of HAProxy leaves open
+    - name: Report the HAProxy findings
       ansible.builtin.include_tasks: redirect_findings.yml
       vars:
         __carry_out_found_now: "{{ __carry_out_switch.findings }}"
 
-    - name: Leave each backend with one cluster after a failure
+    - name: Leave only one cluster in each backend after a failure
       when: __carry_out_unswitched | length > 0
       vars:
         __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._describe_unswitched_servers(__carry_out_health, __carry_out_disabled) }}"
       block:
-        # A command whose answer was lost may have completed the switch.
-        - name: Read which old servers have stayed
+        # A command whose response was lost may have completed the switch.
+        - name: Find the old servers that are still enabled
           ansible.builtin.command: *read_servers
           loop: *switched_balancers
           loop_control:
@@ -116,7 +116,7 @@
           any_errors_fatal: false
           register: __carry_out_stayed
 
-        - name: Disable the new servers again where old ones have stayed
+        - name: Disable the new servers where old servers are still enabled
           community.general.haproxy: *disable_server
           loop: "{{ __carry_out_balancers | kmsops.fortanix_dsm._select_withdrawn_servers(__carry_out_stayed, __carry_out_disabled, dsm_step) }}"
           loop_control: *each_server

@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The step "nsupdate": leaves the nodes of dsm_step as the only addresses of a name, by dynamic DNS with a TSIG key.
+# The "nsupdate" step: points a name at the nodes in dsm_step only, using dynamic DNS with a TSIG key.
 - name: Redirect clients by dynamic DNS
   vars:
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._build_dns_records }}"
-    # Older releases of the module take no name.
+    # Older versions of the module do not accept a host name.
     __carry_out_dns_server: "{{ dsm_step.settings.server | trim | kmsops.fortanix_dsm.dsm_resolved }}"
     __carry_out_dns_login: &login
       server: "{{ __carry_out_dns_server }}"
@@ -16,7 +16,7 @@
       key_secret: "{{ dsm_step.settings.key_secret | string | split | join }}"
       key_algorithm: "{{ dsm_step.settings.key_algorithm | default('hmac-sha256', true) | trim | lower }}"
   block:
-    - name: Check the settings of dynamic DNS
+    - name: Check the dynamic DNS settings
       ansible.builtin.fail:
         msg: "{{ __carry_out_records.problem }}"
       no_log: false
@@ -30,8 +30,8 @@
 
     - name: Read the records
       block:
-        # This removes nothing. It is the one way in which the module tells a missing record from a refused key.
-        - name: Ask the DNS server which records the name has
+        # This does not remove anything. It is the only way to make the module distinguish a missing record from a rejected key.
+        - name: Query the DNS server for the name's records
           community.general.nsupdate:
             <<: &record
               <<: *login
@@ -46,7 +46,7 @@
           changed_when: false
           register: __carry_out_found
       rescue:
-        - name: Say why dynamic DNS has failed
+        - name: Report the dynamic DNS failure
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
           no_log: false
@@ -59,16 +59,16 @@
       vars:
         __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_nsupdate_results(dsm_step) }}"
 
-    - name: Prove that the DNS server stores a change
+    - name: Test that the DNS server stores a change
       when: dsm_step.trial
       block:
-        - name: Change the TTL of the name by a second, and put it back
+        - name: Change the name's TTL by one second and restore it
           ansible.builtin.command:
             argv: ["{{ ansible_playbook_python }}", "{{ __carry_out_task_file | dirname }}/../../files/try_dns_update.py"]
             stdin: "{{ __carry_out_dns_login | combine(__carry_out_dns_name) | to_json }}"
           vars:
             __carry_out_dns_name:
-              # The module names the zone for a type that the name lacks.
+              # The module returns the zone when the name has no record of the requested type.
               zone: "{{ __carry_out_found.results[-1].record.zone }}"
               record: "{{ __carry_out_records.name }}"
               types: "{{ __carry_out_records.present | list }}"
@@ -78,13 +78,13 @@
           no_log: true
           register: __carry_out_dns_trial
 
-        - name: Check that the DNS server has taken the change
+        - name: Check that the DNS server accepted the change
           ansible.builtin.fail:
             msg: "{{ [__carry_out_dns_trial | combine({'failed': true})] | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
           no_log: false
           when: __carry_out_dns_trial.rc | default(1) != 0
 
-        - name: Say what the rehearsal of dynamic DNS leaves open
+        - name: Report the findings of the dynamic DNS test
           ansible.builtin.include_tasks: redirect_findings.yml
           vars:
             __carry_out_found_now: "{{ __carry_out_dns_trial.stdout | from_json | kmsops.fortanix_dsm._build_nsupdate_findings(dsm_step) }}"
@@ -101,7 +101,7 @@
           loop: "{{ __carry_out_changes.remove_first }}"
           loop_control: *each_type
 
-        - name: Set the addresses of the name
+        - name: Set the name's addresses
           community.general.nsupdate: &set
             <<: *record
             value: "{{ __carry_out_records.present[__carry_out_type] }}"
@@ -109,7 +109,7 @@
           loop: "{{ __carry_out_changes.replace }}"
           loop_control: *each_type
 
-        - name: Add the addresses of an IP version that the name lacks
+        - name: Add the addresses of the new IP version
           community.general.nsupdate: *set
           loop: "{{ __carry_out_changes.add }}"
           loop_control: *each_type
@@ -119,7 +119,7 @@
           loop: "{{ __carry_out_changes.remove_last }}"
           loop_control: *each_type
       rescue:
-        - name: Say why dynamic DNS has failed
+        - name: Report the dynamic DNS failure
           ansible.builtin.fail:
             msg: >-
               {{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}

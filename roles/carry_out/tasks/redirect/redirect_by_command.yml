@@ -17,14 +17,14 @@
       no_log: true
       register: __carry_out_commands
   rescue:
-    - name: Fail because the command did
+    - name: Report the failed command
       ansible.builtin.fail:
         msg: >-
-          REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} has failed:
+          REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} failed:
           {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_site_step]) }}
-          The steps before it are done, and clients may reach either site. What to do: repair that, then run this again.
+          The earlier steps completed, so clients may reach either site. Fix: Correct the problem, then rerun the playbook.
       no_log: false
   always:
-    - name: Add the time of the site's commands
+    - name: Add up the time spent in site commands
       ansible.builtin.set_fact:
         __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._sum_command_seconds }}"

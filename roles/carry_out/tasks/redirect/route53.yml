@@ -1,14 +1,14 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The step "route53": leaves the nodes of dsm_step as the only addresses of a name in Amazon Route 53.
+# The "route53" step: points a name in Amazon Route 53 at the nodes in dsm_step only.
 - name: Redirect clients by Route 53
   vars:
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._build_dns_records }}"
   block:
-    - name: Check the settings of Route 53
+    - name: Check the Route 53 settings
       ansible.builtin.fail:
         msg: "{{ __carry_out_records.problem }}"
       no_log: false
@@ -16,7 +16,7 @@
 
     - name: Read the records
       block:
-        - name: Ask Route 53 which zones there are
+        - name: List the Route 53 zones
           amazon.aws.route53_info:
             <<: &login
               access_key: "{{ dsm_step.settings.access_key | default('', true) | trim | default(omit, true) }}"
@@ -27,7 +27,7 @@
           when: dsm_step.trial
           register: __carry_out_zones
 
-        - name: Ask Route 53 which records the name has
+        - name: Query Route 53 for the name's records
           amazon.aws.route53:
             <<: &record
               <<: *login
@@ -44,7 +44,7 @@
             loop_var: __carry_out_type
           register: __carry_out_found
       rescue:
-        - name: Say why Route 53 has failed
+        - name: Report the Route 53 failure
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}"
           no_log: false
@@ -57,7 +57,7 @@
       vars:
         __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_route53_results(dsm_step, __carry_out_zones) }}"
 
-    - name: Say what Route 53 leaves open
+    - name: Report the Route 53 findings
       ansible.builtin.include_tasks: redirect_findings.yml
       vars:
         __carry_out_found_now: >-
@@ -75,7 +75,7 @@
           loop: "{{ __carry_out_changes.remove_first }}"
           loop_control: *each_type
 
-        - name: Set the addresses of the name in Route 53
+        - name: Set the name's addresses in Route 53
           amazon.aws.route53: &set
             <<: *record
             state: present
@@ -85,7 +85,7 @@
           loop: "{{ __carry_out_changes.replace }}"
           loop_control: *each_type
 
-        - name: Add the addresses of an IP version that the name lacks in Route 53
+        - name: Add the addresses of the new IP version to Route 53
           amazon.aws.route53: *set
           loop: "{{ __carry_out_changes.add }}"
           loop_control: *each_type
@@ -95,7 +95,7 @@
           loop: "{{ __carry_out_changes.remove_last }}"
           loop_control: *each_type
       rescue:
-        - name: Say why Route 53 has failed
+        - name: Report the Route 53 failure
           ansible.builtin.fail:
             msg: >-
               {{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}

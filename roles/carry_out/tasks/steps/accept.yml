@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the evidence that the old production is stopped
+- name: Record the evidence that the old production cluster is stopped
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.fenced }}"
 
-# config.yaml still has the destination of the lost production. Without it, the next plan enables the backups.
-- name: Remove the backup destination of production from config.yaml
+# config.yaml still contains the lost cluster's backup destination. Once that is removed, the next plan enables backups.
+- name: Remove production's backup destination from config.yaml
   kmsops.fortanix_dsm.backup_config:
     path: "{{ __carry_out_config_path }}"
     backup: {state: absent}
@@ -16,17 +16,17 @@
   when: not __carry_out_step.declares
   vars: {__dsm_node_options: true}
 
-- name: Record who accepted the cluster
+- name: Record who approved the cluster
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.accepted }}"
 
-- name: Label the nodes of the cluster with its generation
+- name: Label the nodes with the cluster's generation
   kmsops.fortanix_dsm.generation_label:
     generations: "{{ carry_out_log.folded.generations | default([{'fingerprint': __carry_out_step.cluster, 'generation': __carry_out_step.generation}]) }}"
   delegate_to: "{{ __carry_out_step.host }}"
   vars: {__dsm_node_options: true, __dsm_reads_back: true}
 
-- name: Add the approval to the record of a recovery that clients use already
+- name: Add the approval to the record of a recovery that is already serving clients
   ansible.builtin.include_tasks: record/record_clients_served.yml
   when: carry_out_plan.progress.served

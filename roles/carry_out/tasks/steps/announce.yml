@@ -12,11 +12,11 @@
         __carry_out_site_step: "{{ __carry_out_automatic_steps[__carry_out_number] }}"
         dsm_step: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) }}"  # noqa: var-naming
   rescue:
-    # The other nodes serve, and the next one should still join.
-    - name: Show that clients do not use the node
+    # The other nodes are serving clients, and the next node should still join.
+    - name: Warn that clients may not be using the node
       kmsops.fortanix_dsm.show:
         warning: >-
-          REDIRECT_FAILED: {{ __carry_out_step.node }} has joined, but clients may not use it:
+          REDIRECT_FAILED: {{ __carry_out_step.node }} has joined, but clients may not be using it:
           {{ __carry_out_failed_task }}
-          What to do: add {{ __carry_out_step.address }} to the DNS record or the load balancer of {{ __carry_out_service_name }} by hand.
+          Fix: Manually add {{ __carry_out_step.address }} to the DNS record or load balancer for {{ __carry_out_service_name }}.
       no_log: false

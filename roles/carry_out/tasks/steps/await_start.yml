@@ -6,6 +6,6 @@
     condition: started
     timeout: "{{ __carry_out_start_timeout }}"
   delegate_to: "{{ __carry_out_step.host }}"
-  # The next plan says what to do.
+  # The next plan reports the fix.
   failed_when: false
   vars: {__dsm_node_options: true}

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record what the store has missed
+- name: Record missed events in the store
   ansible.builtin.include_tasks: record/append_event.yml
   loop: "{{ __carry_out_step.events }}"
   loop_control:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Read config.yaml on a member of production
+- name: Read config.yaml on a production member
   ansible.builtin.slurp:
     src: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
   delegate_to: "{{ __carry_out_step.source }}"
@@ -10,7 +10,7 @@
   no_log: true
   register: __carry_out_config
 
-- name: Create the directory of config.yaml on the host
+- name: Create the directory for config.yaml
   ansible.builtin.file:
     path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) | dirname }}"
     state: directory

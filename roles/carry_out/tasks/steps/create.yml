@@ -36,8 +36,8 @@
         by: "{{ carry_out_reported.drill.operator | default('') | string }}"
         began: "{{ carry_out_reported.drill.began | default('') | string }}"
 
-# The release decides which backups fit. Without a cluster, the host may not know its own.
-- name: Wait until the new cluster tells its release
+# The DSM version determines which backups can be restored. A host without a cluster may be unable to report its version.
+- name: Wait until the new cluster reports its DSM version
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: started
     timeout: "{{ carry_out_prove_timeout }}"

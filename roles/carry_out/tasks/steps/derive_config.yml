@@ -10,16 +10,16 @@
   no_log: true
   register: __carry_out_config
 
-- name: Create the directory for the config.yaml of a recovery
+- name: Create the directory for the recovery config.yaml
   ansible.builtin.file:
     path: "{{ __carry_out_step.path | dirname }}"
     state: directory
     mode: '0700'
   delegate_to: "{{ __carry_out_step.host }}"
 
-- name: Write the config.yaml of a recovery, with the address of the DR site
+- name: Write the recovery config.yaml with the DR site's address
   ansible.builtin.copy:
-    # Without the last filter, Ansible before 2.19 would parse a text that looks like JSON.
+    # Without the last filter, Ansible before 2.19 would parse content that looks like JSON.
     content: >-
       {{ __carry_out_config.content | b64decode
          | kmsops.fortanix_dsm._replace_address_in_text(__carry_out_step.old_address, __carry_out_step.new_address) | string }}

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Configure the backups of the cluster
+- name: Configure the cluster's backups
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.backup_config
   vars:
@@ -15,14 +15,14 @@
     backup: "{{ __carry_out_recovery_backup }}"
     audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting | default({'state': 'absent'}, true) }}"
     apply: false
-    # The task before has judged these settings.
+    # The previous task has already checked these settings.
     accept: [AUDIT_AMONG_BACKUPS, AUDIT_LOG_LOST, CRON_TIME_ZONE]
   delegate_to: "{{ __carry_out_member }}"
   loop: "{{ __carry_out_step.others }}"
   loop_control:
     loop_var: __carry_out_member
   register: __carry_out_others
-  # Spare nodes may not have this file, or an empty one.
+  # On spare nodes, this file may be missing or empty.
   failed_when:
     - __carry_out_others is failed
     - __carry_out_others.error_code | default('') not in ['CONFIG_MISSING', 'CONFIG_EMPTIED']
@@ -33,7 +33,7 @@
 - name: Store the first backup, or report a possible cause of the failure
   when: __carry_out_step.store_takes_it
   block:
-    - name: Take, ship and verify the first backup of the cluster
+    - name: Take, ship and verify the cluster's first backup
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_ship
       vars:
@@ -47,7 +47,7 @@
         backup_ship_run_id: "{{ carry_out_run_id }}"
         __backup_ship_around: "{{ carry_out_plan.around }}"
 
-    - name: Save that the first backup is stored
+    - name: Remember that the first backup is stored
       ansible.builtin.set_fact:
         __carry_out_has_first_backup: true
   # Unlike rescue, this keeps the failure and its reasons.

@@ -7,19 +7,19 @@
     timeout: "{{ carry_out_prove_timeout }}"
   delegate_to: "{{ __carry_out_step.host }}"
   when: __carry_out_step.cluster | length > 0
-  # The report says what was seen instead.
+  # The report describes what was observed instead.
   failed_when: false
   register: __carry_out_started
   vars: {__dsm_node_options: true}
 
-- name: Read what the host has
+- name: Inspect the appliance
   kmsops.fortanix_dsm.appliance_info:
     config_path: "{{ __carry_out_config_path }}"
   delegate_to: "{{ __carry_out_step.host }}"
   register: __carry_out_read
   vars: {__dsm_node_options: true}
 
-- name: Keep the answers for the report
+- name: Save the results for the report
   ansible.builtin.set_fact:
     carry_out_inspected: >-
       {{ carry_out_inspected | default([]) + [{

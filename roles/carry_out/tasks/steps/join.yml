@@ -20,7 +20,7 @@
     join_node_timeout: "{{ carry_out_join_timeout }}"
     join_node_accept: "{{ __carry_out_accept_in_step }}"
 
-- name: Label the node as a member that stays
+- name: Label the node as a permanent member
   kmsops.fortanix_dsm.generation_label:
     adopted: ["{{ __carry_out_step.node }}"]
   delegate_to: "{{ __carry_out_step.member }}"
@@ -31,7 +31,7 @@
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event:
-      # A node that joins only to be prepared as a DR node leaves again.
+      # A node that joins only to be prepared as a DR node will leave again.
       kind: "{{ (__carry_out_step.name == 'join_as_guest') | ternary('joined', 'expanded') }}"
       data: "{{ __carry_out_joined | combine(__carry_out_step.for_event) }}"
     __carry_out_joined:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Label the node as a member that stays
+- name: Label the node as a permanent member
   kmsops.fortanix_dsm.generation_label:
     adopted: ["{{ __carry_out_step.node }}"]
   delegate_to: "{{ __carry_out_step.member }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Run the commands that change the number of copies
+- name: Run the commands that change the replica count
   kmsops.fortanix_dsm.cluster_copies:
     steps: "{{ dsm_replication_steps }}"
     node: "{{ __carry_out_step.node }}"

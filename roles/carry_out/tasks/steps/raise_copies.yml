@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Raise the number of copies
+- name: Raise the replica count
   ansible.builtin.import_tasks: lower_copies.yml
 
 - name: Wait until the node serves its data (at most {{ carry_out_join_timeout | kmsops.fortanix_dsm._format_duration_setting }})

@@ -9,7 +9,7 @@
       subject: "{{ __carry_out_step.cluster[:16] }}"
       data: "{{ __carry_out_step.observed }}"
 
-- name: Label the nodes with the generation of the cluster
+- name: Label the nodes with the cluster's generation
   kmsops.fortanix_dsm.generation_label:
     generations: "{{ carry_out_log.folded.generations }}"
     guests: "{{ carry_out_log.folded.guests }}"

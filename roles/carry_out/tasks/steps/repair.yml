@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Repair all copies of the data (at most 4 h)
+- name: Run a full database repair (at most 4 h)
   kmsops.fortanix_dsm.cluster_copies:
     repair: true
     timeout: 14400

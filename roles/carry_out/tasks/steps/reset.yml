@@ -6,7 +6,7 @@
   vars:
     __carry_out_phase: clean up
 
-- name: Record that a recovery is given up
+- name: Record that the recovery is abandoned
   ansible.builtin.import_tasks: ../record/append_event.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.before }}"
@@ -32,7 +32,7 @@
   vars:
     __carry_out_event: "{{ __carry_out_step.after }}"
 
-# Ansible warns if it is to search a directory that does not exist.
+# Ansible prints a warning when asked to search a directory that does not exist.
 - name: Look for the staging directory
   ansible.builtin.stat:
     path: "{{ carry_out_staging }}"

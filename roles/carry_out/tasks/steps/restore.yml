@@ -8,7 +8,7 @@
 
 - name: Restore the backup (at most 2 h for each command)
   kmsops.fortanix_dsm.restore:
-    # Written first. It says whether a person chose the backup, so that a recovery goes on without the store.
+    # Written first. It records whether an operator chose the backup, so that a recovery can continue without the store.
     notes:
       restore-note.json: "{{ __carry_out_step.note }}"
     candidates: ["{{ __carry_out_step.backup if __carry_out_step.is_staged else carry_out_copy }}"]
@@ -24,13 +24,13 @@
     keep_copy: "{{ 'dsm_keep_wiped_days' | kmsops.fortanix_dsm._setting_or_default != 0 }}"
     health_timeout: "{{ __carry_out_start_timeout }}"
     run_id: "{{ __carry_out_run }}"
-    # The planner has chosen the backup, going by all records.
+    # The planner has already chosen the backup using all available records.
     accept: "{{ __carry_out_accept_in_step + ['JOIN_UNKNOWN', 'LEDGER_MISSING', 'OLDER_THAN_JOIN', 'PLATFORM', 'UNVERIFIED', 'VERSION'] }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-  # A backup that turns out damaged in the store is not copied.
+  # A backup that is found to be damaged in the store is not copied.
   when: __carry_out_step.is_staged or (carry_out_copy | default({})).id | default('') == __carry_out_step.backup.id
   register: __carry_out_restored
-  # If the master key does not open, the next plan begins with another backup.
+  # If the master key cannot be decrypted, the next plan starts again with another backup.
   failed_when:
     - __carry_out_restored is failed
     - (__carry_out_restored.details | default({})).key_opens | default(none) is not false

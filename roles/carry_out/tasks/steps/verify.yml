@@ -19,5 +19,5 @@
     backup_verify_max_age: 0
     backup_verify_max_lag: 0
     backup_verify_require: []
-    # The next plan passes over a damaged one.
+    # The next plan skips a damaged backup.
     backup_verify_report_only: true
