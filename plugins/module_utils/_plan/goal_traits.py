@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The table of what the planner and the tasks know about each goal. ``goals/registry.py`` has its function. Pure."""
+"""The traits of each goal, for the planner and the tasks. ``goals/registry.py`` lists the goal functions.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -15,23 +18,23 @@ GoalKind = t.Literal[
 
 
 class GoalTraits(t.NamedTuple):
-    """The row of one goal. No field has a default, so that none can be forgotten."""
+    """The traits of one goal. The fields have no defaults, so that every goal must set them all."""
 
-    needs: t.Literal["host", "hosts", ""]  # this option of module ``plan``
-    is_carried_out: bool  # a run follows its plan, and does not only ask what speaks against it
-    relies_on_production: bool  # it has to know for sure which cluster is production
-    catches_up: bool  # the store first records what it has missed
-    goes_on_unrecorded: bool  # its steps do not wait for a store that cannot record them
-    restores: bool  # it chooses a backup
-    is_failover: bool  # that backup is for clients, with or without redirecting them
-    is_trial: bool  # its cluster stays alone, and is wiped in the end
-    gives_up_recovery: bool  # it may wipe a recovery that clients can reach meanwhile
-    exchanges_members: bool  # new members of production take the place of old ones
-    judges_size: bool  # its own rules keep production large enough, so that a removal need not
-    is_about_clients: bool  # its summary says who serves them
-    accepts_cluster: bool  # another cluster becomes production, so that the old one has to be off
-    declares: bool  # a person says which cluster is production, and no restore proves it
-    records_fence: bool  # when clients are let in, the event log says how the former production was stopped
+    needs: t.Literal["host", "hosts", ""]  # the ``plan`` module option that the goal requires
+    is_carried_out: bool  # a run executes the plan instead of only reporting its refusals
+    relies_on_production: bool  # the production cluster must be identified with certainty
+    catches_up: bool  # missed events are recorded in the store first
+    goes_on_unrecorded: bool  # steps continue even if the store cannot record them
+    restores: bool  # the goal chooses a backup
+    is_failover: bool  # the restored backup is meant for clients, whether or not they are redirected
+    is_trial: bool  # the cluster remains a single node and is wiped at the end
+    gives_up_recovery: bool  # the goal may wipe a restored cluster that clients could have reached
+    exchanges_members: bool  # new production members replace old ones
+    judges_size: bool  # the goal's own rules keep production large enough, so removals skip the size check
+    is_about_clients: bool  # the summary reports which cluster serves clients
+    accepts_cluster: bool  # another cluster becomes production, so the old one must be powered off
+    declares: bool  # an operator declares which cluster is production, without proof from a restore
+    records_fence: bool  # the event log records how the former production was stopped when clients are let in
 
 
 GOAL_TRAITS: dict[GoalKind, GoalTraits] = {
@@ -109,5 +112,5 @@ GOAL_TRAITS: dict[GoalKind, GoalTraits] = {
 
 
 def read_goal_traits(goal: GoalKind) -> dict[str, t.Any]:
-    """Return the row for tasks, which need it before the first plan. That refuses an unknown goal."""
+    """Return a goal's traits for tasks that run before the first plan. That plan will refuse an unknown goal."""
     return GOAL_TRAITS.get(goal, GOAL_TRAITS["status"])._asdict()

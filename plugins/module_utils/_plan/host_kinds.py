@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The current use of a standby host. Modules can import these constants without the planner. Pure."""
+"""Constants for what a standby host is currently used for. Modules can import them without the planner.
+
+No side effects.
+"""
 
 from __future__ import annotations
 

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns the options of module ``plan`` into a goal, and carries the progress of a run from plan to plan. Pure."""
+"""Builds a goal from the ``plan`` module's options, and passes a run's progress from one plan to the next.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -22,11 +25,11 @@ from .steps.store_steps import BACK_UP
 
 
 def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Reason]:
-    """Return what is wrong with the names and times that a goal relies on."""
+    """Return the problems with the names and timestamps that a goal depends on."""
     if not GOAL_TRAITS[goal].is_carried_out:
         return []
     people = seen.given
-    # A preparation would take a node for prepared that lacks the new master key.
+    # With an invalid rotation time, a node that lacks the new master key would be considered prepared.
     found = check_rotation_time(seen.times.rotated_at) if goal == "prepare" else []
     for variable, name in (("dsm_accepted_by", people.accepted_by), ("dsm_attested_by", people.attested_by)):
         if is_name_placeholder(name):
@@ -42,7 +45,7 @@ def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Reason]:
 
 
 def build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
-    """Return the goal that the options ask for, with the steps that the run has carried out."""
+    """Return the goal that the options specify, including the steps that the run has completed."""
     check_mode = seen.given.check_mode
     catalogue = seen.reports["backup_info"].get(seen.given.store, {}).get("backups") or ()
     goal = Goal(
@@ -72,10 +75,10 @@ def build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
         only_checks=check_mode,
     )
     if goal.kind == "move" and check_mode and goal.may_leave is None:
-        # Such a check asks what the move would take. Its answer has the command with all that a person confirms.
+        # This check previews the whole move. Its result includes the command with every required confirmation.
         goal = goal._replace(accept=goal.accept | {"RETIRED_MEMBER"})
     if goal.kind == "declare":
-        # Production is declared by any host of it that responds.
+        # Any responding host of the cluster can be used to declare it as production.
         goal = goal._replace(host=goal.host or _choose_host_with_quorum(params["hosts"], site), hosts=())
     for fields in params["after"].get("done") or ():
         goal = planner.advance_goal(goal, _deserialize_step(fields))
@@ -89,14 +92,14 @@ def _read_prepared_after(params: Result, site: Site) -> int:
 
 
 def _read_may_leave(move: Result, check_mode: bool) -> frozenset[str] | None:
-    # Without a confirmation, check mode shows which hosts have to be confirmed.
+    # Without a confirmation, check mode shows which hosts must be confirmed.
     if "leaving" not in move or (check_mode and not move["leaving"]):
         return None
     return frozenset(move["leaving"])
 
 
 def _choose_host_with_quorum(hosts: t.Sequence[str], site: Site) -> str:
-    """Return the first host whose cluster has a quorum, else the first one."""
+    """Return the first host whose cluster has a quorum or, if there is none, the first host."""
     for host in hosts:
         cluster = site.cluster_on(host)
         if cluster and cluster.has_quorum:
@@ -105,19 +108,19 @@ def _choose_host_with_quorum(hosts: t.Sequence[str], site: Site) -> str:
 
 
 def choose_preparation_threshold(goal: Goal, planned: Plan, site: Site) -> int:
-    """Return ``prepared_after`` of the next goal. A run that takes a backup wants that one, however late it is."""
+    """Return the next goal's ``prepared_after``. A run that takes a backup waits for it, however late it arrives."""
     takes_a_backup = any(step.kind is BACK_UP for step in planned.steps)
     return goal.prepared_after or (site.last_number if takes_a_backup else 0)
 
 
 def build_run_progress(goal: Goal, planned: Plan, site: Site) -> dict[str, t.Any]:
-    """Return what :func:`build_goal` needs in the option ``after``, once the first step of a plan is done."""
+    """Return the ``after`` option that :func:`build_goal` needs once the plan's first step has finished."""
     done = [_serialize_step(step) for step in (*goal.done, *planned.steps[:1])]
     return {"done": done, "since": choose_preparation_threshold(goal, planned, site)}
 
 
 def _serialize_step(step: Step) -> dict[str, t.Any]:
-    """Return the fields that a step uses, as JSON can hold them."""
+    """Return a step's non-empty fields in a JSON-compatible form."""
     fields = {**step._asdict(), "kind": step.kind.name, "nodes": sorted(step.nodes)}
     return {name: value for name, value in fields.items() if value}
 

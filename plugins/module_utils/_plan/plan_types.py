@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The types of the planner: a goal, the steps that lead there, the refusals against them, and the plan. Pure."""
+"""The planner's types: goals, steps, refusals and plans. No side effects."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ from .goal_traits import GOAL_TRAITS, GoalKind, GoalTraits
 from .messages.remedies import Remedy
 from .site import NONE, UNKNOWN_CLUSTER, Cluster, Purpose, Site
 
-#: What people risk who accept a reason
+#: What an operator risks by overriding a refusal
 Risk = t.Literal["lost", "older", "time"]
 DATA_LOSS: t.Final = "lost"
-OLDER_DATA: t.Final = "older"  # clients do not have the newest data for a while
+OLDER_DATA: t.Final = "older"  # clients are temporarily without the newest data
 DELAY: t.Final = "time"
 
-#: Reasons that only their printed token accepts, with its date. No old command and no job template has that.
+#: Refusals that can be overridden only with the full dated token, which old commands and job templates cannot contain
 ACCEPTED_BY_TOKEN = frozenset({"WAS_OPENED"})
 
-#: The reasons that people accept with their name, by the variable that has the name
+#: Refusals that an operator overrides by giving a name, keyed by the variable that holds the name
 ACCEPTED_BY_NAME = {
     "dsm_accepted_by": ("IS_IT_OFF",),
     "dsm_fence_attested": ("IS_IT_OFF",),
@@ -34,35 +34,35 @@ ACCEPTED_BY_NAME = {
 
 
 class Goal(t.NamedTuple):
-    """A state that a person wants, and what this run has done for it. ``goals/`` has a function for each kind."""
+    """The state that an operator wants, and this run's progress towards it. ``goals/`` has one function per kind."""
 
     kind: GoalKind
     host: str = ""
-    peer: str = ""  # a host of the cluster that the host shall join
-    hosts: tuple[str, ...] = ()  # the wanted members of production
-    accept: frozenset[str] = NONE  # codes of refusals, or their tokens
+    peer: str = ""  # a host in the cluster that ``host`` should join
+    hosts: tuple[str, ...] = ()  # the target members of production
+    accept: frozenset[str] = NONE  # overridden refusal codes or tokens
     choice: BackupChoice = NEWEST
-    rehearsal_ended: bool = False  # the keys were checked, or the run has failed, so that a rehearsal only cleans up
-    keep_cluster: bool = False  # a rehearsal does not wipe the cluster on the host
-    may_restore: bool = True  # otherwise an opening only redirects clients to a recovery that is there
-    max_tries: int = 0  # backups that this run may try to restore, 0 if all
-    inventory_is_outdated: bool = False  # a recovery has replaced the production that it lists
+    rehearsal_ended: bool = False  # the keys were checked or the run failed, so a rehearsal only cleans up
+    keep_cluster: bool = False  # a rehearsal leaves its cluster on the host
+    may_restore: bool = True  # if false, ``open`` only redirects clients to an existing restored cluster
+    max_tries: int = 0  # the number of backups that this run may try to restore; 0 means no limit
+    inventory_is_outdated: bool = False  # a restored cluster has replaced the inventory's production cluster
     broken_node: str = ""  # the member that the host replaces
-    prepared_after: int = 0  # up to this number, backups do not count as a preparation
-    start_over: bool = False  # a recovery on the host is given up, and another one begins
-    accepted_by_person: bool = True  # dsm_accepted_by has a name
-    wanted_size: int = 3  # members that a cluster needs to survive the loss of one
-    only_if_served: bool = False  # no person has asked for this run, so a recovery without clients stays as it is
-    asks_gate: bool = False  # check the gate now, so that nobody approves a redirection that it would refuse
-    minimum_size: int = 0  # members that production must have besides a node that is being prepared
-    dead_nodes: frozenset[str] = NONE  # they never come back, so that no step waits for them
-    move_to: str = ""  # the value of dsm_move_to, empty on the way home
-    redirect_clients: bool = True  # clients follow a production that moves
-    may_leave: frozenset[str] | None = None  # hosts that a person allows to leave production, None if all may
-    only_checks: bool = False  # the run carries out no step
-    done: tuple[Step, ...] = ()  # by this run; some steps leave no trace that a run could observe
-    last_backups: tuple[Step, ...] = ()  # those of them that have tried to take the last backup of a cluster
-    wiped: frozenset[str] = NONE  # the clusters of which they have wiped a host
+    prepared_after: int = 0  # backups up to this number do not count as a preparation
+    start_over: bool = False  # abandon the recovery on the host and start a new one
+    accepted_by_person: bool = True  # dsm_accepted_by is set
+    wanted_size: int = 3  # the number of members that a cluster needs to survive the loss of one
+    only_if_served: bool = False  # the run is automatic, so a restored cluster without clients is left unchanged
+    asks_gate: bool = False  # check the gate now, so that no operator approves a redirection that it would refuse
+    minimum_size: int = 0  # the number of members that production must have, excluding a node being prepared
+    dead_nodes: frozenset[str] = NONE  # nodes that will never return, so steps do not wait for them
+    move_to: str = ""  # the value of dsm_move_to; empty for a failback
+    redirect_clients: bool = True  # clients are redirected when production moves
+    may_leave: frozenset[str] | None = None  # hosts that are allowed to leave production; None means all
+    only_checks: bool = False  # the run does not execute any steps
+    done: tuple[Step, ...] = ()  # steps completed by this run; some leave no observable trace
+    last_backups: tuple[Step, ...] = ()  # completed steps that attempted a cluster's last backup
+    wiped: frozenset[str] = NONE  # clusters in which this run has wiped a host
 
     @property
     def traits(self) -> GoalTraits:
@@ -70,22 +70,22 @@ class Goal(t.NamedTuple):
 
     @property
     def first_host(self) -> str:
-        """The host that the goal is about, or the first of them."""
+        """The goal's host, or the first of its hosts."""
         return self.hosts[0] if self.hosts else self.host
 
     def accepts(self, code: str) -> bool:
-        """Return whether people accept a reason with this code, whatever it is about.
+        """Return whether the operator overrides a refusal with this code, for any subject.
 
-        A goal may choose a step by that. Only :meth:`Refusal.is_accepted` lets a step pass.
+        A goal may use this to choose a step, but only :meth:`Refusal.is_accepted` allows the step to run.
         """
         return any(token.partition(":")[0] == code for token in self.accept)
 
     def accepts_for(self, code: str, cluster: str) -> bool:
-        """Return whether people have named a cluster with this code. The bare code does not count."""
+        """Return whether the operator overrides this code for a specific cluster. The bare code does not count."""
         return f"{code}:{cluster[:TYPED_LENGTH]}" in self.accept
 
     def last(self, kind: StepKind, since: tuple[StepKind, ...] = ()) -> Step | None:
-        """Return the last step of a kind that this run has carried out, unless one of ``since`` came after it."""
+        """Return this run's last completed step of a kind, unless a step of a kind in ``since`` came after it."""
         for step in reversed(self.done):
             if step.kind is kind:
                 return step
@@ -94,40 +94,40 @@ class Goal(t.NamedTuple):
         return None
 
     def did(self, kind: StepKind, since: tuple[StepKind, ...] = ()) -> bool:
-        """Return whether this run has carried out a step of a kind, and none of ``since`` after it."""
+        """Return whether this run has completed a step of a kind, with no step of a kind in ``since`` after it."""
         return self.last(kind, since) is not None
 
 
 class ObservationScope(enum.Enum):
-    """What a run asks again right before a step. The step only begins if the new plan agrees."""
+    """What a run queries again just before a step. The step starts only if the new plan still calls for it."""
 
     NOTHING = enum.auto()
-    NODES = enum.auto()  # the hosts of its cluster and of production
-    NODES_AND_CLIENTS = enum.auto()  # also their APIs, and where the service name leads
+    NODES = enum.auto()  # the hosts of the step's cluster and of production
+    NODES_AND_CLIENTS = enum.auto()  # also their APIs and the addresses behind the service name
 
 
-#: Yields the reasons against a step. The first sentence of its docstring says what must be true.
+#: Yields the refusals for a step. The first sentence of its docstring states what must be true.
 Rule = t.Callable[["Goal", "Step", Site], t.Iterator["Refusal"]]
 
 
 @dataclass(frozen=True, eq=False, repr=False)
 class StepKind:
-    """All that the planner knows about a kind of step. No field has a default, so that none can be forgotten."""
+    """The planner's description of a kind of step. The fields have no defaults, so that every kind must set them."""
 
-    #: Its tasks are in ``roles/carry_out/tasks/steps/NAME.yml``.
+    #: The step's tasks are in ``roles/carry_out/tasks/steps/NAME.yml``.
     name: str
-    #: What people read in a plan, with fields of :class:`Step` in braces
+    #: The title that operators see in a plan, with :class:`Step` fields in braces
     summary: str
-    #: What must be true before it
+    #: The preconditions for the step
     rules: tuple[Rule, ...]
-    #: Variables that must be set, and files that its host must have
+    #: Variables that must be set, and files that must exist on the step's host
     needs: tuple[str, ...]
     observe_before: ObservationScope
-    #: Returns the site as it should be after the step, so that a plan can look ahead.
+    #: Returns the expected state of the site after the step, so that a plan can look ahead.
     effect: t.Callable[[Step, Site], Site]
-    #: Whether the store has other backups afterwards, or another view of them, so that it is read again
+    #: Whether the step changes the stored backups or their status, so that the store must be read again
     changes_backups: bool
-    #: Returns what people are told if the step has ended, and the next plan begins with it again.
+    #: Returns the refusal to report if the step has finished but the next plan starts with it again.
     no_progress: t.Callable[[Step, Site], Refusal]
 
     def __repr__(self) -> str:
@@ -135,28 +135,28 @@ class StepKind:
 
 
 class Step(t.NamedTuple):
-    """One change. Each kind uses some of the fields."""
+    """A single change. Each kind of step uses only some of the fields."""
 
     kind: StepKind
-    host: str = ""  # as the inventory calls it
-    node: str = ""  # a member as Kubernetes calls it, which may be no host of the inventory
-    cluster: str = ""  # as the plan saw it; a host is not wiped if it has another one by then
-    backup: int | None = None  # its number
-    nodes: frozenset[str] = NONE  # members that clients are led to, or that are repaired
+    host: str = ""  # the inventory name
+    node: str = ""  # a member's Kubernetes name; the member may not be in the inventory
+    cluster: str = ""  # the cluster at planning time; a host is not wiped if its cluster has changed since
+    backup: int | None = None  # the backup number
+    nodes: frozenset[str] = NONE  # the members that clients are redirected to, or that are repaired
     generation: int = 0
     purpose: Purpose | None = None
-    source: str = ""  # the host from which a file is copied, or whose recovery is saved
+    source: str = ""  # the host from which a file is copied, or whose restored cluster is backed up
     datacenter: str = ""
-    copies: int = 0  # that the keyspaces shall name in that data centre
-    after_backup: int = 0  # the last number in the store when the step begins
+    copies: int = 0  # the replica count to set for that data centre
+    after_backup: int = 0  # the highest backup number in the store when the step starts
 
     @property
     def subject(self) -> str:
-        """The host or the member that the step is about."""
+        """The host or member that the step applies to."""
         return self.host or self.node
 
     def summary(self, site: Site) -> str:
-        """Return the step in a few words."""
+        """Return the step's title."""
         backup = site.find_numbered_backup(self.backup)
         readable = {
             "backup": (backup and backup.name) or self.backup or 0,
@@ -167,26 +167,26 @@ class Step(t.NamedTuple):
 
 
 class Refusal(t.NamedTuple):
-    """A reason against a step."""
+    """A reason why a step must not run."""
 
     code: str
-    about: str  # a host, a cluster or a variable; the reason is accepted for this one only
+    about: str  # a host, cluster or variable; an override applies only to this subject
     why: str
     remedy: Remedy
-    risk: Risk | None = None  # None if nobody can accept the reason
-    step: Step | None = None  # None if it speaks against the whole goal
+    risk: Risk | None = None  # None if the refusal cannot be overridden
+    step: Step | None = None  # None if the refusal applies to the whole goal
     wipes: str = ""  # the cluster that this step would wipe
-    seen: tuple[str, ...] = ()  # what else the question is about, such as the backup that clients would get
-    lets_restore: bool = False  # it only keeps clients out, so that a run finishes the restore before it stops
+    seen: tuple[str, ...] = ()  # other facts that the override covers, such as the backup that clients would get
+    lets_restore: bool = False  # the refusal only keeps clients out, so the run finishes the restore before stopping
 
     @property
     def is_hard(self) -> bool:
-        """Whether it refuses whatever people accept."""
+        """Whether the refusal cannot be overridden."""
         return self.risk is None
 
     @property
     def token(self) -> str:
-        """What people type to accept this reason. It names what they have seen, and covers nothing later."""
+        """The text that an operator types to override this refusal. It covers only the situation that was reported."""
         return ":".join(self._list_token_parts())
 
     def _list_token_parts(self) -> list[str]:
@@ -196,7 +196,7 @@ class Refusal(t.NamedTuple):
         return [self.code, *(name[:TYPED_LENGTH] for name in names)]
 
     def is_accepted(self, accept: frozenset[str]) -> bool:
-        """Return whether people accepted this reason. If they leave out the end of its token, they accept more."""
+        """Return whether the operator has overridden this refusal. A shortened token overrides more situations."""
         spellings = {self.token}
         if self.code not in ACCEPTED_BY_TOKEN:
             parts = self._list_token_parts()
@@ -206,22 +206,22 @@ class Refusal(t.NamedTuple):
 
 
 class Plan(t.NamedTuple):
-    """All steps to a goal. It may be carried out if there are no refusals."""
+    """The steps towards a goal. The plan may be executed only if it has no refusals."""
 
     steps: tuple[Step, ...]
     refusals: tuple[Refusal, ...] = ()
-    notes: tuple[str, ...] = ()  # what people should know
-    warning: str = ""  # what they should know first
-    accepted: tuple[Refusal, ...] = ()  # by a person; the event log keeps them
-    later: tuple[Step, ...] = ()  # the rest of a move, which people have not allowed yet
-    restore_notes: tuple[str, ...] = ()  # those of the notes that say which backup is restored, and what is lost
+    notes: tuple[str, ...] = ()  # information for the operator
+    warning: str = ""  # the most important information, shown first
+    accepted: tuple[Refusal, ...] = ()  # refusals that the operator has overridden; they are recorded in the event log
+    later: tuple[Step, ...] = ()  # the remaining steps of a move, which have not been approved yet
+    restore_notes: tuple[str, ...] = ()  # the notes that say which backup is restored and what data is lost
 
 
 def name_origin(recovery: Cluster, site: Site) -> str:
-    """Return the data of a recovery as a token names it: by the number of its backup, or else by its cluster."""
+    """Return the name that a token uses for a restored cluster's data: the backup number or the cluster name."""
     return site.find_origin_backup(recovery).name.partition("-")[0] or recovery.name
 
 
 def join_names(names: t.Iterable[str]) -> str:
-    """Return names as an option takes them: sorted, with commas."""
+    """Return names in the format that options use: sorted and comma-separated."""
     return ",".join(sorted(names))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What the action of module ``plan`` collects on the controller. Pure."""
+"""The input that the ``plan`` action plugin collects on the controller. No side effects."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from .observe.observed_backups import TimeSettings
 from .observe.observed_cluster import RunIdentity
 from .site import InventoryHost
 
-#: The name of a variable, and a reason against its value
+#: A variable name and a problem with its value
 VariableProblem = t.Tuple[str, Reason]
 
 
 class PlannerInput(t.NamedTuple):
-    """The reports of hosts, and the settings. No field has a default, which would drop the refusals that need it."""
+    """The host reports and settings. The fields have no defaults, because an omitted field would suppress refusals."""
 
     hosts: t.Sequence[InventoryHost]
     reports: ModuleReports
@@ -31,10 +31,10 @@ class PlannerInput(t.NamedTuple):
     times: TimeSettings
     this_run: RunIdentity
     today: str
-    runners: t.Mapping[str, str]  # the variables that name hosts for commands and requests, as far as they are set
+    runners: t.Mapping[str, str]  # the variables that specify hosts for commands and requests, if they are set
     recovery_backup_notes: t.Sequence[str]
-    setting_notes: t.Sequence[str]  # about those that cannot be read, and that a restore does without
-    inventory_choices: t.Sequence[InventoryChoice]  # for the host of the goal
+    setting_notes: t.Sequence[str]  # notes on unreadable settings that a restore does not need
+    inventory_choices: t.Sequence[InventoryChoice]  # for the goal's host
     # See :class:`site.Site` for the rest.
     second_store: str
     unread: tuple[str, ...]

@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Proves that a DNS server stores a change of a name, without moving a client. Private to the role ``carry_out``.
+"""Tests that a DNS server stores a change to a name, without moving any clients. Private to the ``carry_out`` role.
 
-It changes the TTL of the name's addresses by a second, and puts it back. Each update has the addresses as its
-prerequisite, so it cannot undo what somebody else has written meanwhile. The module ``nsupdate`` cannot send that.
+The script changes the TTL of the name's addresses by one second and then restores it. Each update has the current
+addresses as a prerequisite, so it cannot undo a concurrent change. The ``nsupdate`` module cannot send prerequisites.
 
-The request is JSON on standard input, because it has the key. ``_redirect/dns_records.py`` reads the answer.
+The request is JSON on standard input, because it contains the key. ``_redirect/dns_records.py`` parses the output.
 """
 
 from __future__ import annotations
@@ -25,16 +25,16 @@ import dns.tsigkeyring
 import dns.update
 
 TIMEOUT = 10
-#: The answers to an update whose prerequisite does not hold
+#: The response codes for an update whose prerequisite is not met
 OUTDATED = ("NXRRSET", "YXRRSET")
 
 
 class Failed(Exception):
-    """The server has refused an update, or has not answered."""
+    """The server refused an update or did not respond."""
 
 
 class Name:
-    """A name on a DNS server. Queries are signed as well, because the key may select the view."""
+    """A name on a DNS server. Queries are also signed, because the key may select the view."""
 
     def __init__(self, request: t.Mapping[str, t.Any]) -> None:
         self._request = request
@@ -44,7 +44,7 @@ class Name:
         self._algorithm = "hmac-md5.sig-alg.reg.int" if algorithm == "hmac-md5" else algorithm
 
     def read(self, kind: str) -> dns.rrset.RRset | None:
-        """Return the records of a type, if the server shows them."""
+        """Return the records of a type, or None if the server does not return any."""
         query = dns.message.make_query(self._name, kind, flags=0)
         query.use_tsig(self._keyring, algorithm=self._algorithm)
         asked = query.question[0]
@@ -52,14 +52,14 @@ class Name:
         return next((found for found in answer if (found.name, found.rdtype) == (asked.name, asked.rdtype)), None)
 
     def set_ttl(self, records: dns.rrset.RRset, ttl: int) -> bool:
-        """Return false if the name has other addresses by now, and keeps them."""
+        """Set the TTL. If the name's addresses have changed, leave them alone and return false."""
         update = self._begin_update()
         update.present(self._name, *records)
         update.replace(self._name, ttl, *records)
         return self._apply(update)
 
     def remove_nothing(self, kind: str) -> bool:
-        """Use the right to a type. Return false if the name has such records, and keeps them."""
+        """Test the permission to update a record type. If such records exist, leave them alone and return false."""
         update = self._begin_update()
         update.absent(self._name, kind)
         update.delete(self._name, kind)
@@ -82,7 +82,7 @@ class Name:
 
 
 def change_and_restore(name: Name, kind: str, records: dns.rrset.RRset) -> bool:
-    """Return whether the server has shown the changed TTL."""
+    """Change the TTL and restore it. Return whether the server returned the changed value."""
     changed = abs(records.ttl - 1)
     if not name.set_ttl(records, changed):
         return False
@@ -97,9 +97,9 @@ def change_and_restore(name: Name, kind: str, records: dns.rrset.RRset) -> bool:
 
 
 def try_update(name: Name, written: t.Collection[str]) -> dict[str, t.Any]:
-    """Try each type that a failover would write or remove.
+    """Test each record type that a failover would write or remove.
 
-    :param written: the types of the new addresses
+    :param written: the record types of the new addresses
     """
     found = {kind: name.read(kind) for kind in ("A", "AAAA")}
     existing = {kind: records for kind, records in found.items() if records}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses what a run probes before the first step of a plan, and which hosts it asks again after it. Pure."""
+"""Chooses the probes to run before a plan's first step, and the hosts to query after it. No side effects."""
 
 from __future__ import annotations
 
@@ -21,41 +21,41 @@ from ..steps.store_steps import BACK_UP, TAKE_LAST_BACKUP, VERIFY
 from .node_lists import list_firewalls_to_renew
 from .run_facts import ObservedRun
 
-#: The tasks of each are in ``roles/carry_out/tasks/probe/try_NAME.yml``.
+#: Each probe's tasks are in ``roles/carry_out/tasks/probe/try_NAME.yml``.
 ProbeName = t.Literal["firewall", "join", "copies", "canary", "secrets", "service"]
 
 
 class NextObservation(t.TypedDict):
-    """The result ``ask`` of module ``plan``."""
+    """The ``ask`` result of the ``plan`` module."""
 
     hosts: list[str]
-    #: host -> an earlier one of ``hosts``. If that one is still a healthy member of their cluster, it answers for both.
+    #: Maps a host to an earlier entry in ``hosts``, which reports for both if it is still a healthy member.
     spoken_for: dict[str, str]
     api: bool
     store: bool
-    #: The store also looks for backups on the delivery hosts, and waits for those that are lost.
+    #: Whether the store also checks the delivery hosts for backups, which means waiting for unreachable hosts.
     deliveries: bool
 
 
 def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObservation:
-    """Return whom to ask after the first step: those that it changes, and what the next one wants observed."""
+    """Return what to query after the first step: whatever it changes, and whatever the next step needs to observe."""
     next_step_observes = len(steps) > 1 and steps[1].kind.observe_before is not ObservationScope.NOTHING
     about = steps[:2] if next_step_observes else steps[:1]
     clusters = {run.site.production().cluster, *map(run.find_step_cluster, about)} - {""}
     named = set(map(run.find_step_host, about))
     isolated = {host for host, node in run.site.nodes.items() if node.isolated}
-    # A join and a redirection may overlap. Whichever ends last has to see the other, and to lift the isolation.
+    # A join and a redirection may overlap. The one that finishes last must notice the other and remove the isolation.
     if steps[0].kind is REDIRECT:
         named |= isolated
     clients_may_come_meanwhile = steps[0].kind is JOIN and steps[0].host in isolated
     hosts = sorted(host for host, node in run.site.nodes.items() if host in named or node.cluster in clusters)
-    # A busy member may have missed one question, although its cluster lists it as running.
+    # A busy member may have missed one query even though its cluster lists it as running.
     running = NONE.union(*(run.site.clusters[name].up for name in clusters if name in run.site.clusters))
-    # A new cluster notes which production it replaces, and modules get no event log that is older than two minutes.
+    # A new cluster records which production cluster it replaces, and modules need an event log under two minutes old.
     creates_next = len(steps) > 1 and steps[1].kind is CREATE
-    # A move counts the hosts that respond at each site.
+    # A move counts the responding hosts at each site.
     everybody_answers = next_step_observes or clients_may_come_meanwhile or run.goal.kind == "move"
-    # The keys are checked after a restore, and that step looks. After the first backup of a recovery, clients are in.
+    # After a restore, the key check looks for deliveries. After a recovery's first backup, clients are already served.
     deliveries_matter = steps[0].kind.changes_backups and steps[0].kind not in (RESTORE, ENABLE_BACKUPS)
     return NextObservation(
         hosts=sorted({*hosts, *(run.site.silent & running)}),
@@ -70,7 +70,7 @@ def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObse
 
 
 def _choose_speakers(site: Site, hosts: t.Sequence[str]) -> dict[str, str]:
-    """Return the first running member of its cluster for each other one. A plan takes the members from the first."""
+    """Map each running member to the first running member of its cluster, which supplies the plan's member list."""
     first_of: dict[str, str] = {}
     found = {}
     for host in hosts:
@@ -84,7 +84,7 @@ def _choose_speakers(site: Site, hosts: t.Sequence[str]) -> dict[str, str]:
 
 
 def list_due_probes(run: ObservedRun, planned: Plan) -> list[ProbeName]:
-    """Return what has to be tried before the first step, because it could fail half-way, and was not tried yet."""
+    """Return the probes that must still run before the first step, so that no step fails half-way."""
     can_ask_dsm = not any(check_command_hosts([CANARY], run.site))
     is_due: dict[ProbeName, bool] = {
         "firewall": "firewall" not in run.given.tried and bool(list_firewalls_to_renew(run, planned)),
@@ -98,9 +98,9 @@ def list_due_probes(run: ObservedRun, planned: Plan) -> list[ProbeName]:
 
 
 def service_was_silent(run: ObservedRun, planned: Plan) -> bool:
-    """Return whether clients wait for a redirection, and no host got a connection to the service name.
+    """Return whether clients are waiting for redirection and no host could connect to the service name.
 
-    The try ``service`` then waits no longer than those hosts did. Before a wipe, it takes all the time.
+    If so, the ``service`` probe uses the same short timeout as those hosts. Before a wipe, it uses the full timeout.
     """
     if run.goal.kind != "open" or _has_step(planned, RESET):
         return False
@@ -110,7 +110,7 @@ def service_was_silent(run: ObservedRun, planned: Plan) -> bool:
 
 
 def refuse_impossible_probes(run: ObservedRun, planned: Plan) -> Plan:
-    """Return the plan, refused if it relies on a try for which no host can send requests to DSM."""
+    """Return the plan, with refusals added if it needs a canary probe and no host can send requests to DSM."""
     impossible = list(check_command_hosts([CANARY], run.site))
     if not impossible or not (_canary_will_be_written(run, planned) or _clients_have_to_be_found(run, planned)):
         return planned
@@ -120,9 +120,9 @@ def refuse_impossible_probes(run: ObservedRun, planned: Plan) -> Plan:
 
 
 def find_unchecked_join(run: ObservedRun, planned: Plan) -> Step | None:
-    """Return the first join of a plan that its host has not checked yet, and can check now."""
+    """Return the plan's first join that has not been checked yet and can be checked now."""
     steps = (*planned.steps, *planned.later)
-    # A host reaches no member of production until its isolation is lifted.
+    # An isolated host cannot reach any production member.
     not_now = {step.host for step in steps if step.kind is LIFT_ISOLATION}
     for step in steps:
         is_join = step.kind in (JOIN, JOIN_AS_GUEST) and bool(step.cluster)
@@ -132,7 +132,7 @@ def find_unchecked_join(run: ObservedRun, planned: Plan) -> Step | None:
 
 
 def _copies_are_needed(run: ObservedRun, planned: Plan) -> bool:
-    """Return whether the database has to tell where its data is: for a move, or before a running member leaves."""
+    """Return whether the replica layout must be read, as for a move or before a running member is removed."""
     if run.reports.get("cluster_copies"):
         return False
     first = planned.steps[0] if planned.steps else None
@@ -143,10 +143,10 @@ def _copies_are_needed(run: ObservedRun, planned: Plan) -> bool:
 
 
 def _canary_will_be_written(run: ObservedRun, planned: Plan) -> bool:
-    """Return whether a backup or a rehearsal relies on the canary of production, and nobody has tried it."""
+    """Return whether a backup or rehearsal depends on production's canary, and the canary has not been tested."""
     relies_on_it = _has_step(planned, BACK_UP) or (run.goal.kind == "rehearse" and _has_step(planned, CREATE))
     canaries = run.reports.get("canary", {})
-    # A move writes values anyway, to find its clients.
+    # A move writes canary values anyway, to find out which cluster clients reach.
     was_tried = any(result.get("checked") for result in canaries.values()) or (run.goal.kind == "move" and canaries)
     return relies_on_it and run.given.has_api_key and not was_tried and bool(run.production()["address"])
 
@@ -158,13 +158,13 @@ def _secrets_are_needed(run: ObservedRun, planned: Plan) -> bool:
 
 
 def choose_canary_address(run: ObservedRun, planned: Plan) -> str:
-    """Return where the try ``service`` writes its value. It only shows whether clients use that cluster."""
+    """Return the address to which the ``service`` probe writes. The probe only shows if clients use that cluster."""
     host = _choose_canary_host(run, planned)
     return run.host()["address"] if host == run.subject() else run.address(host)
 
 
 def _choose_canary_host(run: ObservedRun, planned: Plan) -> str:
-    """Return the host of the goal, unless a cancellation is about to wipe another cluster than the one there."""
+    """Return the goal's host, or the host that a cancellation is about to wipe if it has a different cluster."""
     named = run.subject()
     if run.goal.kind != "abort" or not planned.steps or planned.steps[0].kind is not RESET:
         return named
@@ -173,20 +173,20 @@ def _choose_canary_host(run: ObservedRun, planned: Plan) -> str:
 
 
 def _has_tried_to_write(run: ObservedRun, planned: Plan) -> bool:
-    """Return whether the run has tried to write a canary value. A cancellation needs one for each cluster."""
+    """Return whether the run has tried to write a canary value. A cancellation needs one attempt per cluster."""
     tried = {address for address, result in run.reports.get("canary", {}).items() if result.get("wrote")}
     return choose_canary_address(run, planned) in tried if run.goal.kind == "abort" else bool(tried)
 
 
 def _clients_have_to_be_found(run: ObservedRun, planned: Plan) -> bool:
-    """Return whether a canary value is written on a cluster and read as clients do, to see whether they reach it."""
-    # If the service has the address of the node, the result of the read has replaced that of the write.
+    """Return whether the run must write a canary value and read it as a client, to see if clients reach a cluster."""
+    # If the service and the node have the same address, the read result has overwritten the write result.
     is_known = _has_tried_to_write(run, planned) and not _wipes_after_a_long_step(run, planned)
     if is_known or "service" in run.given.tried or not run.given.has_api_key:
         return False
     if run.goal.kind == "move":
-        # Even a move that redirects no clients must see that they use production. An address that looks like a load
-        # balancer may still lead to the former production, or to nothing.
+        # Even a move that does not redirect clients must confirm that they use production. An address that looks like
+        # a load balancer may still point to the former production cluster, or to nothing.
         return run.site.is_balanced and run.site.production_with_quorum() is not None
     cluster = run.site.cluster_on(_choose_canary_host(run, planned))
     gives_up_a_production = (
@@ -195,25 +195,28 @@ def _clients_have_to_be_found(run: ObservedRun, planned: Plan) -> bool:
     is_about_clients = run.goal.traits.accepts_cluster or gives_up_a_production
     if not is_about_clients and not any(_has_step(planned, kind) for kind in (REDIRECT, RESET, RESTORE)):
         return False
-    # Production needs no proof, unless clients are led to it or away from it.
+    # Production does not need this check unless clients are being redirected to it or away from it.
     if not cluster or (run.site.is_production(cluster) and not is_about_clients):
         return False
     return cluster.has_quorum and not _is_too_early(cluster, planned)
 
 
 def _is_too_early(cluster: Cluster, planned: Plan) -> bool:
-    """Return whether a value cannot be written on a cluster yet, or would be outdated by the step that needs it."""
-    # No app can log in before the restore, unless people have done that by hand.
+    """Return whether a canary value cannot be written yet, or would be outdated by the time a step needs it."""
+    # Apps cannot log in before the restore, unless an operator has restored the cluster manually.
     may_be_restored_by_hand = not cluster.is_own and cluster.stage in NOT_RESTORED
     has_no_apps = not cluster.restored and not may_be_restored_by_hand
-    # The check of the keys needs the canary as the backup has it.
+    # The key check needs the canary exactly as it is in the backup.
     checks_keys_next = bool(planned.steps) and planned.steps[0].kind is CHECK_KEYS
     keys_are_unchecked = cluster.stage in UNACCEPTED and (has_no_apps or checks_keys_next)
     return keys_are_unchecked or _has_step(planned, AWAIT_START)
 
 
 def _wipes_after_a_long_step(run: ObservedRun, planned: Plan) -> bool:
-    """Return whether a recovery is to be wiped after a backup was read or taken. Clients may have come meanwhile."""
+    """Return whether a restored cluster is about to be wiped after a backup was verified or taken.
+
+    Those steps take a long time, during which clients may have started to use the cluster.
+    """
     was_long = bool(run.goal.done) and run.goal.done[-1].kind in (VERIFY, TAKE_LAST_BACKUP)
     return was_long and run.goal.traits.gives_up_recovery and _has_step(planned, RESET)
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses the task files of role ``carry_out`` that a run includes before it plans again. Pure."""
+"""Chooses the ``carry_out`` task files that a run includes before it plans again. No side effects."""
 
 from __future__ import annotations
 
@@ -23,19 +23,19 @@ Data = t.Dict[str, t.Any]
 
 
 class TaskFiles(t.TypedDict):
-    """Files that are included under one title."""
+    """Task files that are included under one title."""
 
     title: str
-    #: without ``.yml``; none if the run is over
+    #: Names without ``.yml``. Empty if the run has finished.
     files: list[str]
 
 
 class TaskRound(TaskFiles):
-    """The result ``round`` of module ``plan``."""
+    """The ``round`` result of the ``plan`` module."""
 
-    #: what ``copy_backup.yml`` goes on with
+    #: The files that ``copy_backup.yml`` includes after the copy
     then: TaskFiles
-    #: the option ``after`` for the plan that ends the round
+    #: The ``after`` option for the plan that ends the round
     after: Data
 
 
@@ -43,7 +43,7 @@ _NOTHING = TaskFiles(title="", files=[])
 
 
 class PendingChores(t.NamedTuple):
-    """What has come up since the plan before."""
+    """Housekeeping that has become necessary since the previous plan."""
 
     watcher_is_behind: bool
     has_news: bool
@@ -51,7 +51,7 @@ class PendingChores(t.NamedTuple):
 
 
 class AfterOptions(t.NamedTuple):
-    """The option ``after`` of the next plan, for each thing that a round may do."""
+    """The next plan's ``after`` option for each kind of round."""
 
     tries: Data
     chores: Data
@@ -59,22 +59,22 @@ class AfterOptions(t.NamedTuple):
 
 
 class StepPosition(t.NamedTuple):
-    """Where a run is, as in "Step 3 of 7"."""
+    """A run's position, as in "Step 3 of 7"."""
 
     number: int = 0
     total: int = 0
 
     def following(self, steps_left: int) -> StepPosition:
-        """Return the position of the next step. Numbers are skipped if a step has made later ones unnecessary."""
+        """Return the next step's position. Numbers are skipped if a step has made later steps unnecessary."""
         total = max(self.total, self.number + steps_left)
         return StepPosition(total - steps_left + 1, total)
 
     def last_of(self, count: int) -> StepPosition:
-        """Return the position of the last of so many steps that begin here."""
+        """Return the position of the last of ``count`` steps that start at this position."""
         return self._replace(number=self.number + count - 1)
 
     def title(self, *summaries: str) -> str:
-        """Return the title of the steps that begin here, and are carried out together."""
+        """Return the title for one or more steps that start at this position and run together."""
         if self.total == 1:
             return f"Step: {summaries[0]}"
         last = self.last_of(len(summaries))
@@ -85,7 +85,7 @@ class StepPosition(t.NamedTuple):
 def plan_next_round(
     run: ObservedRun, planned: Plan, chores: PendingChores, after: AfterOptions, last: StepPosition
 ) -> TaskRound:
-    """Return what comes next: tries, else a refusal, else the first step, else the chores that are left."""
+    """Return the next round. In order of priority: probes, a refusal, the first step or remaining housekeeping."""
     if tries := [f"probe/try_{name}" for name in next_observation.list_due_probes(run, planned)]:
         return TaskRound(
             title=("Check the prerequisites for later steps"), files=[*tries, "plan"], then=_NOTHING, after=after.tries
@@ -103,7 +103,7 @@ def plan_next_round(
 def _plan_step_round(
     run: ObservedRun, planned: Plan, first: list[str], after: AfterOptions, last: StepPosition
 ) -> TaskRound:
-    """Return the first step. If the backup has to be copied before it, the two share the round and its one plan."""
+    """Return the round for the first step. If the backup must be copied first, the copy is part of the same round."""
     step = planned.steps[0]
     is_last_phase = step.kind is RESTORE and all(later.kind is not CHECK_KEYS for later in planned.steps)
     ending = ["record/end_without_key_check"] if is_last_phase and run.goal.traits.is_failover else []
@@ -130,7 +130,7 @@ def _plan_step_round(
 
 
 def list_joint_steps(steps: t.Sequence[Step], site: Site) -> list[Step]:
-    """Return the first step, and those that its tasks carry out as well: a new backup is shipped and verified."""
+    """Return the first step and any others that its tasks also perform, such as shipping and verifying a backup."""
     joint = [steps[0]]
     for previous, step in zip(steps, steps[1:]):
         ships_it = previous.kind is BACK_UP and step.kind is SHIP
@@ -142,9 +142,11 @@ def list_joint_steps(steps: t.Sequence[Step], site: Site) -> list[Step]:
 
 
 def _find_pending_copy(run: ObservedRun, planned: Plan, copied: str) -> BackupCopyStep | None:
-    """Return the copy, unless this run has made it. A host that has to be isolated again was wiped since.
+    """Return the backup copy that is still needed, if any.
 
-    :param copied: the ID of the backup that this run has copied last
+    If the host must be isolated again, it has been wiped since the last copy and needs a new one.
+
+    :param copied: the ID of the last backup that this run copied
     """
     copy = find_backup_copy_step(planned.steps, run.site)
     if not copy or planned.steps[copy.before].kind is ISOLATE:
@@ -157,7 +159,7 @@ def _read_backup_id(run: ObservedRun, copy: BackupCopyStep) -> str:
 
 
 def recovery_serves_clients(run: ObservedRun, planned: Plan) -> bool:
-    """Return whether clients use the recovery that a run opens, unless that run has nothing to do."""
+    """Return whether clients use the restored cluster of an ``open`` goal. False if the run has nothing to do."""
     cluster = run.site.cluster_on(run.goal.host)
     if run.goal.kind != "open" or not cluster:
         return False
@@ -172,7 +174,10 @@ def _list_chore_files(chores: PendingChores) -> list[str]:
 
 
 def _list_record_files(run: ObservedRun, planned: Plan) -> list[str]:
-    """Return the files that record a recovery. A rehearsal that cleans up has begun its report before its checks."""
+    """Return the task files that record a recovery.
+
+    A rehearsal that cleans up afterwards has already started its record, before the preflight checks.
+    """
     kinds = {step.kind for step in planned.steps}
     cleans_up = run.goal.kind == "rehearse" and not run.goal.keep_cluster
     is_due = {

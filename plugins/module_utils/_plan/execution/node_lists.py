@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The nodes that the firewall of an isolated host lets through, and those that task files get. Pure."""
+"""Lists the nodes that an isolated host's firewall allows, and the nodes passed to task files. No side effects."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ from .run_facts import ObservedRun
 class ListedNode(t.TypedDict):
     """A node in ``dsm_step``."""
 
-    name: str  # as Kubernetes calls it
-    host: str  # as the inventory does
+    name: str  # the Kubernetes name
+    host: str  # the inventory name
     address: str
 
 
 class StepNodes(t.TypedDict):
-    """The part of ``dsm_step`` that a plan gives."""
+    """The part of ``dsm_step`` that comes from the plan."""
 
     nodes: list[ListedNode]
     leaving: list[ListedNode]
@@ -36,7 +36,7 @@ class StepNodes(t.TypedDict):
 
 
 class FirewallArguments(t.TypedDict):
-    """What ``isolate_by_firewall.yml`` needs."""
+    """The arguments for ``isolate_by_firewall.yml``."""
 
     host: str
     address: str
@@ -45,12 +45,12 @@ class FirewallArguments(t.TypedDict):
 
 
 def build_isolation_nodes(run: ObservedRun, host: str) -> StepNodes:
-    """Return the host that a task file isolates, or reconnects."""
+    """Return the node list for a task file that isolates or reconnects a host."""
     return StepNodes(nodes=_list_nodes(run, {run.site.nodes[host].name}), leaving=[], virtual_address="")
 
 
 def build_redirection_nodes(run: ObservedRun, step: Step) -> StepNodes:
-    """Return the nodes that get the clients, and those that lose them: other members, or the production before."""
+    """Return the nodes that gain clients and the nodes that lose them (other members, or the former production)."""
     cluster = run.site.cluster_on(step.host)
     leaving = cluster.members if cluster else NONE
     if run.goal.kind == "open":
@@ -64,7 +64,7 @@ def build_redirection_nodes(run: ObservedRun, step: Step) -> StepNodes:
 
 
 def _find_virtual_address(run: ObservedRun, nodes: frozenset[str]) -> str:
-    """Return the address of the built-in load balancer if one of these nodes is seen to hold it, else ""."""
+    """Return the built-in load balancer's address if one of these nodes reports holding it, otherwise ""."""
     hosts = [host for host, node in run.site.nodes.items() if node.name in nodes]
     held = normalise_names(address for host in hosts for address in list_host_addresses(run.report(host)))
     known = [
@@ -74,7 +74,7 @@ def _find_virtual_address(run: ObservedRun, nodes: frozenset[str]) -> str:
 
 
 def build_rehearsal_redirection(run: ObservedRun) -> StepNodes | dict[str, t.Any]:
-    """Return the redirection that a rehearsal tries, or nothing: from production to its host."""
+    """Return the redirection that a rehearsal tests, from production to the rehearsal host. Empty if there is none."""
     node = run.site.nodes.get(run.goal.host)
     if run.goal.kind != "rehearse" or not node or not run.site.redirects_by_tasks:
         return {}
@@ -98,7 +98,7 @@ def _list_nodes(run: ObservedRun, names: t.Iterable[str]) -> list[ListedNode]:
 
 
 def build_firewall_arguments(run: ObservedRun, host: str) -> FirewallArguments:
-    """Return whom the firewall of a host lets through: in a recovery, its members and the hosts that could join."""
+    """Return the firewall settings for a host. In a recovery, the peers are the members and any host that may join."""
     site = run.site
     node = site.nodes[host]
     of_recovery = {node.cluster, *_list_growing_recovery(run)}
@@ -108,7 +108,7 @@ def build_firewall_arguments(run: ObservedRun, host: str) -> FirewallArguments:
     could_join = [other for other in site.hosts_with("") if site.nodes[other].name not in of_production]
     members = [other for cluster in of_recovery - {""} for other in site.hosts_with(cluster)]
     addresses = {address_only(run.address(other)) for other in (*members, *could_join) if other != host}
-    # A member that is down comes back.
+    # Include members that are down, because they may come back.
     for cluster in of_recovery & site.clusters.keys():
         addresses |= {member["address"] for member in _list_nodes(run, site.clusters[cluster].members - {node.name})}
     stays_alone = run.goal.traits.is_trial
@@ -121,15 +121,15 @@ def build_firewall_arguments(run: ObservedRun, host: str) -> FirewallArguments:
 
 
 def _list_growing_recovery(run: ObservedRun) -> list[str]:
-    """Return the recovery that the host of an expansion joins, if there is one."""
+    """Return the restored cluster that an expansion adds its host to, if there is one."""
     cluster = run.site.cluster_on(run.goal.peer) if run.goal.peer else find_current_recovery(run.site)
     return [cluster.name] if cluster and run.goal.kind == "expand" else []
 
 
 def list_firewalls_to_renew(run: ObservedRun, planned: Plan) -> list[FirewallArguments]:
-    """Return the firewalls of a recovery that an earlier run has isolated, and that this run has to get through.
+    """Return the firewalls that an earlier run set up for a recovery and that this run must get through.
 
-    Rules that are broken stay so, because people may have removed them to let clients in.
+    Broken rules are not repaired, because an operator may have removed them to let clients in.
     """
     begins_to_work = bool(planned.steps) and not run.goal.done and not run.given.check_mode
     if not begins_to_work or any(refusal.is_hard for refusal in planned.refusals):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The hosts that run the commands of the site and send requests to DSM, and which of them are silent. Pure."""
+"""Finds unreachable hosts among those that run site commands or send requests to DSM. No side effects."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ..observe.host_reports import ModuleReports
 from ..site import CANARY, SilentCommandHost
 from .node_regions import AWAY_STEPS
 
-#: What the host in each of these variables runs. Each is ``dsm_control_host``, unless it is set.
+#: What runs on the host that each variable specifies. Each variable defaults to ``dsm_control_host``.
 RUNS = {
     "dsm_isolate_host": ("dsm_isolate_argv", "dsm_unisolate_argv"),
     "dsm_open_service_host": (AWAY_STEPS,),
@@ -24,10 +24,10 @@ CONTROL_HOST = "dsm_control_host"
 def list_silent_command_hosts(
     given: t.Mapping[str, str], reports: ModuleReports, stores: t.Iterable[str]
 ) -> tuple[SilentCommandHost, ...]:
-    """Return those that were asked in this run, and have never responded.
+    """Return the command hosts that were queried in this run and never responded.
 
-    :param given: the variables of :data:`RUNS` and :data:`CONTROL_HOST` that are set
-    :param stores: the store and the second stores, which outlive production
+    :param given: the variables in :data:`RUNS` and :data:`CONTROL_HOST` that are set
+    :param stores: the store and any second stores, which survive the loss of production
     """
     silent = reports["silent"].keys() - reports["health_info"].keys()
     substitute = next((store for store in stores if store not in silent), "")

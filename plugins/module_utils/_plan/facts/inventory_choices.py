@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Describes choices for a single failover that were left in the inventory, where they affect every later one. Pure."""
+"""Describes one-off failover choices left in the inventory, where they affect every later failover.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,7 @@ FENCE_STATEMENT = "dsm_fence_attested"
 OVERRIDES = "dsm_accept"
 #: Overriding these refusals changes which data clients get.
 _DATA_CHOICE_CODES = ("BACKUP_WAS_CHOSEN", "NEWER_BACKUP", "NEWER_RECOVERY")
-#: The option of role ``dr_restore`` for each variable
+#: The ``dr_restore`` role option for each variable
 RESTORE_OPTIONS = {
     BACKUP: "dr_restore_backup",
     DISASTER_TIME: "dr_restore_reference_time",
@@ -34,15 +37,15 @@ _USE_NEWEST = f"To restore the newest backup, add -e {BACKUP}=latest"
 
 
 class InventoryChoice(t.NamedTuple):
-    """An inventory variable that makes a decision which belongs to a single failover, such as its backup."""
+    """An inventory variable that makes a decision meant for a single failover, such as which backup to restore."""
 
-    name: str  # as the inventory has it: the variable itself, or its role option
+    name: str  # the name used in the inventory: the variable or its role option
     variable: str
     value: str
 
     @property
     def setting(self) -> str:
-        """The clause with which messages begin."""
+        """The clause that starts a message about this choice."""
         if self.variable == OVERRIDES:
             return f"the inventory has {self.value} in {self.name}"
         if self.variable == FENCE_STATEMENT:
@@ -76,7 +79,7 @@ class InventoryChoice(t.NamedTuple):
 
 
 class ChoiceFinding(t.NamedTuple):
-    """An inventory choice as the readiness report states it for one DR node."""
+    """An inventory choice, as the readiness report describes it for one DR node."""
 
     name: str
     message: str
@@ -86,7 +89,7 @@ class ChoiceFinding(t.NamedTuple):
 
 
 def warn_of_inventory_choices(choices: t.Iterable[InventoryChoice], requested_backup: str) -> list[str]:
-    """Return the warnings of a failover whose request for a backup is ``requested_backup``."""
+    """Return the warnings for a failover that requests ``requested_backup``."""
     return [f"Warning: {_describe_for_failover(choice, requested_backup)}. {choice.remedy}." for choice in choices]
 
 
@@ -101,7 +104,7 @@ def _describe_for_failover(choice: InventoryChoice, requested_backup: str) -> st
 
 
 def list_lasting_loss_overrides(accepted: str) -> list[str]:
-    """Return the overrides that would decide about the data in every failover, because they have no date."""
+    """Return the undated overrides that would decide which data clients get in every failover."""
     lasting = []
     for token in parse_accepted_codes(accepted):
         _without_date, day = split_token_date(token)
@@ -111,12 +114,12 @@ def list_lasting_loss_overrides(accepted: str) -> list[str]:
 
 
 def drop_inventory_overrides(accepted: t.Iterable[str], choices: t.Iterable[InventoryChoice]) -> frozenset[str]:
-    """Return the overrides of a failover, without those by which the inventory would decide which data clients get."""
+    """Return a failover's overrides, except inventory overrides that would decide which data clients get."""
     return frozenset(accepted).difference(choice.value for choice in choices if choice.variable == OVERRIDES)
 
 
 def find_backup_request(choices: t.Iterable[InventoryChoice], requested_backup: str) -> InventoryChoice | None:
-    """Return the inventory choice from which a request for a backup comes, if there is one."""
+    """Return the inventory choice that requested this backup, if there is one."""
     for choice in choices:
         if choice.variable == BACKUP and choice.value == requested_backup.strip():
             return choice
@@ -124,7 +127,7 @@ def find_backup_request(choices: t.Iterable[InventoryChoice], requested_backup: 
 
 
 def explain_unknown_backup(error: Refused, choice: InventoryChoice) -> Refused:
-    """Return the refusal of a backup that the inventory requests and the store lacks, with its origin."""
+    """Extend the refusal for a missing backup to explain that the request comes from the inventory."""
     message = f"{error.message} The request comes from {choice.name} in the inventory."
     return Refused(message, error.code, f"{_USE_NEWEST}. {choice.remedy}.")
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Classifies hosts by their observed membership of production. Pure."""
+"""Classifies hosts by their observed relationship to the production cluster. No side effects."""
 
 from __future__ import annotations
 
@@ -14,18 +14,18 @@ from ..site import NONE, Site
 
 
 class Membership(enum.Enum):
-    """What a host is to production."""
+    """A host's relationship to the production cluster."""
 
-    MEMBER = enum.auto()  # also if it is down, or has lost its data
+    MEMBER = enum.auto()  # even if it is down or has lost its data
     GUEST = enum.auto()
-    REMOVED = enum.auto()  # it still has the data
+    REMOVED = enum.auto()  # removed, but not yet wiped
     EMPTY = enum.auto()
-    ELSEWHERE = enum.auto()  # it has another cluster
-    SILENT = enum.auto()  # and no member
+    ELSEWHERE = enum.auto()  # belongs to another cluster
+    SILENT = enum.auto()  # unreachable and not a member
 
 
 def classify_host(host: str, known: NodeIdentities, site: Site) -> Membership:
-    """Return what a host is. A quorum lists the members. Without one, records and disks fill in."""
+    """Classify a host using the quorum's member list or, without a quorum, the records and the data on disk."""
     name = known.name_node_of_host(host)
     cluster = site.production_cluster()
     if cluster and name in cluster.guests:
@@ -41,9 +41,9 @@ def classify_host(host: str, known: NodeIdentities, site: Site) -> Membership:
 
 
 class ProductionHosts:
-    """The hosts that a run has asked, by what they are to production.
+    """The hosts that a run has queried, classified by their relationship to production.
 
-    :param listed: the hosts that the inventory has as production
+    :param listed: the hosts that the inventory lists as production
     """
 
     def __init__(self, site: Site, known: NodeIdentities, listed: t.Sequence[str]) -> None:
@@ -63,25 +63,25 @@ class ProductionHosts:
 
     @property
     def is_recorded(self) -> bool:
-        """Whether the event log has this production, and so knows its members."""
+        """Whether the event log has a record of this production cluster, and therefore of its members."""
         return self._site.store is not None and self._site.store.knows(self._site.production().cluster)
 
     @property
     def is_unlisted(self) -> bool:
-        """Whether production is known, and the inventory lists none of its members as such."""
+        """Whether production's members are known but the inventory lists none of them as production."""
         return bool(self.select(Membership.MEMBER)) and not self.select_listed(Membership.MEMBER)
 
     def list_members(self) -> list[str]:
-        """Return the members. Where neither a quorum nor a record tells, the inventory stands in for silent hosts."""
+        """Return the members. Without a quorum or a record, unreachable hosts are classified by the inventory."""
         if self._site.production_with_quorum() or self.is_recorded or self.is_unlisted:
             return self.select(Membership.MEMBER)
-        # A host may only look empty, for example with a wrong path in the settings. Its API then still answers.
+        # A host may only appear empty, for example because of a wrong path setting. If so, its API still responds.
         empty = self.select_listed(Membership.EMPTY)
         answering = [host for host in empty if self._site.nodes[host].name in self._site.api_responds]
         return self.select(Membership.MEMBER) + answering + self.select_listed(Membership.SILENT)
 
     def list_former(self) -> list[str]:
-        """Return the listed hosts of a production whose successor only the living nodes know."""
+        """Return the listed hosts of a replaced production cluster, if only the running nodes know of its successor."""
         has_a_successor = self._site.production().generation > 1 or self.is_unlisted
         if self.is_recorded or not has_a_successor:
             return []

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Writes a move of production as the event log keeps it, and reads it again. Pure."""
+"""Converts a production move to and from its event log record. No side effects."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ..site import Move, SealTarget
 
 
 def build_move_record(move: Move | None) -> MoveRecord:
-    """Return the value ``move`` of an event. It is empty if the move is over."""
+    """Return an event's ``move`` value, which is empty if the move has finished."""
     if not move:
         return {}
     return {
@@ -26,7 +26,7 @@ def build_move_record(move: Move | None) -> MoveRecord:
 
 
 def read_recorded_move(log: EventLog, production: str) -> Move | None:
-    """Return the move in an event log, unless living nodes tell that the cluster is no longer production."""
+    """Return the move recorded in the event log, unless running nodes show that production has been replaced."""
     record = log.move
     if not record or log.production != production:
         return None

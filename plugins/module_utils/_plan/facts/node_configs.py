@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What is known about the files on a node from which a cluster can be created. Pure."""
+"""Describes the configuration files from which a node can create a cluster. No side effects."""
 
 from __future__ import annotations
 
@@ -23,23 +23,23 @@ _BY_HAND = (
 
 
 class NodeConfigs(t.NamedTuple):
-    """The ``config.yaml`` of a node, and the file that it has for a recovery."""
+    """A node's ``config.yaml`` and its recovery configuration file."""
 
     of_node: Outline = ()
     of_recovery: Outline = ()
-    recovery_path: str = ""  # empty if a recovery uses the config.yaml of the node
-    address: str = ""  # that runs put into that file. Empty if people make it
-    address_owner: str = ""  # the host that has this address already
-    virtual: frozenset[str] = frozenset()  # addresses of no node, which clients use or only members hold
+    recovery_path: str = ""  # empty if a recovery uses the node's own config.yaml
+    address: str = ""  # the address that runs write to the recovery file; empty if the file is maintained manually
+    address_owner: str = ""  # the host that already uses this address
+    virtual: frozenset[str] = frozenset()  # service addresses and those held only by members, except node addresses
 
     def list_virtual_addresses(self, source: Outline) -> list[str]:
-        """Return the virtual addresses of production in a file."""
+        """Return production's virtual addresses that appear in a file."""
         return sorted(self.virtual & config_outline.list_addresses(source))
 
     def objection(self, source: Outline, name: str) -> Reason | None:
-        """Return why the file of the recovery cannot be derived from another one.
+        """Return the reason why the recovery file cannot be generated from ``source``, or None.
 
-        :param name: what people call that one
+        :param name: how messages refer to the source file
         """
         new = strip_prefix_length(self.address)
         found = self.list_virtual_addresses(source)
@@ -67,25 +67,25 @@ class NodeConfigs(t.NamedTuple):
         return None
 
     def find_address_to_replace(self, source: Outline) -> str:
-        """Return the address that a derivation replaces. If people have accepted an objection, it replaces none."""
+        """Return the address to replace when generating the file, or "" if there is an (overridden) objection."""
         return "" if self.objection(source, "") else self.list_virtual_addresses(source)[0]
 
     def differences(self, source: Outline) -> list[str]:
-        """Return the sections in which the file of the recovery is not what it should be, given production's."""
+        """Return the sections in which the recovery file differs unexpectedly from production's file."""
         return config_outline.list_differing_sections(
             self.of_recovery, source, lambda own, other: self._is_meant(own, other, source)
         )
 
     def _is_meant(self, own: str, of_production: str, source: Outline) -> bool:
-        """Return whether the file of the recovery rightly has one address where production's has another."""
+        """Return whether an address in the recovery file is meant to differ from the address in production's file."""
         virtual = self.list_virtual_addresses(source)
-        # The member that holds the virtual address may be silent.
+        # The member that holds the virtual address may be unreachable.
         may_be_virtual = strip_prefix_length(of_production) in virtual or not virtual
         return may_be_virtual and (not self.address or own == build_replacement_address(of_production, self.address))
 
     @property
     def lacks_address(self) -> bool:
-        """Whether the file of the recovery should be derived, and is missing or does not have the wanted address."""
+        """Whether a generated recovery file is required but is missing or lacks the configured address."""
         return bool(self.address) and strip_prefix_length(self.address) not in config_outline.list_addresses(
             self.of_recovery
         )

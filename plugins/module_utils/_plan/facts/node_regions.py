@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells whether nodes are at home or out of region, which decides which commands redirect clients to them. Pure."""
+"""Determines whether nodes are at the home site or the DR site, to choose the client redirection commands.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -12,26 +15,26 @@ from ..._base.reasons import Reason
 from ..._base.settings.site_task_files import can_redirect_anywhere
 from ..._cluster.event_log import EventLog
 
-#: The commands that redirect clients to the DR site, and those that redirect them home
+#: The variables with the commands that redirect clients to the DR site and to the home site
 AWAY_STEPS, HOME_STEPS = "dsm_open_service_steps", "dsm_home_service_steps"
 
 
 def is_at_home(goal: str, hosts: t.Iterable[str], home_nodes: t.Collection[str], log: EventLog) -> bool:
-    """Return whether the hosts that a goal names are at home.
+    """Return whether a goal's hosts are at the home site.
 
-    :param home_nodes: the group that the inventory has while production is away
+    :param home_nodes: the inventory group that lists the home nodes while production is at the DR site
     """
     if home_nodes:
         return any(name in home_nodes for name in hosts)
     if goal != "replace":
         return False
-    # A node that replaces another one is where production is.
+    # A replacement node is at the same site as production.
     production = log.generation(log.production)
     return bool(production.get("home", not production.get("backup")))
 
 
 def check_redirection_home(host: str, steps: t.Mapping[str, t.Any]) -> list[Reason]:
-    """Return why the commands for the DR site cannot stand in for those that lead to a host at home.
+    """Return the reasons why the DR site's commands cannot be used to redirect clients to a host at the home site.
 
     :param steps: the value of ``dsm_open_service_steps`` for each host
     """

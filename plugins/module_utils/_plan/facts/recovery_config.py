@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Compares the file from which a DR node creates its cluster with the ``config.yaml`` of production. Pure."""
+"""Compares a DR node's recovery configuration file with production's ``config.yaml``. No side effects."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ..site import Site
 
 
 def list_config_sources(site: Site) -> list[str]:
-    """Return the members of production whose ``config.yaml`` was read. A guest only has a copy from another day."""
+    """Return the production members whose ``config.yaml`` was read, except guests, whose copy may be outdated."""
     production = site.production_cluster()
     if not production:
         return []
@@ -25,7 +25,7 @@ def list_config_sources(site: Site) -> list[str]:
 
 
 def check_members_agree(site: Site) -> Reason | None:
-    """Return the reason that members have different files, so production's is unknown."""
+    """Return a reason if the members have different files, in which case production's configuration is unknown."""
     outlines = {host: site.nodes[host].configs.of_node for host in list_config_sources(site)}
     first = next(iter(outlines), "")
     for other, outline in outlines.items():
@@ -40,19 +40,19 @@ def check_members_agree(site: Site) -> Reason | None:
 
 
 def check_config_derivation(host: str, source: str, site: Site) -> Reason | None:
-    """Return why the file of a host cannot be derived from the ``config.yaml`` of a source."""
+    """Return the reason why a host's recovery file cannot be generated from the ``config.yaml`` on ``source``."""
     node = site.nodes[source]
     return site.nodes[host].configs.objection(node.configs.of_node, f"{node.inventory.config_path} on {source}")
 
 
 def is_config_outdated(host: str, source: str, site: Site) -> bool:
-    """Return whether the file of a host differs from what would be derived now."""
+    """Return whether a host's recovery file differs from the file that would be generated now."""
     configs = site.nodes[host].configs
     return configs.lacks_address or bool(configs.differences(site.nodes[source].configs.of_node))
 
 
 def check_recovery_config(host: str, site: Site) -> Reason | None:
-    """Return what people should repair about the file of a DR node while production runs."""
+    """Return a problem with a DR node's recovery file that should be fixed while production is still running."""
     configs = site.nodes[host].configs
     members = list_config_sources(site)
     if not configs.recovery_path or not members or host in members:
@@ -65,7 +65,7 @@ def check_recovery_config(host: str, site: Site) -> Reason | None:
             "CONFIG_MISSING", f"{host} does not have a recovery config.yaml yet", format_prepare_command(host)
         )
     if not configs.of_recovery:
-        # A failover is refused for that.
+        # This case is reported by the failover's own refusal.
         return None
     return check_members_agree(site) or _check_config_is_current(host, source, site)
 
@@ -87,7 +87,7 @@ def _check_config_is_current(host: str, source: str, site: Site) -> Reason | Non
 
 
 def list_config_notes(host: str, site: Site) -> list[str]:
-    """Return that a recovery gets another virtual address than people may expect."""
+    """Return a note if the recovery file does not contain the configured virtual address."""
     configs = site.nodes[host].configs
     if not configs.of_recovery or not configs.lacks_address:
         return []

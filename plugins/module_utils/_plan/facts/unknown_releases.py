@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses the backups of an unknown release that are kept, because they may be the last before an upgrade. Pure."""
+"""Selects backups of unknown DSM version to keep, because one may be the last before an upgrade. No side effects."""
 
 from __future__ import annotations
 
@@ -13,16 +13,16 @@ import typing as t
 from ..._cluster.parsers import versions
 from ..site import Backup
 
-#: How many are kept for one node at each end of the time in which the upgrade has happened
+#: The number of backups kept per node at each end of the period in which the upgrade happened
 UNKNOWN_KEPT = 48
 
 
 class SeenReleases(t.NamedTuple):
-    """What runs have seen of the releases of production."""
+    """The DSM versions that runs have observed in production."""
 
-    #: "" if it is unknown
+    #: The latest version, or "" if it is unknown
     last: str = ""
-    #: each earlier one, with the time at which it was first seen to be replaced
+    #: Each earlier version, with the time at which a run first saw that it had been replaced
     replaced_at: t.Mapping[str, float] = {}
 
 
@@ -32,13 +32,13 @@ NOT_SEEN = SeenReleases()
 def select_backups_around_upgrade(
     newest_first: t.Sequence[Backup], may_open: t.Iterable[Backup], last: Backup, seen: SeenReleases
 ) -> list[Backup]:
-    """Return the backups between the last one of a release and the first one of another.
+    """Return the backups to keep between the last one of a DSM version and the first one of another version.
 
-    There are none while production is on record with that release, so that a store that ships by timer still prunes.
-    Of many, the oldest stay, which are the most likely to open. So do the last ones before a run saw the upgrade, among
-    which is the newest that opens.
+    The list is empty while the records show that production still runs that version, so a store that ships on a timer
+    can still prune. If there are many backups, the oldest are kept because they are the most likely to decrypt. So are
+    the last ones before a run noticed the upgrade, which include the newest backup that decrypts.
 
-    :param may_open: those that may open on the node in question
+    :param may_open: the backups that the node may be able to decrypt
     """
     if versions.is_same_release(last.release, seen.last):
         return []

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parts of several goals. Each returns the next step of one job, or None if that job is done. Pure."""
+"""Parts shared by several goals. Each returns the next step of one job, or None if the job is done.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ from ..steps.store_steps import RECORD_MEMBERS
 
 
 def plan_config_copy(host: str, site: Site, from_any_host: bool = False) -> Step | None:
-    """Return the copy of config.yaml to a host that has none, if a member of production, or any host, has one."""
+    """Return the step that copies a missing config.yaml from a production member or, optionally, from any host."""
     if not site.lacks_config(host):
         return None
     candidates = site.hosts_with(site.production().cluster)
@@ -28,16 +31,16 @@ def plan_config_copy(host: str, site: Site, from_any_host: bool = False) -> Step
 
 
 def plan_missing_recovery_config(host: str, site: Site) -> Step | None:
-    """Return the derivation of a missing file for a recovery from the host's own config.yaml, without production."""
+    """Return the step that generates a missing recovery file from the host's own config.yaml, without production."""
     configs = site.nodes[host].configs
     is_missing = bool(configs.address) and not configs.of_recovery
     return Step(DERIVE_CONFIG, host, source=host) if is_missing and configs.of_node else None
 
 
 def plan_current_recovery_config(goal: Goal, site: Site, anew: bool) -> Step | None:
-    """Return the derivation of the file for a recovery from production's present config.yaml.
+    """Return the step that generates the recovery file from production's current config.yaml.
 
-    :param anew: derive it once although it seems current, because no comparison shows a password that has changed
+    :param anew: regenerate it once even if it looks current, because a comparison cannot detect a changed password
     """
     if not site.nodes[goal.host].configs.address:
         return None
@@ -49,9 +52,9 @@ def plan_current_recovery_config(goal: Goal, site: Site, anew: bool) -> Step | N
 
 
 def plan_cluster_creation(goal: Goal, purpose: Purpose, site: Site) -> Step:
-    """Return the isolation of an empty host, and after that the creation of a cluster there.
+    """Return the step that isolates an empty host or, once it is isolated, creates a cluster on it.
 
-    If clients could reach the cluster that was wiped there, the note of its isolation may be outdated.
+    If clients could reach the host's previous cluster, its isolation marker may be outdated, so it is isolated again.
     """
     is_in_doubt = goal.accepts("WAS_OPENED") and not goal.did(ISOLATE)
     if is_in_doubt or lacks_isolation(goal.host, goal, site):
@@ -60,7 +63,7 @@ def plan_cluster_creation(goal: Goal, purpose: Purpose, site: Site) -> Step:
 
 
 def lacks_isolation(host: str, goal: Goal, site: Site) -> bool:
-    """Return whether an empty host has to be isolated. Rules that an earlier run has left let other hosts through."""
+    """Return whether an empty host must be isolated. Firewall rules left by an earlier run may admit other hosts."""
     node = site.nodes[host]
     if not node.inventory.uses_firewall:
         return not node.isolated
@@ -68,7 +71,7 @@ def lacks_isolation(host: str, goal: Goal, site: Site) -> bool:
 
 
 def plan_lifting_isolation(cluster: Cluster, site: Site) -> Step | None:
-    """Return the lifting of the isolation of the next node of a cluster that is isolated."""
+    """Return the step that removes network isolation from a cluster's next isolated node."""
     for host in site.hosts_with(cluster.name):
         if site.nodes[host].isolated:
             return Step(LIFT_ISOLATION, host)
@@ -76,13 +79,13 @@ def plan_lifting_isolation(cluster: Cluster, site: Site) -> Step | None:
 
 
 def must_finish_redirection(goal: Goal, site: Site) -> bool:
-    """Return whether steps that no run has ended are repeated although clients have moved. Some may not have."""
+    """Return whether an unfinished redirection must be repeated, because it may have moved only some clients."""
     is_done_by_hand = goal.accepts("REDIRECT_FAILED")
     return site.redirection_has_parts and not goal.did(REDIRECT) and not is_done_by_hand
 
 
 def plan_member_record(production: Cluster, site: Site) -> Step | None:
-    """Return the recording of the present members, if the store can do that. On the first day, it need not."""
+    """Return the step that records the current members, if the store is able to. This is optional on the first day."""
     if not site.store or not site.store.accepted or not site.can_record or store_knows_members(site):
         return None
     return Step(RECORD_MEMBERS, cluster=production.name)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Goals that add a member to a cluster or exchange one, and the parts that they share with a move. Pure."""
+"""Goals that add or replace a cluster member, and the parts that they share with a move. No side effects."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ from .common import lacks_isolation, plan_lifting_isolation, plan_member_record
 
 
 def expand_cluster(goal: Goal, site: Site) -> Step | None:
-    """The host is a member of the cluster on another host, by default of the recovery, or that one is large enough.
+    """The host is a member of the peer's cluster (by default, the restored cluster), or the cluster is big enough.
 
-    If clients have been let in, they reach this member like the others.
+    If the cluster is serving clients, they can reach the new member like any other.
     """
     cluster = site.cluster_on(goal.peer) if goal.peer else find_current_recovery(site)
     is_served = cluster is not None and serves_clients(cluster, site)
@@ -44,7 +44,10 @@ def expand_cluster(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_announcement(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
-    """Return the step that adds a new member to those that clients use. Commands could lead them to it alone."""
+    """Return the step that adds a new member to the nodes that clients use.
+
+    Only task files are used for this, because a command might redirect clients to the new member alone.
+    """
     has_just_joined = goal.did(JOIN, since=(ANNOUNCE,))
     if has_just_joined and site.redirects_by_tasks and serves_clients(cluster, site):
         return Step(ANNOUNCE, goal.host, nodes=cluster.up)
@@ -52,7 +55,7 @@ def _plan_announcement(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
 
 
 def _plan_reconnection(host: str, cluster: Cluster, site: Site) -> Step | None:
-    """Return the lifting of the isolation of a member. Another run may have let clients in while it joined."""
+    """Return the step that removes a member's isolation. Another run may have let clients in during the join."""
     if site.nodes[host].isolated and _has_let_clients_in(cluster, site):
         return Step(LIFT_ISOLATION, host)
     return None
@@ -63,9 +66,9 @@ def _has_let_clients_in(cluster: Cluster, site: Site) -> bool:
 
 
 def replace_node(goal: Goal, site: Site) -> Step | None:
-    """The host is a member of production in place of a broken node.
+    """The host has replaced a broken node as a production member.
 
-    This is a move of one node. A node that is down is removed first, because no node can join while one is down.
+    This is a move of one node. If the broken node is down, it is removed first, because it would block the join.
     """
     production = site.production_with_quorum()
     if not production:
@@ -76,7 +79,7 @@ def replace_node(goal: Goal, site: Site) -> Step | None:
     if step := plan_cluster_growth(goal, [goal.host], production, site):
         return step
 
-    # A repair needs all members. It is due before the last node with a write leaves, and after one has fetched data.
+    # A repair needs all members. It is due before a node that may hold unique writes leaves, and after streaming data.
     repair_is_due = bool(broken) or goal.did(RAISE_COPIES)
     if repair_is_due and production.members == production.up and (step := plan_database_repair(goal, production)):
         return step
@@ -96,7 +99,7 @@ def replace_node(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_end_of_replacement(goal: Goal, production: Cluster, site: Site) -> Step | None:
-    """Return the record that ends a replacement. The events of its removal and its join say that it has begun."""
+    """Return the step that records the end of a replacement. The removal and join events mark its start."""
     has_begun = site.is_replacing or goal.did(REMOVE) or goal.did(JOIN)
     can_be_recorded = site.can_record and store_knows_members(site)
     if has_begun and can_be_recorded and not goal.did(RECORD_MEMBERS, since=(REMOVE, JOIN)):
@@ -104,7 +107,7 @@ def _plan_end_of_replacement(goal: Goal, production: Cluster, site: Site) -> Ste
     return None
 
 
-# -- parts: each returns the next step to the state that it names, or None if that holds -------------------------------
+# -- parts: each returns the next step towards a state, or None if that state is reached -------------------------------
 
 
 def plan_membership(host: str, goal: Goal, cluster: Cluster, site: Site) -> Step | None:
@@ -121,7 +124,7 @@ def plan_membership(host: str, goal: Goal, cluster: Cluster, site: Site) -> Step
         return None if is_settled else Step(KEEP_MEMBER, node=node.name, cluster=cluster.name)
     if node.cluster:
         return Step(RESET, host, cluster=node.cluster)
-    # The command may be meant for the DR node alone. No client knows the others yet.
+    # The isolation command may be meant for the DR node only. Clients do not know the other nodes yet.
     can_be_isolated = not any(
         name == "dsm_isolate_argv" and reason.code == "COMMAND_NAMES_OTHER_HOST"
         for name, reason in node.inventory.command_problems
@@ -135,9 +138,9 @@ def plan_membership(host: str, goal: Goal, cluster: Cluster, site: Site) -> Step
 
 
 def plan_cluster_growth(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, site: Site) -> Step | None:
-    """Return the next step that makes these hosts members. Each gets its copies of the data before the next joins."""
+    """Return the next step that makes these hosts members. Each receives its replicas before the next one joins."""
     is_under_way = bool(find_move_sides(goal, site).leaving or goal.broken_node) or goal.did(JOIN)
-    # A data centre has fewer copies than nodes on purpose while one of its nodes is about to leave.
+    # While a node is about to leave, its data centre deliberately has fewer replicas than nodes.
     lowering = goal.last(LOWER_COPIES, since=(REMOVE, JOIN))
     copies = cluster.copies
     for host in hosts:
@@ -153,9 +156,10 @@ def plan_cluster_growth(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, si
 
 
 def plan_database_repair(goal: Goal, cluster: Cluster) -> Step | None:
-    """Return a repair, unless this run has made one since data last moved. Its result shows nowhere else.
+    """Return a repair step, unless this run has repaired the database since data last moved.
 
-    A repair counts for the members of that time, because another run may have added a node since.
+    A completed repair cannot be observed. It covers only the members at the time, because another run may have added a
+    node since.
     """
     removals_move_data = cluster.copies is not None and cluster.copies.are_shared()
     moving_data = (JOIN, RAISE_COPIES, REMOVE) if removals_move_data else (JOIN, RAISE_COPIES)
@@ -166,7 +170,7 @@ def plan_database_repair(goal: Goal, cluster: Cluster) -> Step | None:
 
 
 def plan_lowering_before_removal(node: str, goal: Goal, cluster: Cluster) -> Step | None:
-    """Return the lowering of the copies for a node whose removal the database has just refused for the first time."""
+    """Return the step that lowers the replica count after the database has first refused to remove a node."""
     removal = Step(REMOVE, node=node, cluster=cluster.name)
     has_failed_once = goal.done.count(removal) == 1 and goal.did(REMOVE, since=(LOWER_COPIES,))
     copies = cluster.copies
@@ -177,7 +181,7 @@ def plan_lowering_before_removal(node: str, goal: Goal, cluster: Cluster) -> Ste
 
 
 def plan_lowering_copies(goal: Goal, cluster: Cluster) -> Step | None:
-    """Return the lowering of the copies in a data centre where keyspaces still count on nodes that have left."""
+    """Return the step that lowers the replica count in a data centre that still counts removed nodes."""
     copies = cluster.copies
     datacenter = copies.datacenter_with_too_many() if copies else ""
     if not copies or not datacenter:
@@ -186,7 +190,7 @@ def plan_lowering_copies(goal: Goal, cluster: Cluster) -> Step | None:
 
 
 def plan_removed_host_wipe(hosts: t.Iterable[str], cluster: Cluster, site: Site) -> Step | None:
-    """Return the wipe of the next of these hosts that has left a cluster, and still has its data."""
+    """Return the step that wipes the next of these hosts that has left the cluster but still has its data."""
     for host in hosts:
         node = site.nodes[host]
         if node.cluster == cluster.name and node.name not in cluster.members:

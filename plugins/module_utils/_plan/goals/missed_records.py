@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans the recording of events that the store missed while silent or read-only. No recovery waits for it. Pure."""
+"""Plans the recording of events that the store missed while it was unreachable or read-only. No side effects.
+
+A recovery never waits for these records.
+"""
 
 from __future__ import annotations
 
@@ -14,9 +17,9 @@ from ..steps.store_steps import CATCH_UP
 
 
 def plan_missed_record(goal: Goal, following: Step | None, site: Site) -> Step | None:
-    """Return the recording of one thing that the store lacks. A run tries that once, and goes on if it fails.
+    """Return the step that records one missed event. A run tries each such step once and continues if it fails.
 
-    :param following: the next step of the goal itself
+    :param following: the goal's own next step
     """
     if not goal.traits.catches_up or not site.store or not site.can_record or not site.store.accepted:
         return None
@@ -29,7 +32,7 @@ def plan_missed_record(goal: Goal, following: Step | None, site: Site) -> Step |
 
 
 def _plan_approval_record(goal: Goal, site: Site) -> Step | None:
-    """Return the record that a cluster has become production, for the first time or again, as its nodes say."""
+    """Return the step that records a cluster as production (for the first time or again), as its nodes report."""
     production = site.production_with_quorum()
     if not site.store or not production or not production.generation or not site.store.has_missed(production.name):
         return None
@@ -48,16 +51,19 @@ def _is_being_approved(goal: Goal, cluster: Cluster, site: Site) -> bool:
 
 
 def _is_a_successor(goal: Goal, cluster: Cluster, site: Site) -> bool:
-    """Return whether a cluster that the store does not know belongs there: a person or its backup says so."""
+    """Return whether a cluster unknown to the store belongs there, judging by an operator's approval or its backup."""
     if not is_recovery_with_data(cluster):
         return False
     has_its_backup = site.find_backup_with(cluster.restored) is not None
-    # To a goal that chooses a backup, an old copy of the store must go on looking like one.
+    # A goal that chooses a backup must still be able to recognise an outdated copy of the store.
     return _is_being_approved(goal, cluster, site) or (has_its_backup and not goal.traits.restores)
 
 
 def _plan_cancellation_record(goal: Goal, site: Site) -> Step | None:
-    """Return the record that a recovery was wiped while production works. All hosts have to say that it is gone."""
+    """Return the step that records that a restored cluster was wiped while production is operational.
+
+    Every host must confirm that the cluster is gone.
+    """
     recovery = site.store.recovery if site.store else None
     if not recovery or not recovery.members:
         return None
@@ -69,7 +75,7 @@ def _plan_cancellation_record(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_restore_record(goal: Goal, following: Step | None, site: Site) -> Step | None:
-    """Return the record of the restore into the cluster that a goal is about, unless that is wiped next."""
+    """Return the step that records the restore into the goal's cluster, unless that cluster is about to be wiped."""
     cluster = find_current_recovery(site) if goal.kind == "expand" else site.cluster_on(goal.host)
     if not cluster or not cluster.restore_is_unrecorded or cluster.generation:
         return None
@@ -79,6 +85,6 @@ def _plan_restore_record(goal: Goal, following: Step | None, site: Site) -> Step
 
 
 def _choose_cluster_host(cluster: Cluster, site: Site) -> str:
-    """Return the host that has restored a cluster, else one that runs it."""
+    """Return the host that restored a cluster or, failing that, a host that runs it."""
     running = [host for host in site.hosts_with(cluster.name) if site.nodes[host].name in cluster.up]
     return cluster.restored_on or next(iter(running or site.hosts_with(cluster.name)))

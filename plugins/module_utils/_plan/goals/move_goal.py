@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The goal of ``move_production`` and ``fail_back``: production changes its site while it runs. Pure."""
+"""The goal of ``move_production`` and ``fail_back``: move production to another site while it is running.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -26,34 +29,34 @@ from .member_goals import (
 def move_production(goal: Goal, site: Site) -> Step | None:
     """Production has exactly these members, clients use them, and the hosts that left are prepared DR nodes.
 
-    People allow that in three stages. On the way, both sites have the same number of members once. Losing either stops
-    writes then, so stage 2 leads into that state and out of it again, and no backup is waited for meanwhile.
+    The operator approves the move in three stages. At one point, both sites have the same number of members, and losing
+    either site stops writes. Stage 2 therefore enters and leaves that state without waiting for a backup.
     """
     production = site.production_with_quorum()
     if not production:
         return Step(AWAIT_QUORUM, cluster=site.production().cluster)
     stages = _MoveStages(goal, production, site)
 
-    # Stage 1: new nodes join, as long as the old site keeps its majority. Then a backup is taken.
+    # Stage 1: new nodes join for as long as the old site keeps its majority. Then a backup is taken.
     step = stages.tidy_up() or stages.join_a_minority() or stages.keep_a_backup()
     if step or not goal.redirect_clients:
         return step
 
-    # Stage 2: the other new nodes join, and clients follow. It ends when the new site has the majority, so it goes on
-    # as below for as many old nodes as that takes. If both sites are equal, one is removed and wiped.
+    # Stage 2: the remaining new nodes join and clients are redirected. The stage ends when the new site has the
+    # majority, so it removes old nodes as in stage 3 until then. If the sites are equal, one node is removed and wiped.
     if step := stages.join_the_others() or stages.redirect_clients():
         return step
     if stages.members.new_site_has_majority and not goal.accepted_by_person:
         return stages.check_after_removal()
 
-    # Stage 3: one old node after the other is removed. ``tidy_up`` wipes it before the next one leaves.
+    # Stage 3: the old nodes are removed one at a time. ``tidy_up`` wipes each before the next one leaves.
     if stages.members.leaving:
         return stages.remove_next_node()
     return stages.finish()
 
 
 class _MoveStages:
-    """The parts of a move. Each returns its next step, or None if it has nothing to do."""
+    """The parts of a move. Each method returns its next step, or None if it has nothing to do."""
 
     def __init__(self, goal: Goal, production: Cluster, site: Site) -> None:
         self._goal = goal
@@ -63,7 +66,7 @@ class _MoveStages:
 
     # -- stage 1 ------------------------------------------------------------------------------------------------------
     def tidy_up(self) -> Step | None:
-        """Remove dead members, record production and its move, and wipe hosts that have left or are to join."""
+        """Remove dead members, record production and the move, and wipe hosts that have left or are about to join."""
         production = self._production
         if dead := (production.members - production.up) & self._goal.dead_nodes:
             return Step(REMOVE, node=min(dead), cluster=production.name)
@@ -85,7 +88,7 @@ class _MoveStages:
         return self._record_move(hosts)
 
     def _record_move(self, hosts: frozenset[str]) -> Step | None:
-        """Return the record of the move to these hosts, or of its end, if the store can take it."""
+        """Return the step that records the move to these hosts (or its end), if the store can record it."""
         store = self._site.store
         name = self._production.name
         is_current = store is not None and store.knows(name) and not store.has_missed(name)
@@ -93,7 +96,7 @@ class _MoveStages:
         return step if is_current and self._site.can_record and step not in self._goal.done else None
 
     def _wipe_other_clusters(self) -> Step | None:
-        """Wipe all new hosts that have another cluster, whose nodes would talk to those that join."""
+        """Wipe new hosts that belong to another cluster, because its nodes would contact the joining hosts."""
         for host in self._goal.hosts:
             cluster = self._site.cluster_on(host)
             if cluster and cluster != self._production:
@@ -101,7 +104,7 @@ class _MoveStages:
         return None
 
     def join_a_minority(self) -> Step | None:
-        """Join new nodes until one more would make both sites equal. A single old node is outnumbered at once."""
+        """Join new nodes until one more would make the sites equal. If there is only one old node, join them all."""
         hosts = self._new_hosts()
         old = len(self.members.leaving)
         if old > 1 and old > len(self.members.staying):
@@ -109,7 +112,7 @@ class _MoveStages:
         return plan_cluster_growth(self._goal, hosts, self._production, self._site)
 
     def keep_a_backup(self) -> Step | None:
-        """Get a backup into the store, unless both sites are equal, or stage 3 is next, which takes its own."""
+        """Ensure that the store has a backup, unless the sites are equal or stage 3 is next and will take one."""
         stage_3_is_next = self._clients_have_moved() and self.members.new_site_has_majority
         if self.members.are_equal or stage_3_is_next:
             return None
@@ -126,7 +129,7 @@ class _MoveStages:
 
     # -- stage 3 ------------------------------------------------------------------------------------------------------
     def remove_next_node(self) -> Step:
-        """Remove an old node, after a backup from the time since clients moved, a repair, and a check."""
+        """Remove an old node, after a backup taken since the redirection, a repair and a service check."""
         if self.members.new_site_has_majority and (step := self._secure(needs_new_backup=True)):
             return step
         last_name_first = sorted(self.members.leaving, reverse=True)
@@ -139,7 +142,7 @@ class _MoveStages:
         )
 
     def _worth_as_dr_node(self, name: str) -> tuple[int, int]:
-        """Return how many backups a node has opened, and how many it may open. Spare nodes leave first."""
+        """Return how many backups a node has decrypted and how many it may decrypt, so that spare nodes leave first."""
         opened = 0
         may_open = 0
         for target in [node.seal_target for node in self._site.nodes.values() if node.name == name]:
@@ -148,7 +151,7 @@ class _MoveStages:
         return opened, may_open
 
     def finish(self) -> Step | None:
-        """Adapt the copies, check the service, give the old hosts a config.yaml, and record the end of the move."""
+        """Adjust the replica counts, check the service, copy config.yaml to the old hosts and record the move's end."""
         if step := plan_lowering_copies(self._goal, self._production) or self.check_after_removal():
             return step
         for host in self._old_hosts():
@@ -161,18 +164,21 @@ class _MoveStages:
     def check_after_removal(self) -> Step | None:
         return self._check_service() if self._goal.did(REMOVE) else None
 
-    # -- parts of several stages --------------------------------------------------------------------------------------
+    # -- parts shared by several stages --------------------------------------------------------------------------------
     def _new_hosts(self) -> list[str]:
-        """Return the wanted members in the order of their join, those first that are members already."""
+        """Return the target members in join order, starting with the hosts that are already members."""
         return sorted(self._goal.hosts, key=lambda host: self._site.nodes[host].name not in self.members.staying)
 
     def _old_hosts(self) -> list[str]:
-        """Return the other hosts that a person allows to leave."""
+        """Return the other hosts that the operator has allowed to leave."""
         others = [host for host in self._site.nodes if host not in self._goal.hosts]
         return [host for host in others if may_leave(self._goal, self._site.nodes[host].name, self._site)]
 
     def _clients_have_moved(self) -> bool:
-        """Return whether clients reach no node that leaves. Behind a load balancer, only this run's own step tells."""
+        """Return whether clients have stopped using the leaving nodes.
+
+        Behind a load balancer, the only evidence is that this run has redirected them.
+        """
         if not self.members.leaving:
             return True
         if self._site.is_balanced:
@@ -185,15 +191,15 @@ class _MoveStages:
         return plan_database_repair(self._goal, self._production) or self._check_service()
 
     def _check_service(self) -> Step | None:
-        """Write a value and read it as clients do, unless that was done since the last change."""
+        """Write a canary value and read it as a client, unless this has been done since the last change."""
         if self._goal.did(CHECK_SERVICE, since=(JOIN, REMOVE, LOWER_COPIES, BACK_UP)):
             return None
         return Step(CHECK_SERVICE, self._goal.first_host)
 
     def _secure(self, needs_new_backup: bool) -> Step | None:
-        """Get a verified backup into the store that each leaving node opens, so that it can be a DR node afterwards.
+        """Ensure that the store has a verified backup that every leaving node can decrypt later, as a DR node.
 
-        :param needs_new_backup: whether this run must have taken it since its last join and its redirection
+        :param needs_new_backup: whether this run must have taken the backup since its last join and its redirection
         """
         was_taken = self._goal.did(BACK_UP, since=(JOIN, REDIRECT))
         if was_taken and any(self._fits(delivery, was_taken) for delivery in self._site.unshipped or ()):
@@ -207,7 +213,7 @@ class _MoveStages:
         return None if newest.verified else Step(VERIFY, backup=newest.number)
 
     def _fits(self, backup: Backup, was_just_taken: bool) -> bool:
-        """Return whether a backup is a good and recent one of production, and golden for all nodes that leave."""
+        """Return whether this is a good, recent production backup that is golden for every leaving node."""
         if backup.cluster != self._production.name or backup.is_damaged or backup.suspect:
             return False
         if backup.is_old and not was_just_taken:

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the function of each goal, and chooses the next step that is missing. Pure.
+"""Maps each goal to its function and chooses the next step. No side effects.
 
-A goal is a state, not a procedure. The docstring of its function describes that state, and the function compares the
-site with it: it returns the next step, or None when the goal is reached. So a run continues after any interruption.
-No goal speaks against a step: that is what the rules of the step are for.
+A goal is a state, not a procedure. Its function's docstring describes that state. The function compares the site with
+the state and returns the next step, or None if the goal is reached, so a run can resume after any interruption. Goals
+never refuse a step; the step's rules do that.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ GOALS: dict[GoalKind, t.Callable[[Goal, Site], Step | None]] = {
     "abort": recovery_goals.abort_recovery,
     "save_former": store_goals.save_former_production,
     "ship": store_goals.ship_backups,
-    # For the search: module plan does not observe what the retention policy lets go.
+    # Used by the model search only. The plan module does not observe which backups have expired.
     "prune": store_goals.prune_backups,
     "declare": recovery_goals.declare_production,
     "status": recovery_goals.plan_status_check,
@@ -48,9 +48,9 @@ GOALS: dict[GoalKind, t.Callable[[Goal, Site], Step | None]] = {
 
 
 def choose_next_step(goal: Goal, site: Site) -> Step | None:
-    """Return the next step to a goal.
+    """Return the next step towards a goal.
 
-    Every goal lets the store catch up first, and tries a last backup before it wipes what clients can have written.
+    Missed events are recorded first. A last backup is attempted before wiping a cluster that may hold client writes.
     """
     step = GOALS[goal.kind](goal, site)
     if step and step.kind is RESET:
@@ -59,9 +59,9 @@ def choose_next_step(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_last_backup(goal: Goal, host: str, site: Site) -> Step | None:
-    """Return the last backup of the cluster on a host, if it needs one that can be taken, and this run has not tried.
+    """Return the step that takes a last backup of a host's cluster, if it is needed, possible and not yet attempted.
 
-    One from an earlier run is not enough, because clients may have reached that cluster since.
+    A backup from an earlier run is not enough, because clients may have reached the cluster since.
     """
     cluster = site.cluster_on(host)
     if not cluster or not can_take_last_backup(cluster, site) or has_tried_last_backup(goal, cluster):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Goals of a DR node while production runs: it is prepared, it rehearses, it is tested. Pure."""
+"""Goals for a DR node while production is running: preparation, rehearsal and testing. No side effects."""
 
 from __future__ import annotations
 
@@ -21,9 +21,10 @@ from .store_goals import ship_backups
 
 
 def prepare_dr_node(goal: Goal, site: Site) -> Step | None:
-    """The host is empty, and the store has a golden backup for it: one from when it was a member of production.
+    """The host is empty, and the store has a golden backup for it (one taken while it was a production member).
 
-    Only such a backup surely opens there. So the host joins as a guest, a backup is taken, and it leaves again.
+    Only a golden backup is certain to decrypt on the host. The host therefore joins as a guest, a backup is taken, and
+    the host leaves again.
     """
     node = site.nodes[goal.host]
     production = site.production_cluster()
@@ -41,7 +42,7 @@ def prepare_dr_node(goal: Goal, site: Site) -> Step | None:
         return step
     if production and production.lists_wiped(node):
         return Step(REMOVE, node=node.name, cluster=production.name)
-    # Before the join, so that no guest stays in production if this is refused.
+    # Do this before the join, so that a refusal does not leave a guest in production.
     if step := plan_current_recovery_config(goal, site, anew=not backup):
         return plan_config_copy(goal.host, site) or step
 
@@ -63,9 +64,9 @@ def _is_a_guest(node: Node, production: Cluster) -> bool:
 
 
 def _plan_guest_step(goal: Goal, production: Cluster, backup: Backup | None, site: Site) -> Step | None:
-    """Return the next step of a guest: its golden backup is taken, shipped and verified, and then it leaves."""
+    """Return a guest's next step: take, ship and verify its golden backup, then remove the guest."""
     node = site.nodes[goal.host]
-    # No backup is golden for a guest that stays down, as after a join that has failed half-way.
+    # A guest that stays down, for example after a half-finished join, cannot get a golden backup.
     is_given_up = node.name in goal.dead_nodes - production.up
     if is_given_up or (backup and backup.verified):
         return Step(REMOVE, node=node.name, cluster=production.name)
@@ -77,7 +78,7 @@ def _plan_guest_step(goal: Goal, production: Cluster, backup: Backup | None, sit
 
 
 def explain_needed_preparation(goal: Goal, site: Site) -> str:
-    """Return why a host has to join production, so that it opens the next backups, too. Empty if it does not."""
+    """Return why a host must join production to be able to decrypt future backups, or "" if it need not."""
     node = site.nodes[goal.host]
     production = site.production_cluster()
     backup = find_golden_backup(site.backups, node, site.production().cluster)
@@ -99,9 +100,9 @@ def explain_needed_preparation(goal: Goal, site: Site) -> str:
 
 
 def rehearse_restore(goal: Goal, site: Site) -> Step | None:
-    """The newest backup has opened on the host in this run, and the host is empty again unless that cluster is kept.
+    """This run has decrypted the newest backup on the host, and the host is empty again unless the cluster is kept.
 
-    What an earlier run has left is wiped first. Going on with it would measure only a part of the recovery time.
+    Anything left by an earlier run is wiped first, because resuming would measure only part of the recovery time.
     """
     if goal.rehearsal_ended:
         return None if goal.keep_cluster else _plan_node_clean_up(goal, site)
@@ -119,10 +120,10 @@ def rehearse_restore(goal: Goal, site: Site) -> Step | None:
 
 
 def try_dr_node(goal: Goal, site: Site) -> Step | None:
-    """This run has created a cluster on the isolated host, and looked at it before and after it wiped the host again.
+    """This run has created a cluster on the isolated host, and has inspected the host before and after wiping it.
 
-    So the vendor's commands run on the empty DR node before any of them runs in production. The cluster is that of a
-    rehearsal that restores nothing, and an interrupted test is cleaned up like an interrupted rehearsal.
+    This exercises the vendor's commands on the empty DR node before they are used in production. The cluster counts as
+    a rehearsal without a restore, so an interrupted test is cleaned up like an interrupted rehearsal.
     """
     node = site.nodes[goal.host]
     has_ended = goal.rehearsal_ended or goal.did(INSPECT)
@@ -141,7 +142,7 @@ def try_dr_node(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_node_clean_up(goal: Goal, site: Site) -> Step | None:
-    """Return the wipe of the host, and after that the lifting of its isolation."""
+    """Return the step that wipes the host or, once it is empty, removes its network isolation."""
     node = site.nodes[goal.host]
     if node.cluster:
         return Step(RESET, goal.host, cluster=node.cluster)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Goals of the store: it has all backups, a last one of a former production, and none that it does not need. Pure."""
+"""Goals for the backup store: shipping, saving a former production cluster and pruning. No side effects."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ..steps.store_steps import PRUNE, RECORD_MEMBERS, SHIP, TAKE_LAST_BACKUP, V
 
 
 def ship_backups(goal: Goal, site: Site) -> Step | None:
-    """The store knows production, has all deliveries, and has read them."""
+    """The store has a record of production, holds every delivered backup and has verified them all."""
     if site.store and not store_knows_members(site):
         return Step(RECORD_MEMBERS, cluster=site.production().cluster)
     if not site.store or site.unshipped is None or site.unshipped:
@@ -27,7 +27,7 @@ def ship_backups(goal: Goal, site: Site) -> Step | None:
 
 
 def save_former_production(goal: Goal, site: Site) -> Step | None:
-    """The store has a last backup of each former production that responds, and one does. This run has taken it."""
+    """At least one former production cluster responds, and this run has stored a last backup of each one that does."""
     former = [cluster for cluster in site.clusters.values() if is_former_production(cluster, site)]
     if not former:
         return Step(TAKE_LAST_BACKUP)
@@ -38,7 +38,7 @@ def save_former_production(goal: Goal, site: Site) -> Step | None:
 
 
 def prune_backups(goal: Goal, site: Site) -> Step | None:
-    """The store has no backups that the retention policy lets go, except those of unknown clusters or worth keeping."""
+    """The store has no expired backups, except those that belong to unknown clusters or are still needed."""
     if not store_knows_members(site):
         return Step(RECORD_MEMBERS, cluster=site.production().cluster)
     kept = list_backups_to_keep(site)

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The shapes of what modules report to the planner: only the values that it reads. Pure.
+"""Types for the module results that the planner reads, limited to the values that it uses. No side effects.
 
-The ``RETURN`` of each module explains them. Results of older releases and of failed modules lack some.
+Each module's ``RETURN`` documents the values. Some are missing from failed results and from older releases.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ import typing as t
 
 from ..._base.host_access import AccessProblem
 
-#: A result, or a part of one, whose shape is the business of another folder
+#: A result, or part of one, whose structure is defined in another package
 Result = t.Mapping[str, t.Any]
 
 
@@ -25,7 +25,7 @@ class ReportedIdentity(t.TypedDict, total=False):
 
 
 class ReportedMember(t.TypedDict, total=False):
-    """A node as its cluster lists it."""
+    """A node as listed by its cluster."""
 
     name: str
     addresses: list[str]
@@ -35,47 +35,47 @@ class ReportedMember(t.TypedDict, total=False):
 
 
 class ClusterView(t.TypedDict, total=False):
-    """A cluster as one of its members sees it."""
+    """A cluster as seen by one of its members."""
 
     fingerprint: str
     uid: str
     version: str | None
     generation: int | None
     nodes: list[ReportedMember]
-    health: dict[str, Result]  # the answer to each health check
+    health: dict[str, Result]  # the result of each health check
 
 
 class ReportedMarker(t.TypedDict, total=False):
-    """What a host notes when this collection creates a cluster there, or lets it join such a cluster."""
+    """The marker written to a host when this collection creates a cluster on it or joins it to such a cluster."""
 
-    fingerprint: str | None  # None until the creation has ended
+    fingerprint: str | None  # None until the cluster has been created
     purpose: t.Literal["drill", "recovery"]
     run_id: str
-    process: str  # of Ansible, which no other run has
+    process: str  # identifies the Ansible process, and is unique to one run
     host: str
-    created_on: str  # the first host of the cluster
+    created_on: str  # the cluster's first host
     created_at: str
     production_fingerprint: str | None
-    redirecting: bool  # the commands that redirect clients have begun, and not ended
+    redirecting: bool  # the client redirection commands have started but not finished
     opened: bool
 
 
 class ReportedJournal(t.TypedDict, total=False):
-    """What a host notes about its last restore."""
+    """A host's record of its last restore."""
 
     fingerprint: str
-    candidate: str  # the ID of the backup
+    candidate: str  # the backup ID
     state: str
     key_opens: bool | None
     chosen: bool
-    before: str | None  # the last good time, if the backup was chosen by that
-    newest_known: float | None  # when the newest backup was taken that the restore has passed over
+    before: str | None  # the last known good time, if that was used to choose the backup
+    newest_known: float | None  # the time of the newest backup that the restore skipped
     proved: bool
     replaces: int
 
 
 class ReportedSchedule(t.TypedDict, total=False):
-    """What config.yaml says about backups."""
+    """The backup settings in config.yaml."""
 
     configured: bool
     applied: bool
@@ -113,11 +113,11 @@ class NodeReport(t.TypedDict, total=False):
 
 
 class ReportedEndpoint(t.TypedDict, total=False):
-    """An address of the API, as ``health_info`` has found it."""
+    """An API endpoint, as reported by ``health_info``."""
 
     name: str
     address: str
-    service: bool  # it is one of the service name
+    service: bool  # the address belongs to the service name
     state: str
     answers: dict[str, Result]
 
@@ -127,30 +127,30 @@ class HealthReport(t.TypedDict):
 
 
 class ModuleReports(t.TypedDict, total=False):
-    """The last results in this run, by module, and by the host that has run it."""
+    """The latest results in this run, keyed by module and then by the host that ran it."""
 
     cluster_info: t.Mapping[str, NodeReport]
-    silent: t.Mapping[str, Result]  # hosts that could not be asked, with the reason
+    silent: t.Mapping[str, Result]  # hosts that could not be queried, with the reason
     health_info: t.Mapping[str, HealthReport]
-    isolation_probe: t.Mapping[str, HealthReport]  # ``health_info`` on isolated nodes, about production
+    isolation_probe: t.Mapping[str, HealthReport]  # ``health_info`` results for production, from isolated nodes
     ledger: t.Mapping[str, Result]
     missing_store: t.Mapping[str, Result]  # stores whose directory could not be listed, with the reason
     backup_info: t.Mapping[str, Result]
-    canary: t.Mapping[str, Result]  # by the address that it was sent to
-    cluster_copies: t.Mapping[str, Result]  # of production, under ""
-    backup_ship: t.Mapping[str, Result]  # this and the next two in check mode
+    canary: t.Mapping[str, Result]  # keyed by the target address
+    cluster_copies: t.Mapping[str, Result]  # production's replicas, under the key ""
+    backup_ship: t.Mapping[str, Result]  # this module and the next two run in check mode
     cluster_join: t.Mapping[str, Result]
     restore: t.Mapping[str, Result]
 
 
 def read_access_problems(reports: ModuleReports) -> dict[str, AccessProblem]:
-    """Return the hosts that could not be asked for another reason than silence."""
+    """Return the hosts that could not be queried for a reason other than being unreachable."""
     problems = {host: AccessProblem.from_result(result) for host, result in reports.get("silent", {}).items() if result}
     return {host: problem for host, problem in problems.items() if not problem.is_silence}
 
 
 def read_store_problem(reports: ModuleReports, store: str) -> AccessProblem | None:
-    """Return why the store has not reported, or None if it has, or if its host is silent."""
+    """Return why the store did not report, or None if it did report or its host is unreachable."""
     if store in reports.get("silent", {}):
         return read_access_problems(reports).get(store)
     missing = reports.get("missing_store", {}).get(store)
@@ -176,7 +176,7 @@ def read_restore_journal(report: NodeReport) -> ReportedJournal:
 
 
 def list_host_addresses(report: NodeReport) -> list[str]:
-    """Return the addresses of a host, with those that it holds for a service."""
+    """Return a host's addresses, including any service addresses that it holds."""
     host = report.get("host") or ReportedIdentity()
     return [*host.get("addresses", ()), *host.get("on_loopback", ())]
 

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds the name in Kubernetes, the machine and the DSM release of each node, whatever a result calls it. Pure.
+"""Resolves any name for a node to its Kubernetes name, machine and DSM version. No side effects.
 
-The inventory, Kubernetes, the database and the event log name nodes differently, and a silent node cannot be asked.
+The inventory, Kubernetes, the database and the event log name nodes differently, and an unreachable node cannot be
+queried.
 """
 
 from __future__ import annotations
@@ -20,9 +21,9 @@ from .host_reports import NodeReport, ReportedIdentity, Result, read_cluster_vie
 
 
 class NodeIdentities:
-    """All nodes that were mentioned in this run.
+    """Every node mentioned in this run.
 
-    :param reports: results of ``cluster_info``, by the names of the hosts in the inventory
+    :param reports: ``cluster_info`` results, keyed by inventory host name
     """
 
     def __init__(self, hosts: t.Iterable[InventoryHost], reports: t.Mapping[str, NodeReport], log: EventLog) -> None:
@@ -31,10 +32,10 @@ class NodeIdentities:
         self._by_host: dict[str, str] = {}
         self._by_serial: dict[str, str] = {}
         self._seal_targets: dict[str, SealTarget] = {}
-        #: hosts that the inventory calls like a member, and that are another node -> that member
+        #: Inventory hosts that have a member's name but are a different node, mapped to that member
         self.confused: dict[str, str] = {}
 
-        # The first source that names an address wins.
+        # The first source that mentions an address takes precedence.
         for report in reports.values():
             for member in read_listed_members(report):
                 self._learn(str(member["name"]), *(member.get("addresses") or ()))
@@ -44,7 +45,7 @@ class NodeIdentities:
             self._learn_host(host, reports.get(host.name) or NodeReport())
 
     def _learn_recorded(self, nodes: t.Iterable[MemberRecord], shared: frozenset[str]) -> None:
-        """Learn nodes from the event log. Old entries have all addresses of a host, also those of its bridges."""
+        """Register nodes from the event log. Old entries list all of a host's addresses, including bridge addresses."""
         listed = set(self._by_alias.values())
         for node in nodes:
             name = str(node["name"])
@@ -55,7 +56,7 @@ class NodeIdentities:
             self._learn(name, *([] if is_superseded else addresses))
 
     def _learn_host(self, host: InventoryHost, report: NodeReport) -> None:
-        """Learn which node a host of the inventory leads to. Two hosts with the same serial number are one node."""
+        """Register the node behind an inventory host. Two hosts with the same serial number are the same node."""
         own = report.get("host") or ReportedIdentity()
         serial = str(own.get("serial") or "")
         name = self._by_serial.get(serial) or self._node_of(host, own)
@@ -70,11 +71,11 @@ class NodeIdentities:
             self._by_serial[serial] = name
 
     def _node_of(self, host: InventoryHost, own: ReportedIdentity) -> str:
-        """Return the node of a host. Its own word counts more than the inventory, whose address may be wrong."""
+        """Return a host's node. The name that the host reports overrides the inventory, whose address may be wrong."""
         own_name = str(own.get("name") or "")
         if own_name and self.name(own_name) in self._members:
             return self.name(own_name)
-        # The addresses of bridges are the same on many hosts, so they can find a node, but are not learnt for it.
+        # Many hosts share the same bridge addresses, so these are used for the lookup but not stored as aliases.
         return self.name(host.node, host.name, host.address, own_name, *(own.get("addresses") or ()))
 
     def _learn(self, name: str, *aliases: str) -> None:
@@ -86,15 +87,15 @@ class NodeIdentities:
         return normalise_name(text) in self._by_alias
 
     def name(self, *texts: str) -> str:
-        """Return the name in Kubernetes of the node with one of these names or addresses.
+        """Return the Kubernetes name of the node that has one of these names or addresses.
 
-        For an unknown node, return the first text as Kubernetes would spell it.
+        For an unknown node, return the first argument, normalised as a Kubernetes name.
         """
         given = [normalise_name(text) for text in texts if text]
         return next((self._by_alias[text] for text in given if text in self._by_alias), given[0])
 
     def name_node_of_host(self, host: str) -> str:
-        """Return the name in Kubernetes of the node that a host of the inventory leads to."""
+        """Return the Kubernetes name of the node behind an inventory host."""
         return self._by_host.get(host) or self.name(host)
 
     def names(self, nodes: t.Iterable[Result]) -> frozenset[str]:
@@ -102,9 +103,9 @@ class NodeIdentities:
         return frozenset(self.name(str(node["name"]), *map(str, node.get("addresses") or ())) for node in nodes)
 
     def seal_target(self, node: str, machine: str = "", release: str = "") -> SealTarget:
-        """Return the machine and release of a node: as given, else as it reports them, else from the event log.
+        """Return a node's machine and DSM version, from the arguments, its report or the event log, in that order.
 
-        Without any serial number, the name stands for the machine.
+        If no serial number is known, the node name identifies the machine.
         """
         name = self.name(node)
         reported = self._seal_targets.get(name, SealTarget(""))
@@ -115,7 +116,7 @@ class NodeIdentities:
         )
 
     def seal_target_as_member(self, node: str, release: str) -> SealTarget:
-        """Return what a node was as a member. If it has left, its machine may have been exchanged since."""
+        """Return a node's machine and DSM version as a member. If it has left, its machine may since have changed."""
         left = self._log.find_last_removal(node)
         has_left = bool(left.get("out")) or (bool(left) and self.name(node) not in self._members)
         machine = str(left.get("platform_id") or f"former {node}") if has_left else ""
@@ -123,7 +124,7 @@ class NodeIdentities:
 
 
 def _find_shared_addresses(reports: t.Iterable[NodeReport]) -> frozenset[str]:
-    """Return the addresses that hosts with different names have."""
+    """Return the addresses that are held by more than one host."""
     hosts = {str(report["host"].get("name")): report["host"] for report in reports if report.get("host")}
     held: Counter[str] = Counter()
     for host in hosts.values():
@@ -132,6 +133,6 @@ def _find_shared_addresses(reports: t.Iterable[NodeReport]) -> frozenset[str]:
 
 
 def read_reported_release(report: NodeReport) -> str:
-    """Return the release that a host reports. An API that responds on a host that is no member may be of another."""
+    """Return the DSM version that a host reports. On a non-member, the API is ignored: it may be another node's."""
     by_api = read_cluster_view(report).get("version") if report.get("membership") == "member" else ""
     return str(report.get("release") or by_api or "")

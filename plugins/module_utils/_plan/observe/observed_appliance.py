@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads from the results of ``cluster_info`` where an appliance is not as ``dsm_appliance`` says. Pure."""
+"""Finds differences between an appliance and ``dsm_appliance`` in ``cluster_info`` results. No side effects."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .node_identities import NodeIdentities
 
 
 def find_common_mismatches(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
-    """Return what all members of a cluster have found. What only some of them see is a failure, not a setting."""
+    """Return the mismatches that all members report. One that only some report is a fault, not a wrong setting."""
     found = [report.get("misfits") or () for report in members if report.get("cluster")]
     common = [Reason.from_dict(fields) for fields in next(iter(found), ())]
     for of_member in found:
@@ -36,9 +36,9 @@ def check_creation_config(
     endpoints: t.Iterable[ReportedEndpoint],
     known: NodeIdentities,
 ) -> tuple[Reason, ...]:
-    """Return what speaks against the file from which a cluster would be created on a host.
+    """Return the problems with the configuration file from which a host would create a cluster.
 
-    :param endpoints: as ``health_info`` returns them, with those of the service name
+    :param endpoints: as returned by ``health_info``, including the service name's endpoints
     """
     config = reports[host.name].get("create_config")
     if not config:
@@ -53,10 +53,10 @@ def check_creation_config(
                 f"file. If production is running: {format_prepare_command(host.name)}"
             )
         return (Reason("CONFIG_MISSING", f"{config['path']} does not exist", remedy),)
-    # A host without a file gets a copy from another one.
+    # A host without the file receives a copy from another host.
     copied = (report.get("create_config") or {} for report in reports.values())
     source = config if config["readable"] else next((other for other in copied if other.get("readable")), config)
-    # A trial on the host is wiped before the next cluster is created there, and gives its addresses back.
+    # A trial cluster on the host is wiped before the next cluster is created, which releases its addresses.
     staying = [report for report in reports.values() if not _share_unapproved_cluster(report, reports[host.name])]
     members = [report for report in staying if _is_member(report)]
     others = [report for report in staying if not _is_member(report)]
@@ -72,7 +72,7 @@ def read_node_configs(
     endpoints: t.Iterable[ReportedEndpoint],
     known: NodeIdentities,
 ) -> NodeConfigs:
-    """Return what a host has reported about its files, and what is known about the addresses for its recovery."""
+    """Return the configuration files that a host reported, and the addresses relevant to its recovery file."""
     config = reports[host.name].get("create_config") or {}
     found = NodeConfigs(of_node=config_outline.read_outline(config.get("of_node") or ()))
     if not config.get("is_own"):
@@ -92,12 +92,12 @@ def read_node_configs(
 
 
 def read_recovery_address(report: Result) -> str:
-    """Return the address that runs put into the file for a recovery on a host, or an empty text."""
+    """Return the address that runs write to a host's recovery file, or ""."""
     return str((report.get("create_config") or {}).get("recovery_address") or "")
 
 
 def find_recovery_address_owner(addresses: t.Iterable[tuple[str, str]], report: Result) -> str:
-    """Return which of these hosts, each with an address, has the address for a recovery on the host of a report."""
+    """Return the host among these (host, address) pairs that uses the reporting host's recovery address, or ""."""
     wanted = names.parse_address(read_recovery_address(report))
     return next((host for host, address in addresses if wanted and names.parse_address(address) == wanted), "")
 
@@ -105,16 +105,17 @@ def find_recovery_address_owner(addresses: t.Iterable[tuple[str, str]], report: 
 def _list_virtual_candidates(
     host: InventoryHost, endpoints: t.Iterable[ReportedEndpoint], held: frozenset[str], known: NodeIdentities
 ) -> frozenset[str]:
-    """Return the addresses that may be the virtual one.
+    """Return the candidates for the virtual address.
 
-    :param held: by members only. The service name may lead to a proxy, and a bridge has its address on all hosts.
+    :param held: addresses held only by members. The service name may point to a proxy, and a bridge has the same
+        address on every host.
     """
     service = [host.service_address, *(str(endpoint["address"]) for endpoint in endpoints if endpoint.get("service"))]
     return names.normalise_names(address for address in (*service, *held) if address and not known.knows(address))
 
 
 def _find_address_owner(address: str, reports: t.Mapping[str, NodeReport], known: NodeIdentities) -> str:
-    """Return the node that has an address. A trial rightly holds that of the recovery."""
+    """Return the node that uses an address. Trial clusters are ignored, because they use the recovery address."""
     if not address:
         return ""
     if known.knows(address):
@@ -136,7 +137,7 @@ def _is_member(report: NodeReport) -> bool:
 
 
 def _has_unapproved_cluster(report: NodeReport) -> bool:
-    """Return whether a host has a cluster that this collection has created, and that has not become production."""
+    """Return whether a host has a cluster that this collection created and that has not become production."""
     return bool(read_cluster_marker(report)) and not report.get("generation")
 
 

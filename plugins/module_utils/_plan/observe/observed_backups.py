@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns the catalogue of the store, and deliveries that the store lacks, into backups of a :class:`Site`. Pure."""
+"""Converts the store's catalogue and unshipped deliveries into the backups of a :class:`Site`. No side effects."""
 
 from __future__ import annotations
 
@@ -26,16 +26,16 @@ from .node_identities import NodeIdentities
 
 Targets = t.FrozenSet[SealTarget]
 VERDICTS = {"ok": True, "failed": False}
-#: What ``backup_ship`` says about a delivery host that it can read
+#: Codes that ``backup_ship`` reports even though it can read the delivery host
 _NO_PROBLEM = ("SOURCE_EMPTY", "GROWING", "SHARED_DIRECTORY", "SUSPECT")
 
 
 class TimeSettings(t.NamedTuple):
-    """Times in UTC, and seconds."""
+    """Time-related settings. Timestamps are in UTC and durations are in seconds."""
 
-    rotated_at: str = ""  # when production got its present master key, "" if never
+    rotated_at: str = ""  # when production received its current master key; "" if it was never rotated
     now: str = ""
-    max_age: float = THREE_DAYS  # that people allow for the newest backup
+    max_age: float = THREE_DAYS  # the maximum allowed age of the newest backup
     target_data_loss: float = THREE_DAYS
     allows_no_loss: bool = False
     disaster_at: str = ""
@@ -51,7 +51,7 @@ def read_stored_backups(
 ) -> tuple[Backup, ...]:
     """Return the published backups, oldest first.
 
-    :param catalogue: ``backups`` as ``backup_info`` returns them
+    :param catalogue: the ``backups`` result of ``backup_info``
     """
     published = _merge_equal_backups(catalogue)
     makers = _find_source_clusters(sorted(published, key=_read_sequence))
@@ -100,7 +100,10 @@ def read_stored_backups(
 
 
 def _mark_divergent(backups: t.Sequence[Backup], log: EventLog) -> t.Iterator[Backup]:
-    """Mark what replaced clusters have made beside production. Clients may have used them, until people saved them."""
+    """Mark the backups that a cluster made after it was replaced as production.
+
+    They may contain client writes, and stay marked until a last backup of that cluster has been saved.
+    """
     replaced_at = parse_zoned_time(str(log.generation(log.production).get("accepted_at") or ""))
     settled = {log.production, *(backup.cluster for backup in backups if backup.is_last)}
     for backup in backups:
@@ -109,16 +112,16 @@ def _mark_divergent(backups: t.Sequence[Backup], log: EventLog) -> t.Iterator[Ba
 
 
 def read_unshipped_backups(result: Result, log: EventLog, known: NodeIdentities) -> tuple[Backup, ...] | None:
-    """Return deliveries that the store lacks, or None if none is known and no delivery host responds.
+    """Return the unshipped deliveries, or None if none are known and no delivery host is responding.
 
-    They are sealed for the members that a run recorded when it started a backup, if they arrived after that.
+    If a delivery arrived after a run started a backup, it counts as sealed for the members that the run recorded.
 
-    :param result: of ``backup_ship`` in check mode, which also fails if there is no delivery yet
+    :param result: the result of ``backup_ship`` in check mode, which also fails if nothing has been delivered yet
     """
     listing = result.get("details") or result
     left = [_read_unshipped_delivery(entry) for entry in listing.get("waiting") or ()]
     if not listing.get("at_sources") and not left:
-        # The host has responded if the store doubts whose backups it has.
+        # If the store cannot tell which cluster made the backups, the host must have responded.
         return () if result.get("error_code") == "SHARED_DIRECTORY" else None
     started = log.last_backup_start
     since = parse_zoned_time(str(started.get("snapshot_started") or ""))
@@ -142,7 +145,7 @@ def read_unshipped_backups(result: Result, log: EventLog, known: NodeIdentities)
 
 
 def _read_unshipped_delivery(entry: Result) -> Backup:
-    """Return a delivery that shipping refuses, or has seen at a source that is silent now."""
+    """Return a delivery that shipping refuses, or that was seen at a source that is now unreachable."""
     return Backup(
         number=0,
         cluster=str(entry["fingerprint"]),
@@ -154,7 +157,7 @@ def _read_unshipped_delivery(entry: Result) -> Backup:
 
 
 def read_delivery_problems(result: Result) -> tuple[Reason, ...]:
-    """Return why the store cannot read the delivery host. One without a finished backup is no problem."""
+    """Return why the store cannot read the delivery host. The absence of a finished backup is not a problem."""
     if not result.get("failed"):
         return ()
     reasons = read_failure_reasons(
@@ -166,7 +169,7 @@ def read_delivery_problems(result: Result) -> tuple[Reason, ...]:
 def count_key_rotations(
     cluster: str, taken: BackupTime | None, log: EventLog, rotated: datetime.datetime | None
 ) -> int:
-    """Return 1 if a cluster had the rotated master key at a time, else 0.
+    """Return 1 if a cluster had the rotated master key at the given time, otherwise 0.
 
     A cluster that became production after the rotation has the master key of the backup that it was restored from.
     """
@@ -184,7 +187,7 @@ def count_key_rotations(
 def _merge_equal_backups(catalogue: t.Iterable[Result]) -> list[Result]:
     """Return the published backups, oldest first, each with the ``ids`` of all its copies.
 
-    A backup that was fetched again keeps the time and the facts of its first copy. Its best copy is used.
+    A backup that was fetched again keeps the time and metadata of its first copy, but its best copy is used.
     """
     by_content: dict[str, list[Result]] = {}
     for entry in sorted((entry for entry in catalogue if entry["published"]), key=_read_sequence):
@@ -217,10 +220,10 @@ def _describe_suspicion(entry: Result) -> str:
 
 
 def _find_source_clusters(published: t.Sequence[Result]) -> dict[str, str]:
-    """Return the cluster that made each backup, by its ID. ``published``: in the order of their arrival.
+    """Map each backup ID to the cluster that made the backup. ``published`` must be in order of arrival.
 
-    The store records who was production when a backup was shipped. Until a new production delivers to a directory of
-    its own, the backups in the directory of the former production count as made by the former one.
+    The store records which cluster was production when a backup was shipped. Until a new production cluster delivers to
+    its own directory, backups in the former cluster's directory are attributed to the former cluster.
     """
     as_recorded = {str(entry["id"]): str(entry["fingerprint"]) for entry in published}
     if len(set(as_recorded.values())) == 1:
@@ -247,9 +250,9 @@ def _read_delivery_directory(entry: Result) -> tuple[str, str]:
 
 
 class _SealTracker:
-    """Goes through backups from the oldest to the newest, and finds whose sealed copies of the master key they have.
+    """Tracks which nodes have a sealed copy of the master key in each backup, from the oldest to the newest.
 
-    :param rotated_at: when the master key was rotated, "" if never. Only the members of that time got the new one.
+    :param rotated_at: when the master key was rotated, or "". Only the members at that time received the new key.
     """
 
     def __init__(self, known: NodeIdentities, log: EventLog, rotated_at: str) -> None:
@@ -264,34 +267,34 @@ class _SealTracker:
     def find_next_targets(
         self, entry: Result, key_rotations: int, exchanged: t.Sequence[str]
     ) -> tuple[Targets, Targets]:
-        """Return where the next backup surely opens, and where it may open.
+        """Return the targets that can certainly decrypt the next backup, and the targets that may be able to.
 
-        :param exchanged: the nodes whose machine may have been exchanged since the backup was taken
+        :param exchanged: the nodes whose machine may have been replaced since the backup was taken
         """
         records = entry.get("version"), entry.get("members"), entry.get("sealed_for"), entry.get("pairs")
         facts = (key_rotations, records, exchanged)
-        # Thousands of backups in a row have the same answer.
+        # Thousands of consecutive backups have the same result.
         if facts != self._last_facts:
             self._last_facts = facts
             self._sure = self._recorded(entry, ("golden", "proved")) | self._unrecorded_members(entry, exchanged)
             presumed = self._recorded(entry, ("presumed",), self._left_before_rotation if key_rotations else ())
             if key_rotations:
                 presumed |= self._members_at_rotation()
-            # Sealed copies stay in the database until the master key is rotated, so later backups have them, too.
+            # Sealed copies stay in the database until the master key is rotated, so later backups also contain them.
             self._so_far[key_rotations] = self._so_far.get(key_rotations, NO_TARGETS) | self._sure | presumed
         return self._sure, self._so_far[key_rotations]
 
     def _members_at_rotation(self) -> Targets:
-        """Return the nodes that left after the rotation, and were never prepared as DR nodes.
+        """Return the nodes that left after the rotation and were never prepared as DR nodes.
 
-        They got the new key, but a manifest lists them only while they are members.
+        They received the new key, but a manifest lists them only while they are members.
         """
         machines = {self._known.seal_target_as_member(node, "").machine for node in self._unprepared_leavers}
         with_former_key = self._so_far.get(0, NO_TARGETS)
         return frozenset(target for target in with_former_key if target.machine in machines)
 
     def _recorded(self, entry: Result, kinds: t.Container[str], without: t.Iterable[str] = ()) -> Targets:
-        """Return the nodes that the manifest of a backup names, if their certainty is one of ``kinds``."""
+        """Return the nodes listed in a backup's manifest whose certainty is one of ``kinds``."""
         pairs = [pair for pair in entry.get("pairs") or () if _read_certainty(pair, _read_release(entry)) in kinds]
         nodes = {str(pair["node"]) for pair in pairs} - set(without)
         records = {str(record["node"]): record for record in entry.get("sealed_for") or ()}
@@ -300,9 +303,9 @@ class _SealTracker:
         )
 
     def _unrecorded_members(self, entry: Result, exchanged: t.Iterable[str]) -> Targets:
-        """Return the members that joined without this collection. Nothing records their machine of that time.
+        """Return the members that joined without this collection, and whose machine was therefore not recorded.
 
-        A later machine with the name of a member does not have its copy of the master key.
+        A replacement machine with the same name does not have the member's copy of the master key.
         """
         recorded = {self._known.name(str(record["node"])) for record in entry.get("sealed_for") or ()}
         members = self._known.names(entry.get("members") or ()) - recorded - set(map(self._known.name, exchanged))
@@ -310,7 +313,7 @@ class _SealTracker:
 
 
 def _read_certainty(pair: Result, release: str) -> str:
-    """Return how sure it is that a node opens a backup. A member has the release of its cluster."""
+    """Return how certain it is that a node can decrypt a backup. A member runs its cluster's DSM version."""
     doubts = {reason["code"] for reason in pair.get("reasons") or ()}
     if pair["kind"] == "presumed" and release and doubts == {"VERSION_UNKNOWN"}:
         return "golden"
@@ -318,11 +321,11 @@ def _read_certainty(pair: Result, release: str) -> str:
 
 
 def _list_attempt_targets(entry: Result, records: t.Iterable[AttemptRecord], known: NodeIdentities) -> Targets:
-    """Return the nodes that records of the event log name for a backup: where it opened, or where it did not."""
+    """Return the targets in the event log records of successful or failed attempts to decrypt a backup."""
     return frozenset(_read_seal_target(record, entry, known) for record in records if record["backup"] in entry["ids"])
 
 
 def _read_seal_target(record: AttemptRecord | SealRecord, entry: Result, known: NodeIdentities) -> SealTarget:
-    """Return the node of a record. Without a release of its own, it had that of the backup."""
+    """Return a record's seal target. If the record has no DSM version, the backup's version is assumed."""
     machine = str(record.get("platform_id") or "")
     return known.seal_target(str(record["node"]), machine, str(record.get("version") or _read_release(entry)))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Describes one cluster, from the reports of the hosts that have it and from the event log. Pure."""
+"""Builds the description of one cluster from its hosts' reports and the event log. No side effects."""
 
 from __future__ import annotations
 
@@ -51,37 +51,37 @@ from .node_identities import NodeIdentities
 from .observed_backups import TimeSettings, count_key_rotations
 from .observed_service import READS, WRITES
 
-#: Stands for the backup of a recovery if nothing that responds names it
+#: Placeholder for a restored cluster's backup if no responding host identifies it
 UNKNOWN_BACKUP = "(unknown)"
 
 
 class RunIdentity(t.NamedTuple):
-    """What tells the clusters of this run from those of others."""
+    """The data that distinguishes this run's clusters from those of other runs."""
 
-    process: str = ""  # as the marker of a cluster has it
-    found: t.Collection[str] | None = None  # the fingerprint that each host had when it first reported, "" if none
+    process: str = ""  # as written in a cluster's marker
+    found: t.Collection[str] | None = None  # the fingerprint in each host's first report; "" if it had none
 
 
 NO_RUN = RunIdentity()
 
 
 class ObservationSources(t.NamedTuple):
-    """What a run knows besides the reports of the hosts of one cluster."""
+    """What a run knows in addition to the reports from one cluster's hosts."""
 
-    reports: t.Mapping[str, NodeReport]  # of all hosts
+    reports: t.Mapping[str, NodeReport]  # from all hosts
     known: NodeIdentities
     log: EventLog
-    ledger: Result  # empty if the store is silent
-    generations: t.Mapping[str, int]  # of the clusters that became production, as the event log has them
+    ledger: Result  # empty if the store is unreachable
+    generations: t.Mapping[str, int]  # for each cluster that became production, according to the event log
     endpoints: t.Sequence[ReportedEndpoint]
     backups: t.Sequence[Backup]
-    contents: t.Mapping[str, str]  # of backups, by their IDs
+    contents: t.Mapping[str, str]  # each backup's content digest, keyed by backup ID
     copies: Result
     times: TimeSettings
     this_run: RunIdentity
 
     def recorded_guests(self, cluster: str) -> frozenset[str]:
-        """Return the nodes that joined a cluster only to be prepared. Earlier joins were to another one."""
+        """Return the nodes that joined a cluster only to be prepared, ignoring joins to its predecessors."""
         generation = self.log.generation(cluster)
         is_successor = generation.get("backup") or generation.get("since", 0) == generation.get("sequence")
         since = generation["sequence"] if is_successor else 0
@@ -90,7 +90,7 @@ class ObservationSources(t.NamedTuple):
 
 
 class _RestoreProgress(t.NamedTuple):
-    """How far the restore into a cluster has come. Backups are named by their IDs."""
+    """The progress of the restore into a cluster. Backups are identified by ID."""
 
     restored: str = ""
     restoring: str = ""
@@ -98,9 +98,9 @@ class _RestoreProgress(t.NamedTuple):
 
 
 class ObservedCluster:
-    """One cluster.
+    """The observations of one cluster.
 
-    :param reports: of the hosts that have its state on their disk
+    :param reports: from the hosts that have the cluster's state on disk
     """
 
     def __init__(self, name: str, reports: t.Mapping[str, NodeReport], sources: ObservationSources) -> None:
@@ -111,7 +111,7 @@ class ObservedCluster:
         self._log = sources.log
         self._of_members = {host: report for host, report in reports.items() if report["membership"] == "member"}
         self._responding = frozenset(map(self._known.name_node_of_host, reports))
-        # Only a quorum can tell who belongs to the cluster.
+        # The member list is reliable only if there is a quorum.
         healthy = [report for report in self._of_members.values() if is_healthy_member(report)]
         self._view: ClusterView | None = read_cluster_view(healthy[0]) if healthy else None
         self._markers = [
@@ -157,13 +157,13 @@ class ObservedCluster:
 
     # -- members ------------------------------------------------------------------------------------------------------
     def _with_quorum(self, view: ClusterView) -> Cluster:
-        """Return the members as a healthy one lists them."""
+        """Return the cluster with the members that a healthy member lists."""
         listed = view.get("nodes") or []
         members = {self._known.name(str(member["name"])): member for member in listed}
         recorded_guests = self._recorded_guests()
         guests = set()
         for name, member in members.items():
-            # A node without a label may have joined before there were any.
+            # An unlabelled node may have joined before labels were introduced.
             if member.get("guest") or (member.get("guest") is None and name in recorded_guests):
                 guests.add(name)
         return Cluster(
@@ -180,7 +180,10 @@ class ObservedCluster:
         )
 
     def _without_quorum(self) -> Cluster:
-        """Return the hosts with its data as its members. Each may have the last copy, even if nothing runs there."""
+        """Return the cluster, treating every host with its data as a member.
+
+        Any of those hosts may hold the last copy, even if nothing is running on it.
+        """
         members = self._responding - self._removed()
         listed = NONE.union(*(self._known.names(read_listed_members(report)) for report in self._of_members.values()))
         is_recorded = self._name in (self._log.production, self._log.newest)
@@ -203,7 +206,7 @@ class ObservedCluster:
         )
 
     def _removed(self) -> frozenset[str]:
-        """Return the nodes that were removed from production, as both they and the event log say."""
+        """Return the nodes that were removed from production, according to both the node and the event log."""
         if self._name != self._log.production:
             return NONE
         left = [
@@ -217,12 +220,12 @@ class ObservedCluster:
         return self._known.names(self._log.members(self._name if self._name == self._log.newest else None))
 
     def _can_record_members(self) -> bool:
-        """Return whether the event log follows the members of this cluster as its newest recovery."""
+        """Return whether the event log tracks this cluster's members, because it is the newest restored cluster."""
         is_newest_recovery = self._name == self._log.newest and bool(self._log.restored(self._name))
         return is_newest_recovery and not self._sources.ledger.get("unwritable")
 
     def _recorded_guests(self) -> frozenset[str]:
-        # A node that was a guest of production is a member of the cluster that was created on it.
+        # A former guest of production is a full member of a cluster that was later created on it.
         if self._marker and self._name not in self._sources.generations:
             return NONE
         return self._sources.recorded_guests(self._name)
@@ -232,7 +235,7 @@ class ObservedCluster:
         return next(filter(None, releases), "")
 
     def _certificate_problem(self) -> str:
-        """Return why the certificate of a member cannot be verified, or ""."""
+        """Return why a member's certificate cannot be verified, or ""."""
         for report in self._of_members.values():
             answer = _read_health_check(report, "quorum")
             if answer.get("failure") == "tls":
@@ -240,7 +243,7 @@ class ObservedCluster:
         return ""
 
     def _kubectl_problem(self) -> Reason | None:
-        """Return why kubectl fails on members that take writes. Where the quorum is lost, it is only a symptom."""
+        """Return why kubectl fails on members that accept writes. Without a quorum, the failure is only a symptom."""
         writing = {endpoint["name"] for endpoint in self._sources.endpoints if endpoint["state"] in WRITES}
         listed = self._known.names(self._view.get("nodes") or []) if self._view else self._responding
         failures = {}
@@ -256,7 +259,7 @@ class ObservedCluster:
         return Reason("CLUSTER_UNAVAILABLE", message, first["remedy"].rstrip("."))
 
     def _copies(self) -> ReplicaLayout | None:
-        """Return where the data is, if the database has told all of that."""
+        """Return the replica layout, if the database reported it completely."""
         copies = self._sources.copies
         if copies.get("cluster") != self._name or not copies["datacenters"] or not copies["keyspaces"]:
             return None
@@ -269,16 +272,16 @@ class ObservedCluster:
         ]
         return ReplicaLayout(datacenters, tuple(keyspaces))
 
-    # -- where it comes from ------------------------------------------------------------------------------------------
+    # -- origin --------------------------------------------------------------------------------------------------------
     def _generation(self) -> int:
-        """Return the number that it got when it became production, or 0."""
+        """Return the generation number that the cluster received when it became production, or 0."""
         if generation := self._generation_of(self._name, self._reports.values()):
             return generation
-        # Without the store, it is at least the second one if clients were redirected to it.
+        # Without the store, a cluster that clients were redirected to must be at least generation 2.
         return 2 if self._marker.get("opened") and not self._sources.ledger else 0
 
     def _replaced_generation(self) -> int:
-        """Return the generation of the production for which it was created, or 0."""
+        """Return the generation of the production cluster that this cluster was created to replace, or 0."""
         name = self._marker.get("production_fingerprint")
         if not name:
             return 0
@@ -286,49 +289,49 @@ class ObservedCluster:
         return self._generation_of(name, reports)
 
     def _generation_of(self, cluster: str, reports: t.Iterable[NodeReport]) -> int:
-        """Return the generation of a cluster as its nodes are labelled, else as the event log says, else 0."""
+        """Return a cluster's generation from its node labels or, failing that, the event log. Return 0 if unknown."""
         labelled = max((int(report.get("generation") or 0) for report in reports), default=0)
         return labelled or self._sources.generations.get(cluster, 0)
 
     def _key_rotations(self) -> int:
-        """Return 1 if it is production, and has the master key of the rotation that people have noted."""
+        """Return 1 if the cluster is production and has the master key from the declared rotation, otherwise 0."""
         if self._name != self._log.production:
             return 0
         rotated = parse_zoned_time(self._sources.times.rotated_at)
         return count_key_rotations(self._name, BackupTime.at(math.inf), self._log, rotated)
 
     def _purpose(self) -> Purpose | None:
-        """Return why this collection created it, as its nodes or the event log say."""
+        """Return why this collection created the cluster, according to its nodes or the event log."""
         noted = self._marker.get("purpose")
         is_rehearsal = noted == "drill" if noted else self._log.is_drill(self._name)
         if is_rehearsal is None:
             return None
-        # A recovery that was cancelled is worth no more than a rehearsal.
+        # A cancelled recovery is treated like a rehearsal.
         return REHEARSAL if is_rehearsal or self._log.is_called_off(self._name) else RECOVERY
 
     def _restore(self) -> _RestoreProgress:
         if recorded := self._log.restored(self._name):
             return _RestoreProgress(restored=recorded)
         state = self._journal.get("state")
-        # The run that restored it may have stopped waiting before DSM had started.
+        # The run that restored the cluster may have stopped waiting before DSM started.
         if state == restore_states.RESTORED or (state == restore_states.DONE and self._view):
             return _RestoreProgress(restored=self._journal["candidate"])
         if state == restore_states.FAILED:
             return _RestoreProgress(has_failed=True)
         if self._journal:
             return _RestoreProgress(restoring=self._journal["candidate"])
-        # Only the node on which a recovery was created knows whether it is still empty.
+        # Only the node on which the cluster was created knows whether it is still empty.
         if self._markers and all(map(_has_joined, self._markers)):
             return _RestoreProgress(restored=UNKNOWN_BACKUP)
         is_half_created = bool(self._marker) and self._marker.get("fingerprint") is None and not self._view
         return _RestoreProgress(has_failed=is_half_created)
 
     def _content(self, backup: str) -> str:
-        """Return the content of a backup. If this store does not have it, its ID stands for it."""
+        """Return a backup's content digest, or its ID if the backup is not in this store."""
         return self._sources.contents.get(backup, backup)
 
     def _origin(self, backup_id: str) -> Backup:
-        """Return a backup as far as its ID describes it. This store may not have it."""
+        """Return what a backup's ID reveals about it. The backup may not be in this store."""
         if not BACKUP_ID.match(backup_id):
             return UNKNOWN_ORIGIN
         taken = backup_time.read_record_time(backup_id, self._log.backups.get(backup_id) or {})
@@ -339,7 +342,7 @@ class ObservedCluster:
         return (Backup(number=0, cluster="", taken=BackupTime.at(newest_known)),) if newest_known else ()
 
     def _choice(self) -> str:
-        """Return the value of dsm_backup_id by which a person has chosen its backup, or ""."""
+        """Return the dsm_backup_id value with which an operator chose the cluster's backup, or ""."""
         if last_good_time := self._journal.get("before"):
             return f"before:{last_good_time}"
         return self._journal["candidate"] if self._journal.get("chosen") else ""
@@ -349,12 +352,12 @@ class ObservedCluster:
         return bool(process) and self._marker.get("process") == process
 
     def _has_appeared(self) -> bool:
-        """Return whether no host had it when this run began. That cannot be told of one without a fingerprint."""
+        """Return whether the cluster has appeared since this run began. Always false if it has no fingerprint."""
         found = self._sources.this_run.found
         return found is not None and self._name not in found and not self._name.startswith(UNKNOWN_CLUSTER)
 
     def _is_old(self) -> bool:
-        """Return whether it was created more than a day ago."""
+        """Return whether the cluster was created more than a day ago."""
         created = parse_zoned_time(str(self._marker.get("created_at") or ""))
         now = parse_zoned_time(self._sources.times.now)
         return created is not None and now is not None and (now - created).days >= 1
@@ -364,7 +367,7 @@ class ObservedCluster:
         return any(report.get("schedule") for report in self._reports.values())
 
     def _backup_config_problem(self) -> str:
-        """Return why no config.yaml of its hosts delivers a backup. It is empty if one does, or none has the file."""
+        """Return why no host's config.yaml delivers backups, or "" if one does or no host has the file."""
         schedules = [schedule for report in self._reports.values() if (schedule := report.get("schedule"))]
         configured = [schedule for schedule in schedules if schedule["configured"]]
         if not schedules or any(schedule["applied"] for schedule in configured):
@@ -375,8 +378,8 @@ class ObservedCluster:
         has_delivered = any(backup.cluster == self._name for backup in self._sources.backups)
         is_configured = self._has_config() and not self._backup_config_problem()
         if self._marker:
-            # A recovery has the config.yaml of production, so a backup has to prove it. That alone is not enough:
-            # the lost production may have delivered one more, which counts as that of the recovery.
+            # A restored cluster inherits production's config.yaml, so a delivered backup is needed as proof. A backup
+            # alone is not enough: the lost cluster may have delivered one more, which is attributed to the new cluster.
             return has_delivered and is_configured
         return is_configured if self._has_config() else has_delivered
 
@@ -384,7 +387,7 @@ class ObservedCluster:
 def _judge_state_without_quorum(
     responding: frozenset[str], expected: frozenset[str], certificate_problem: str
 ) -> tuple[ClusterState, str]:
-    """Return the state of a cluster of which no member reports a quorum, and what was seen."""
+    """Return the state of a cluster in which no member reports a quorum, and a description of the evidence."""
     if certificate_problem:
         return UNKNOWN, f"its API certificate is not trusted: {certificate_problem}"
     if not expected:
@@ -396,16 +399,16 @@ def _judge_state_without_quorum(
 
 
 def _has_marker(report: NodeReport, cluster: str) -> bool:
-    """Return whether this collection created a cluster on a host, began to, or added the host to it."""
+    """Return whether this collection created or started to create a cluster on a host, or joined the host to it."""
     marker = report.get("marker")
     return marker is not None and bool(marker) and marker.get("fingerprint") in (None, cluster)
 
 
 def _has_joined(marker: ReportedMarker) -> bool:
-    """Return whether a node has joined a cluster that this collection created on another one."""
+    """Return whether a node has joined a cluster that this collection created on another node."""
     return marker.get("created_on") not in (None, marker.get("host"))
 
 
 def _read_health_check(report: NodeReport, check: str) -> Result:
-    """Return the answer of a member to one of its own health checks."""
+    """Return the result of one of a member's own health checks."""
     return (read_cluster_view(report).get("health") or {}).get(check) or {}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Asks the planner which backups must stay, when only the store can be observed, as from a timer. Pure."""
+"""Asks the planner which backups to keep when only the store can be observed, as in a timer run. No side effects."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ def list_reasons_to_keep(
     rotated_at: str,
     production: t.Mapping[str, t.Any] | None = None,
 ) -> dict[str, list[DocumentProblem]]:
-    """Return the reasons to keep backups, by their IDs.
+    """Return the reasons to keep backups, keyed by backup ID.
 
-    The planner is asked twice: about the store as a recovery would see it, and about the records alone, in case its
-    conclusions from one backup to the next are wrong. A person can release what only the first answer keeps.
+    The planner is consulted twice: on the store as a recovery would see it, and on the records alone, in case its
+    inferences from one backup to the next are wrong. An operator can release a backup that only the first result keeps.
 
-    :param entries: oldest first; of equal backups, the best copy comes last
-    :param production: as this run has seen it
+    :param entries: oldest first; among identical backups, the best copy comes last
+    :param production: the production cluster as observed by this run
     """
     site = build_site_for_recovery(entries, state, rotated_at)
     known = {backup.name for backup in list_backups_newest_first(site)}
@@ -55,7 +55,7 @@ def list_reasons_to_keep(
 def _read_seen_releases(state: EventLogState, production: t.Mapping[str, t.Any]) -> SeenReleases:
     replaced_at = {release: parse_utc_time(time) for release, time in state.upgrades.items()}
     if state.lacks_upgrade(production):
-        # Check mode and a full disk record nothing.
+        # The upgrade is not recorded in check mode or if the disk is full.
         return SeenReleases(production["version"], {**replaced_at, state.version: math.inf})
     return SeenReleases(state.version, replaced_at)
 
@@ -66,7 +66,7 @@ def build_site_for_recovery(entries: t.Sequence[BackupEntry], state: EventLogSta
     ``entries``: as for :func:`list_reasons_to_keep`.
     """
     log = EventLog(state.as_dict())
-    # Equal backups count as one, which is as old as the first of them.
+    # Identical backups count as one, with the age of the first copy.
     last_copy_first = sorted(entries, key=lambda entry: (entry.first, entry.id), reverse=True)
     first = {entry.content: entry for entry in last_copy_first}
     best_copies = {entry.content: entry for entry in entries if entry.content and entry.manifest}
@@ -81,7 +81,7 @@ def build_site_for_recovery(entries: t.Sequence[BackupEntry], state: EventLogSta
 
 
 def build_site_from_manifests(entries: t.Sequence[BackupEntry]) -> Site:
-    """Return a site where each backup opens on the nodes that its own manifest or event names."""
+    """Return a site in which each backup decrypts only on the nodes listed in its own manifest or event."""
     backups = []
     for number, entry in enumerate(entries):
         sure, may = _read_recorded_targets(tuple((pair.node, pair.kind) for pair in entry.pairs))
@@ -93,7 +93,7 @@ def build_site_from_manifests(entries: t.Sequence[BackupEntry]) -> Site:
 
 @functools.lru_cache(maxsize=256)
 def _read_recorded_targets(pairs: tuple[tuple[str, str], ...]) -> tuple[Targets, Targets]:
-    """Return where a backup surely opens, and where it may open. ``pairs``: each node with its certainty."""
+    """Return the targets that can certainly decrypt a backup and those that may, from (node, certainty) pairs."""
     sure = frozenset(SealTarget(node) for node, kind in pairs if kind in ("proved", "golden"))
     may = frozenset(SealTarget(node) for node, kind in pairs if kind == "presumed")
     return sure, may

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The copy of a backup to its host. People see it as a step, but no goal asks for it and no rule refuses it. Pure."""
+"""The pseudo-step that copies a backup to the host that will restore it. No side effects.
+
+Operators see it as a step, but goals never request it and rules never refuse it.
+"""
 
 from __future__ import annotations
 
@@ -15,10 +18,10 @@ from .recovery_steps import RESTORE
 
 
 class BackupCopyStep(t.NamedTuple):
-    """The copy that a restore needs."""
+    """The backup copy that a restore needs."""
 
     restore: Step
-    #: the index of the step that it precedes
+    #: The index of the step that follows the copy
     before: int
 
     @property
@@ -27,7 +30,10 @@ class BackupCopyStep(t.NamedTuple):
 
 
 def find_backup_copy_step(steps: t.Sequence[Step], site: Site) -> BackupCopyStep | None:
-    """Return the copy among these steps. It precedes the isolation, because the store may not reach the host then."""
+    """Return the backup copy that these steps need, if any.
+
+    The copy comes before the isolation, because the store may be unable to reach an isolated host.
+    """
     restore = next((step for step in steps if step.kind is RESTORE), None)
     backup = site.find_numbered_backup(restore.backup) if restore else None
     if not restore or not backup or backup.staged_on:

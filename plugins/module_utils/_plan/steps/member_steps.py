@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Steps that change the members of a cluster, or the copies of its data. Pure."""
+"""Steps that change a cluster's members or its data replicas. No side effects."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ def _predict_join(step: Step, site: Site) -> Site:
         members=cluster.members | {node.name},
         up=cluster.up | {node.name},
         changing=cluster.changing - {node.name},
-        # DSM is expected to adapt the keyspaces. The observation after the step shows whether it did.
+        # DSM is expected to adjust the keyspaces. The observation after the step shows whether it did.
         copies=cluster.copies and cluster.copies.with_member(node.name, node.inventory.datacenter),
     )
-    # A join only succeeds with the release of the cluster.
+    # A join succeeds only if the node runs the cluster's DSM version.
     release = node.release if node.reports_release else cluster.release or node.release
     member = node._replace(cluster=cluster.name, release=release, is_joining=False)
     return update_site_cluster(update_site_node(site, member), grown)
@@ -189,7 +189,7 @@ REPAIR = StepKind(
     ),
 )
 
-#: It is never carried out, and has no tasks. One of its rules always refuses, and says what people have to do.
+#: This step has no tasks and never runs. One of its rules always refuses and tells the operator what to do.
 AWAIT_QUORUM = StepKind(
     name="await_quorum",
     summary="wait until the cluster has a majority",

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Steps that create a cluster on a DR node, and restore a backup into it. Pure."""
+"""Steps that create a cluster on a DR node and restore a backup into it. No side effects."""
 
 from __future__ import annotations
 
@@ -85,7 +85,7 @@ def _predict_restore(step: Step, site: Site) -> Site:
     return update_site_cluster(site, restored)
 
 
-#: Without a backup, the step only stands in a plan so that its rules say why there is none.
+#: If there is no usable backup, a plan still includes this step so that its rules can explain why.
 RESTORE = StepKind(
     name="restore",
     summary="restore backup {backup} on {host}",

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Steps that take backups, and change what the store has. Pure."""
+"""Steps that take backups and change the contents of the backup store. No side effects."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .common import (
 
 
 def _predict_member_record(step: Step, site: Site) -> Site:
-    """The store notes production, and on the first day its nodes get their generation."""
+    """Predict that the store records production and, on the first day, that its nodes get a generation label."""
     cluster = site.clusters.get(step.cluster)
     if not site.store or not cluster:
         return site
@@ -60,7 +60,7 @@ def _predict_move_record(step: Step, site: Site) -> Site:
     return site._replace(move=Move(tuple(sorted(step.nodes))) if step.nodes else None)
 
 
-#: Its ``nodes`` are the hosts that production moves to. Without any, the move is over.
+#: ``nodes`` lists the hosts that production is moving to. It is empty when the move has finished.
 RECORD_MOVE = StepKind(
     name="record_move",
     summary="record the state of the move in the store",
@@ -86,7 +86,7 @@ def _predict_missed_record(step: Step, site: Site) -> Site:
     return update_site_cluster(site, cluster._replace(restore_is_unrecorded=False))
 
 
-#: It records the restore of a cluster; with a generation, also its acceptance; if it is gone, its cancellation.
+#: Records a cluster's restore, its approval (if the step has a generation) or its cancellation (if it is gone).
 CATCH_UP = StepKind(
     name="catch_up",
     summary="record missed events in the store",
@@ -200,7 +200,7 @@ def _predict_pruning(step: Step, site: Site) -> Site:
     return update_site_backups(site, [backup for backup in site.backups if backup.number != step.backup])
 
 
-#: It has no tasks: module ``backup_prune`` asks which backups must stay, and deletes others itself.
+#: This step has no tasks. The ``backup_prune`` module asks which backups to keep and deletes the others itself.
 PRUNE = StepKind(
     name="prune",
     summary="delete backup {backup}",
