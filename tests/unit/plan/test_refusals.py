@@ -408,7 +408,7 @@ TABLE = [
         with_host(lost(), "d1", config_problems=reported("CONFIG_MISSING")),
     ),
     Row("CONFIG_HAS_SERVICE_ADDRESS", HARD, "production uses", PREPARE, with_configs("192.0.2.60", p1="a")),
-    Row("CONFIG_DIFFERS", DELAY, "p1 and p2 differ", PREPARE, with_configs("203.0.113.60", p1="a", p2="b")),
+    Row("CONFIG_DIFFERS", DELAY, "between p1 and p2", PREPARE, with_configs("203.0.113.60", p1="a", p2="b")),
     Row(
         "AUDIT_LOG_LOST", DELAY, "reported", OPEN, lost(recovery_backup_problems=reported("AUDIT_LOG_LOST", hard=False))
     ),
@@ -519,11 +519,11 @@ TABLE = [
     Row("WRITES_MISSING", DATA_LOSS, "would be lost", PREPARE, running(former("d1 o2 o3", quorum=False))),
     Row("MEMBER_SILENT", DELAY, "remain on n1", ABORT, running(recovery("d1 n1"), silent="n1")),
     # Steps that have had no effect
-    Row("NO_PROGRESS", HARD, "should have a note", after(FAIL_OVER, "isolate"), lost()),
+    Row("NO_PROGRESS", HARD, "marked as isolated", after(FAIL_OVER, "isolate"), lost()),
     Row(
         "NO_PROGRESS",
         HARD,
-        "should have our rules",
+        "the isolation rules",
         after(FAIL_OVER, "isolate"),
         with_host(lost(), "d1", uses_firewall=True, firewall="broken"),
     ),
