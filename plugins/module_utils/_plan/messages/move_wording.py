@@ -14,6 +14,7 @@ from ..plan_types import Goal, Plan, join_names
 from ..planner import build_plan, predict_site
 from ..site import Site
 from ..steps.member_steps import JOIN, KEEP_MEMBER
+from ..steps.service_steps import REDIRECT
 
 #: The variables that allow each stage of a move
 _JOIN: dict[str, str] = {}
@@ -218,8 +219,9 @@ def warn_of_equal_sites(goal: Goal, site: Site, planned: Plan) -> str:
         are = "MAY BE"
     else:
         return ""
+    alarm = f"BOTH SITES {are} EQUAL: losing either site will stop writes."
+    # Operators paste the first command that they see, so the rerun must follow the DNS change.
+    if planned.steps and planned.steps[0].kind is REDIRECT and not planned.refusals:
+        return f"{alarm} Carry out the next steps immediately."
     again = format_command(THIS_RUN, dsm_open_service="true")
-    return (
-        f"BOTH SITES {are} EQUAL: losing either site will stop writes. "
-        f"Complete any fix or manual step in this summary, then continue immediately: {again}"
-    )
+    return f"{alarm} Fix any other error, then continue immediately: {again}"

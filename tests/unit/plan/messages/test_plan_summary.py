@@ -15,8 +15,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.executio
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.newer_data import check_data_loss
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.move_wording import warn_of_equal_sites
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.plan_summary import build_plan_summary
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     InventoryHost,
@@ -25,6 +26,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     ProductionGeneration,
     Site,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
 HOUR = 3600
@@ -69,6 +71,15 @@ def test_equal_sites_are_a_warning() -> None:
     fields = summarise(Goal("status"), seen).fields
     assert ["Losing either site" in warning for warning in fields.warning] == [True]
     assert fields.clients[0].startswith("Served by p1, p2")
+
+
+def test_equal_sites_offer_no_command_before_the_dns_change() -> None:
+    seen = site(production("p1 p2 h1 h2"), service="p1 p2", move=Move(("h1", "h2")))
+    goal = Goal("move", hosts=("h1", "h2"))
+    before_redirection = warn_of_equal_sites(goal, seen, Plan((Step(REDIRECT, "h1"),)))
+    assert "ARE EQUAL" in before_redirection
+    assert "ansible-playbook" not in before_redirection
+    assert "dsm_open_service=true" in warn_of_equal_sites(goal, seen, Plan(()))
 
 
 def test_a_finished_failover_has_separate_fields() -> None:
