@@ -29,9 +29,7 @@
 
     - name: Show who serves clients, whether a failover has begun, and which hosts are production
       kmsops.fortanix_dsm.show:
-        standing: "{{ __dsm_planned | kmsops.fortanix_dsm._format_site_standing(__dsm_dr_nodes) }}"
-        warning: "{{ hostvars.localhost.__dsm_advice.told | kmsops.fortanix_dsm._from_host }}"
-        msg: "{{ hostvars.localhost.__dsm_advice.notes | kmsops.fortanix_dsm._from_host }}"
+        fields: "{{ hostvars.localhost.__dsm_advice.fields | kmsops.fortanix_dsm._from_host }}"
       no_log: false
 
 # With localhost, the run goes on to the status even if all other hosts fail here.
@@ -43,7 +41,7 @@
   vars_files: [vars/hosts.yml]
   ignore_unreachable: true
   vars:
-    __dsm_production_works: "{{ __dsm_planned.state.production.works | default(false) }}"
+    __dsm_production_works: "{{ __dsm_planned.state.is_operational | default(false) }}"
     __dsm_is_silent_store: "{{ inventory_hostname == __dsm_event_log.no_response | default('') }}"
   tasks:
     - name: Plan what each playbook would do with a DR node or spare node
@@ -60,7 +58,8 @@
 
     - name: Show what these nodes are used for
       kmsops.fortanix_dsm.show:
-        msg: "{{ __dsm_report.notes }}"
+        note: "{{ __dsm_report.notes }}"
+        warning: "{{ __dsm_report.warnings }}"
         details: "{{ __dsm_report.details }}"
       no_log: false
       run_once: true
@@ -82,7 +81,8 @@
         readiness_members: >-
           {{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host
              if readiness_dr_nodes | length > 0 or __dsm_production_works else [] }}
-        readiness_dr_nodes: "{{ __dsm_dr_nodes }}"
+        # The nodes that a move has wiped are DR nodes before the inventory says so.
+        readiness_dr_nodes: "{{ hostvars.localhost.__dsm_production.groups[__dsm_dr_nodes_group] | default(__dsm_dr_nodes) | kmsops.fortanix_dsm._from_host }}"
         readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
         readiness_metrics: ''
         readiness_output: ''
@@ -92,10 +92,7 @@
 
     - name: Show the verdict
       kmsops.fortanix_dsm.show:
-        msg: >-
-          {{ ({} if __dsm_is_silent_store else readiness_found)
-             | kmsops.fortanix_dsm._format_recovery_verdict(
-                 inventory_hostname, __dsm_production_works and not hostvars.localhost.__dsm_advice.urgent | kmsops.fortanix_dsm._from_host) }}
+        fields: "{{ ({} if __dsm_is_silent_store else readiness_found) | kmsops.fortanix_dsm._build_backup_outlook(inventory_hostname) }}"
       no_log: false
 
 # A limit may leave only standby nodes, and the status has to be shown all the same.
@@ -116,11 +113,12 @@
       vars:
         cluster_status_nodes: "{{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host }}"
         cluster_status_store: "{{ __dsm_store }}"
-        cluster_status_urgent: "{{ hostvars.localhost.__dsm_advice.urgent | kmsops.fortanix_dsm._from_host }}"
+        __dsm_site_work: "{{ hostvars.localhost.__dsm_advice.work | kmsops.fortanix_dsm._from_host }}"
+        __cluster_status_readiness: >-
+          {{ (hostvars[__dsm_store].readiness_found.report.facts | default([]) if __dsm_store else []) | kmsops.fortanix_dsm._from_host }}
         __cluster_status_responding: >-
           {{ __dsm_standby | map('extract', hostvars, ['node_state_planned', 'state']) | select('defined')
              | rejectattr('silence', 'defined') | map(attribute='node') | list | kmsops.fortanix_dsm._from_host }}
         __cluster_status_has_observed: true
         __dsm_reuse_seconds: 60
-        __cluster_status_alone: "{{ hostvars.localhost.__dsm_advice.alone | kmsops.fortanix_dsm._from_host }}"
       when: hostvars.localhost.__dsm_advice.hosts | length > 0

@@ -44,5 +44,14 @@
         - inventory_hostname != __dsm_config_first
         - backup_config_look.config is defined
 
-    - name: Show what comes next
-      ansible.builtin.import_tasks: private/tasks/show_step_after_backup_config.yml
+    - name: Find the site's next step
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.carry_out
+        tasks_from: find_next_step.yml
+        rolespec_validate: false
+      when:
+        - not ansible_check_mode
+        - __dsm_store | length > 0
+        - inventory_hostname == __dsm_config_first
+      vars:
+        __carry_out_has_changed: true

@@ -36,8 +36,6 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        answer: >-
-          Production is {{ carry_out_plan.members | join(', ') }}. Now ship its backups: ansible-playbook -i inventory kmsops.fortanix_dsm.ship_backups.
-          Then prepare each DR node: ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST
+        result: "DECLARED. Production is now the cluster on {{ carry_out_plan.members | join(', ') }}."
       no_log: false
       when: carry_out_plan.reached

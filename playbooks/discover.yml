@@ -41,3 +41,4 @@
       when: __dsm_store | length > 0 and inventory_hostname == ansible_play_hosts | first
       vars:
         __carry_out_has_changed: true
+        __carry_out_wrote_inventory: true

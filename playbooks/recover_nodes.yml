@@ -35,5 +35,5 @@
         name: kmsops.fortanix_dsm.recover_nodes
       vars:
         recover_nodes_nodes: "{{ hostvars.localhost.__dsm_advice.members | kmsops.fortanix_dsm._from_host }}"
-        cluster_status_urgent: "{{ hostvars.localhost.__dsm_advice.lasting | kmsops.fortanix_dsm._from_host }}"
+        __dsm_site_work: "{{ hostvars.localhost.__dsm_advice.work | kmsops.fortanix_dsm._from_host }}"
         recover_nodes_store: "{{ __dsm_store }}"

@@ -21,7 +21,9 @@
 
     - name: Show how the failover ended
       kmsops.fortanix_dsm.show:
-        outcome: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_time + __dsm_steps + __dsm_unread }}"
+        result: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_time }}"
+        note: "{{ __dsm_steps + __dsm_unread }}"
+        is_lasting: true
       no_log: false
       vars: &unknown
         # The step that has redirected the clients passes it on.
@@ -29,8 +31,8 @@
         __dsm_steps: "{{ __dsm_awx_nodes.json.results | default([]) | kmsops.fortanix_dsm.dsm_awx_steps(__dsm_awx_approvals.results | default([])) }}"
         __dsm_unread: "{{ __dsm_awx_nodes | kmsops.fortanix_dsm._explain_unread_steps if __dsm_workflow_job else [] }}"
         __dsm_no_step: >-
-          STEP_MISSING: this playbook is the last step of a workflow in AWX, and does not know with which step that ended. What to do: see the state:
-          ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
+          STEP_MISSING: This playbook is the last step of an AWX workflow, but was not told at which step the workflow ended.
+          Fix: Check the status: ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
 
 - name: Show the state of all clusters
   ansible.builtin.import_playbook: cluster_status.yml
@@ -47,8 +49,8 @@
     - name: Give the report the next step of the status
       ansible.builtin.set_fact:
         __dsm_outlook:
-          standing: []
-          next_step: "{{ (__dsm_advice.urgent | default('') | kmsops.fortanix_dsm._from_host).splitlines() }}"
+          fields:
+            next: "{{ __dsm_advice.next | default([]) | kmsops.fortanix_dsm._from_host }}"
       no_log: false
 
     - name: Fail unless clients were redirected
@@ -61,7 +63,7 @@
     - name: Fail if the recovered cluster was not accepted
       ansible.builtin.fail:
         msg: >-
-          NOT_ACCEPTED: clients use the recovered cluster, but it makes no backups, because no person accepted it. What to do: launch the
-          workflow again, and write who decides.
+          NOT_ACCEPTED: Clients are using the restored cluster, but it is not making backups, because no operator has approved it.
+          Fix: Launch the workflow again, and enter the approver's name.
       no_log: false
       when: "'dsm_accepted_by' | kmsops.fortanix_dsm._setting | default('dsm_attested_by' | kmsops.fortanix_dsm._setting, true) | string | trim | length == 0"

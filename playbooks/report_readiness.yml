@@ -33,13 +33,14 @@
         readiness_former_nodes: "{{ groups[__dsm_home_nodes_group] | default([]) + __dsm_nodes }}"
         readiness_second_store: "{{ groups[__dsm_second_store_group] | default([]) | first | default('') }}"
 
-    - name: Find the next step of the site
-      ansible.builtin.include_role:
-        name: kmsops.fortanix_dsm.carry_out
-        tasks_from: find_next_step.yml
-        rolespec_validate: false
+    - name: List the site's open work
+      kmsops.fortanix_dsm.plan:
+        goal: status
+      no_log: false
+      failed_when: false
       vars:
-        __carry_out_looks: []
+        __dsm_just_observed: true
+      register: __dsm_planned
 
     - name: Write and sign the page, and show the verdict
       ansible.builtin.import_tasks: private/tasks/publish_readiness.yml

@@ -35,6 +35,6 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        answer: "{{ carry_out_plan.answer }}"
+        result: "{{ carry_out_plan.answer }}"
       no_log: false
       when: carry_out_plan.answer | length > 0

@@ -70,7 +70,7 @@
           when: backup_ship_backups is not defined and __dsm_deliveries | length == 0
 
         - name: Look again if the shipment has failed, or may have been that step
-          when: backup_ship_backups is not defined or __dsm_outlook.next_step | length > 0
+          when: backup_ship_backups is not defined or __dsm_outlook.awaits_backup
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.carry_out
             tasks_from: find_next_step.yml

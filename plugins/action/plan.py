@@ -28,7 +28,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.dura
     require_valid_step_durations,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import StandbyHosts, add_next_step
 
 
 def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -70,9 +69,6 @@ class ActionModule(ActionBase):
             result.update(build_module_result(plan.run_planner(context, observations), context))
             if known.get("__dsm_plan_is_not_followed"):
                 result["summary"] = {}
-            if (overview := result["around"].pop("overview")) and result["summary"]:
-                standby = StandbyHosts(*map(settings.list_hosts, ("dsm_dr_nodes_group", "dsm_spare_nodes_group")))
-                result["summary"] = add_next_step(result["summary"], overview, standby, params["goal"])
             for after in (result["progress"], result["round"]["after"]):
                 after["window"] = list(window)
             # A module that wipes a host because that was planned asks for this.

@@ -25,7 +25,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_config_rules, reason_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guards import member_responses
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import goal_traits
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import source_cleanup, source_clocks
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _legacy_filters
@@ -81,10 +80,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.appliance import appliance_check
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import known_sources, ship_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status import (
-    advice,
+    cluster_status,
     first_answer,
     layout_report,
+    readiness_summary,
     rejoin_failures,
+    site_summary,
     standby_report,
 )
 
@@ -267,9 +268,6 @@ def summarise_member_responses(
 
 #: Each is a filter with an underscore before its name, and can change at any time.
 _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
-    advice.build_status_advice,
-    advice.find_next_step,
-    advice.format_site_standing,
     appliance_check.build_appliance_report,
     appliance_check.build_test_report,
     awx.list_role_holders,
@@ -282,6 +280,7 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     check_scenario_option,
     choice_origins.drop_overridden_options,
     choice_origins.read_requested_backup,
+    cluster_status.build_status_summary,
     config_addresses.replace_address_in_text,
     dns_records.build_dns_records,
     dns_records.build_nsupdate_findings,
@@ -334,6 +333,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     setting_lookup.list_settings_stopping_deletion,
     setting_lookup.list_settings_used_by,
     setting_lookup.select_readable_settings,
+    readiness_summary.build_backup_outlook,
+    readiness_summary.build_readiness_summary,
     reason_wording.list_idle_expansion_refusals,
     manual_redirect.describe_redirect_step,
     ship_plan.explain_shipment_failure,
@@ -347,7 +348,8 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     site_task_files.select_automatic_steps,
     source_clocks.compute_clock_skews,
     source_clocks.list_clock_hosts,
-    standby_report.format_recovery_verdict,
+    site_summary.build_site_outlook,
+    site_summary.build_site_status,
     standby_report.format_standby_report,
     stopwatch.measure_run_time,
     stopwatch.sum_command_seconds,
@@ -360,7 +362,6 @@ _PRIVATE: tuple[t.Callable[..., t.Any], ...] = (
     watcher_config.replace_watched_nodes,
     watcher_config.select_installed_watchers,
     host_access.quote_program_failure,
-    wording.format_readiness_summary,
 )
 FILTERS: dict[str, t.Callable[..., t.Any]] = {
     **{f"_{function.__name__}": function for function in _PRIVATE},
@@ -381,7 +382,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "dsm_backup_choice": _legacy_filters.list_restorable_backups,
     "dsm_backup_size": backup_size.estimate_backup_size,
     "dsm_clean_plan": source_cleanup.build_cleanup_summary,
-    "dsm_cluster_status": inventory_filters.build_cluster_status,
+    "dsm_cluster_status": cluster_status.build_cluster_status,
     "dsm_codes": reasons.parse_accepted_codes,
     "dsm_commands": inspect_site_commands,
     "dsm_config_first": config_selection.choose_config_host,

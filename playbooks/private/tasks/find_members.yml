@@ -11,11 +11,10 @@
     __dsm_just_observed: true
   register: __dsm_planned
 
-- name: Choose the hosts to report on, and the next step
+- name: Choose the hosts to report on, and list the site's open work
   ansible.builtin.set_fact:
     __dsm_advice: >-
-      {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._build_status_advice(
-           __dsm_planned.state | default({}), __dsm_dr_nodes, __dsm_spare_nodes) }}
+      {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._build_site_status(__dsm_planned) }}
   # An inventory may have the controller as 127.0.0.1.
   delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
   delegate_facts: true

@@ -42,6 +42,15 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        answer: "{{ readiness_found.lines if ansible_verbosity else readiness_found | kmsops.fortanix_dsm._format_readiness_summary(__dsm_outlook.next_step) }}"
+        fields: >-
+          {{ readiness_found | kmsops.fortanix_dsm._build_readiness_summary(
+               __dsm_planned, hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._from_host) }}
+        details: "{{ readiness_found.lines if ansible_verbosity else [] }}"
       no_log: false
-      failed_when: readiness_found.fails
+
+- name: Fail if the verdict is as bad as dsm_fail_when
+  ansible.builtin.fail:
+    msg: "{{ readiness_found.line }}"
+  no_log: false
+  when: readiness_found.fails
+  vars: {__dsm_is_summarised: true}

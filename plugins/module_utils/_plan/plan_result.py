@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.errors import Refused
+from .._base.output.run_notes import PlanDigest
 from .._base.settings.variables import find_variable_default
 from . import plan_options
 from .execution import next_observation, node_lists
@@ -21,11 +22,14 @@ from .facts.command_hosts import list_silent_command_hosts
 from .facts.host_states import build_host_state
 from .facts.readiness_facts import ProductionSurroundings
 from .facts.site_facts import find_current_recovery, list_running_clusters
-from .facts.site_overview import build_site_overview
 from .messages import kept_copies_report, move_wording, plan_wording
 from .messages.legacy_steps import build_legacy_step, name_legacy_step
 from .messages.plan_notes import warn_of_accepted_wipes
-from .messages.plan_summary import build_plan_summary, takes_next_step_of_site
+from .messages.plan_summary import build_plan_summary
+from .next_steps.plan_steps import add_open_work
+from .next_steps.site_state import build_site_state
+from .next_steps.situation import Situation
+from .next_steps.work import Groups
 from .observe.host_reports import Result
 from .observe.observed_site import build_observed_site
 from .plan_types import Goal, Plan, Refusal, Step
@@ -86,25 +90,28 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
         step={**plan_options.build_run_progress(goal, planned, site), **attended},
     )
     position = StepPosition(*params["after"].get("position") or ())
+    answer = move_wording.format_run_result(goal, site, planned)
+    summary = build_plan_summary(run, planned, answer)._replace(choice_warnings=choice_warnings)
     return {
         "steps": [build_legacy_step(step) for step in planned.steps],
         "refusals": [_serialize_refusal(refusal, seen.today) for refusal in planned.refusals],
         "reached": not planned.steps and not planned.refusals,
         "done": [name_legacy_step(step) for step in goal.done],
         "members": sorted(_predict_members(planned, goal, site)),
-        "state": _build_status(run, seen) if goal.kind == "status" else {},
+        "state": _build_status(run, seen, summary) if goal.kind == "status" else {},
         "around": {
             **around,
             **_build_observed_values(run, planned),
             **_list_files_to_remove(run, planned, seen.today),
-            "overview": _build_overview(run, seen) if takes_next_step_of_site(goal, site, planned) else {},
             "too_small": [_serialize_refusal(refusal, seen.today) for refusal in check_expanded_size(goal, site)],
         },
         "previous": params["after"],
         "progress": after.step,
         "news": news,
         "round": plan_next_round(run, planned, chores, after, position),
-        **_build_messages(run, planned, choice_warnings),
+        "answer": answer,
+        "summary": _build_run_summary(run, seen, planned, summary),
+        **_build_messages(run, planned, summary),
         **_build_task_values(run, planned),
     }
 
@@ -173,11 +180,14 @@ def _list_files_to_remove(run: ObservedRun, planned: Plan, today: str) -> Data:
     }
 
 
-def _build_messages(run: ObservedRun, planned: Plan, choice_warnings: t.Sequence[str]) -> Data:
-    answer = move_wording.format_run_result(run.goal, run.site, planned)
-    summary = build_plan_summary(run, planned, answer)._replace(choice_warnings=choice_warnings)
-    # A plan that waits for tries is not the one that the run follows.
-    is_followed = run.goal.traits.is_carried_out and not next_observation.list_due_probes(run, planned)
+def _build_run_summary(run: ObservedRun, seen: PlannerInput, planned: Plan, summary: PlanDigest) -> Data:
+    """Return the plan's contribution to the summary, or nothing if the run will not follow this plan."""
+    if not run.goal.traits.is_carried_out or next_observation.list_due_probes(run, planned):
+        return {}
+    return add_open_work(summary, run.goal, planned, _build_situation(run, seen)).as_result()
+
+
+def _build_messages(run: ObservedRun, planned: Plan, summary: PlanDigest) -> Data:
     warnings = [planned.warning]
     if run.given.restore_needs_secrets:
         warnings.append(last_copies.warn_of_secrets(run.goal, planned, run.site))
@@ -192,9 +202,7 @@ def _build_messages(run: ObservedRun, planned: Plan, choice_warnings: t.Sequence
         "alarm": summary.alarm,
         "warning": planned.warning,
         "lines": plan_wording.format_plan(planned, run.site),
-        "answer": answer,
         "standing": list(summary.standing),
-        "summary": summary.as_result() if is_followed else {},
     }
 
 
@@ -232,13 +240,16 @@ def _build_step_arguments(run: ObservedRun, step: Step | None) -> Data:
     return {**released, "what": arguments["backup_id"] or released["what"], **arguments}
 
 
-def _build_overview(run: ObservedRun, seen: PlannerInput) -> Data:
-    return build_site_overview(run.site, seen.hosts, run.reports, log=run.log, listed=seen.inventory.nodes).as_result()
+def _build_situation(run: ObservedRun, seen: PlannerInput) -> Situation:
+    inventory = seen.inventory
+    groups = Groups(inventory.nodes, inventory.dr_nodes, inventory.spare_nodes, inventory.home_nodes, seen.given.store)
+    return Situation(run.site, seen.hosts, run.reports, run.log, groups)
 
 
-def _build_status(run: ObservedRun, seen: PlannerInput) -> Data:
+def _build_status(run: ObservedRun, seen: PlannerInput, summary: PlanDigest) -> Data:
     if not run.goal.host:
-        return _build_overview(run, seen)
+        kept_copies = kept_copies_report.format_kept_copies(run.reports["cluster_info"])
+        return dict(build_site_state(_build_situation(run, seen), summary.fields, kept_copies))
     plain_secrets = run.reports["cluster_info"].get(run.goal.host, {}).get("plain_secrets")
     are_of_production = plain_secrets and run.given.restore_needs_secrets
     return {

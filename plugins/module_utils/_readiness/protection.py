@@ -11,6 +11,7 @@ import typing as t
 from .._base.output.playbook_commands import format_command, format_rehearse_command
 from .._cluster.event_log import EventLog
 from .._plan.facts.replica_count import ENOUGH
+from .fact_harm import rate_fact
 from .readiness_types import AT_RISK, GOOD, OBSERVED, ReadinessFact, ReadinessInput
 
 _DELIVER_AT_HOME = (
@@ -44,7 +45,7 @@ class ProtectionChecklist:
     def facts(
         self, dr_node: str, about_dr_nodes: t.Sequence[ReadinessFact], about_kit: t.Sequence[ReadinessFact]
     ) -> list[ReadinessFact]:
-        """Return the list in the order in which people work through it.
+        """Return the facts, sorted by the harm of leaving each one unresolved.
 
         :param dr_node: the node on which a recovery would run, empty if there is none
         :param about_dr_nodes: why there is none
@@ -56,7 +57,7 @@ class ProtectionChecklist:
             return [fact for fact in (*self._store(), *self._next_destination()) if fact.state != GOOD]
         can_take_over = [self._done("DR_NODE", f"{dr_node} can take over")] if dr_node else []
         no_kit = self._done("RECOVERY_KIT", "there is no recovery kit that would have to be built again")
-        return [
+        facts = [
             *self._former_production(),
             *self._size(),
             self._inventory(),
@@ -70,6 +71,7 @@ class ProtectionChecklist:
             *(about_kit or [no_kit]),
             self._rehearsal(dr_node),
         ]
+        return sorted(facts, key=lambda fact: rate_fact(fact.code, fact.state))
 
     def _former_production(self) -> t.Iterator[ReadinessFact]:
         if hosts := ", ".join(self._around["unsaved"]):
@@ -130,7 +132,8 @@ class ProtectionChecklist:
             yield self._done("LABELS", "the nodes have the data centre labels that read-only mode needs")
         elif all(wanted.values()):
             message = "the nodes lack data centre labels: without a majority, read-only mode does not work"
-            yield self._left("LABELS", message, format_command("label_datacenters"))
+            remedy = f"Set dsm_relabel_steps to the vendor's procedure, then: {format_command('label_datacenters')}"
+            yield self._left("LABELS", message, remedy)
 
     def _store(self) -> t.Iterator[ReadinessFact]:
         stores: t.Mapping[str, str] = self._around["stores"]

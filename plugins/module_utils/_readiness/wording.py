@@ -18,7 +18,11 @@ Report = t.Mapping[str, t.Any]
 
 def format_verdict_line(report: Report) -> str:
     """Return cluster, verdict and the reason for it, in one line."""
-    return f"{report['cluster']['name'] or report['cluster']['id']}: {report['sentence']}"
+    return f"{name_cluster(report)}: {report['sentence']}"
+
+
+def name_cluster(report: Report) -> str:
+    return str(report["cluster"]["name"] or report["cluster"]["id"])
 
 
 def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
@@ -36,30 +40,6 @@ def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
         *map(format_verdict_line, reports[1:]),
     ]
     return list(filter(None, lines))
-
-
-def format_readiness_summary(found: Report, next_step: t.Sequence[str]) -> list[str]:
-    """Return the verdict and its findings. Of the work after a failover or a move, only the first has its command.
-
-    :param found: the result of role ``readiness``
-    :param next_step: of the site, which comes before that work
-    """
-    if "reports" not in found:
-        return list(found["lines"])
-    first, *others = found["reports"]
-    left = [fact for fact in first["protection"] if fact["remedy"]]
-    has_changed = len(left) < len(first["protection"])
-    later = [fact["message"] for fact in left[0 if next_step else 1 :]] if has_changed else []
-    findings = [fact for fact in first["facts"] if fact["state"] != GOOD and fact["message"] not in later]
-    findings.sort(key=lambda fact: not (has_changed and left and fact["message"] == left[0]["message"]))
-    subjects = "; ".join(message.partition(": ")[0] for message in later)
-    return [
-        *_format_verdict(first),
-        *_format_findings(findings),
-        *([f"Later (-v has the commands): {subjects}."] if later else []),
-        *_format_untried_needs(first),
-        *map(format_verdict_line, others),
-    ]
 
 
 def _format_verdict(report: Report) -> t.Iterator[str]:

@@ -390,6 +390,7 @@ def _read_inventory_facts(
     return InventoryFacts(
         nodes=settings.list_hosts("dsm_nodes_group"),
         dr_nodes=settings.list_hosts("dsm_dr_nodes_group"),
+        spare_nodes=settings.list_hosts("dsm_spare_nodes_group"),
         home_nodes=settings.list_hosts("dsm_home_nodes_group"),
         stores={host: str(place or "") for host, place in places.items()},
         watchers=settings.list_hosts("dsm_watch_group") or settings.list_hosts("dsm_store_group"),

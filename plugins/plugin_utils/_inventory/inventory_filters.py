@@ -20,59 +20,11 @@ from ...module_utils._base.settings.variables import BY_NAME
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._ship import recovery_places
 from .._settings import derived_variables, host_variables, value_checks
-from .._status import status, status_report
 from .._status.production_hosts import find_production_hosts
 from .._status.second_cluster import find_second_cluster
 from . import connection_variables, discovery, inventory_file, safe_settings
 from .checks import command_checks, recovery_destination, setup_check, target_checks
 from .host_selection import list_own_hosts
-
-
-def build_cluster_status(
-    hosts: t.Iterable[str],
-    hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
-    asked: t.Mapping[str, t.Any],
-    urgent: str = "",
-    alone: bool = False,
-) -> dict[str, t.Any]:
-    """Return the state of the cluster as plain objects.
-
-    :param urgent: what to do before the next step that it needs, or in its place if that comes ``alone``
-    """
-    # Look up each host only once, because Ansible combines all of its variables each time.
-    known = {str(host): hostvars[host] for host in hosts}
-    declared = [
-        status.DeclaredNode(
-            host,
-            str(variables.get("dsm_address") or variables.get("ansible_host") or ""),
-            str(variables.get("dsm_datacenter") or ""),
-            str(variables.get("dsm_service_address") or ""),
-        )
-        for host, variables in known.items()
-    ]
-    found = status.derive_cluster_status(declared, asked)
-    cause, following = status_report.build_cause_and_next_step(found, urgent, alone)
-    return {
-        "state": found.state,
-        "writable": found.state in (status.FULL, status.DEGRADED),
-        "nodes": [
-            {
-                "name": node.name,
-                "datacenter": node.datacenter,
-                "works": node.works,
-                "why": node.why,
-                "responds": node.responds,
-            }
-            for node in found.nodes
-        ],
-        "cause": cause,
-        "next": following,
-        "ask_again": status.list_uncertain_nodes(found),
-        "ask_from": status.choose_checking_nodes(found, {node.name for node in declared}),
-        "answer": status_report.format_status_report(found, urgent, alone, brief=True),
-        "report": status_report.format_status_report(found, urgent, alone),
-    }
-
 
 #: Connection variables. If all hosts have the same value, ``discover`` writes it only once.
 CONNECTION = (

@@ -13,10 +13,11 @@ import typing as t
 
 from ...module_utils._base.output.playbook_commands import format_command
 from ...module_utils._cluster.event_log import EventLog
+from ...module_utils._plan.next_steps.replaced_cluster import describe_replaced_cluster
 from ...module_utils._plan.observe.host_reports import Result
 from .production_hosts import Answer, Names, list_member_endpoints
 
-_WHICH = f"Switch nothing off before you know which cluster clients use: {format_command('cluster_status')}"
+_WHICH = f"Do not power off any host until you know which cluster clients are using: {format_command('cluster_status')}"
 
 
 def find_second_cluster(log: EventLog, names: Names, asked: t.Sequence[Result], read: t.Iterable[Result]) -> Answer:
@@ -33,7 +34,8 @@ def find_second_cluster(log: EventLog, names: Names, asked: t.Sequence[Result], 
     reused = {result["__dsm_endpoint"]["address"] for result in read if _holds_another_cluster(result)}
     others = [host for host in unidentified if host["address"] not in reused]
     replaced = [host for host in others if log.is_retired(host["cluster"])]
-    sentences = _format_alarm_and_advice(replaced, others, production_writes)
+    production = ", ".join(host["name"] for host in asked if host["cluster"] == log.production)
+    sentences = _format_alarm_and_advice(replaced, others, production, production_writes)
     return {
         "clusters": _list_recorded_endpoints(log, names),
         "unidentified": unidentified,
@@ -58,27 +60,19 @@ def _list_recorded_endpoints(log: EventLog, names: Names) -> list[Answer]:
 
 
 def _format_alarm_and_advice(
-    replaced: t.Sequence[Result], others: t.Sequence[Result], production_writes: bool
+    replaced: t.Sequence[Result], others: t.Sequence[Result], production: str, production_writes: bool
 ) -> list[str]:
     """Return the alarm and the next step, or nothing."""
     if replaced:
-        return [
-            warn_of_replaced_production(_any_host_writes(replaced), production_writes),
-            f"Look at {_format_hosts(replaced)}. {_WHICH}",
-        ]
+        hosts = _format_hosts(replaced)
+        return [describe_replaced_cluster(hosts, _any_host_writes(replaced), production, production_writes), _WHICH]
     if production_writes and _any_host_writes(others):
-        two = f"TWO CLUSTERS RUN: production is back, and {_format_hosts(others)} has a recovery that was not accepted."
+        two = (
+            f"TWO CLUSTERS RUN: production ({production}) is operational, and so is the restored cluster on "
+            f"{_format_hosts(others)}, which has not been approved."
+        )
         return [two, _WHICH]
     return []
-
-
-def warn_of_replaced_production(replaced_works: bool, production_works: bool) -> str:
-    """Return the sentence that says that hosts of a replaced production respond."""
-    if replaced_works and production_works:
-        return "TWO CLUSTERS RUN: production and the one that it replaced, where some clients may still write."
-    if replaced_works:
-        return "THE REPLACED PRODUCTION RUNS, where some clients may still write, and production does not."
-    return "Hosts of the replaced production have power. Its cluster may run again soon."
 
 
 def _holds_another_cluster(result: Result) -> bool:

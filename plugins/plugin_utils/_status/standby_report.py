@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.playbook_commands import format_command
 from ...module_utils._base.output.tables import group_by_key
 from .status import Result
 
@@ -17,38 +16,21 @@ _WAITING = ("standby", "empty")
 
 
 def format_standby_report(plans: t.Mapping[str, Result], dr_nodes: t.Collection[str], verbosity: int) -> Result:
-    """Return ``notes`` on what each host is used for, with warnings, and for ``-v`` the ``details`` of DR nodes.
+    """Return ``notes`` on what each host is used for, ``warnings``, and for ``-v`` the ``details`` of DR nodes.
 
     :param plans: the result of module ``plan`` for each host. One that has failed has no state.
     """
     states = {host: planned["state"] for host, planned in plans.items() if planned.get("state")}
     by_use = group_by_key((_describe_use(state, host in dr_nodes), state["node"]) for host, state in states.items())
-    notes = [" ".join(_format_use(nodes, use) for use, nodes in by_use.items())]
+    # The summary lists unreachable hosts itself.
+    notes = [" ".join(f"{', '.join(nodes)}: {use}." for use, nodes in by_use.items() if use)]
+    warnings = []
     details = []
     for host, state in states.items():
         if host in dr_nodes:
-            notes += [*state["warnings"], *_describe_obstacles(state)]
+            warnings += [*state["warnings"], *_describe_obstacles(state)]
             details += [f"On {host}:", *state["lines"][1:], *state["lost"]["lines"]]
-    return {"notes": list(filter(None, notes)), "details": details if verbosity else []}
-
-
-def format_recovery_verdict(readiness: Result, store: str, is_all_well: bool) -> str:
-    """Return whether production could be recovered. Its command must not compete with a next step.
-
-    :param readiness: the result of the role; empty if the store is silent
-    """
-    if not readiness:
-        return f"Not ready: nothing to restore is known on {store}, which could not be asked."
-    verdict = str(readiness["line"]).strip()
-    if is_all_well:
-        return f"{verdict} Details: {format_command('report_readiness')}"
-    return f"{verdict} See report_readiness." if "report" in readiness else verdict
-
-
-def _format_use(nodes: t.Sequence[str], use: str) -> str:
-    if use:
-        return f"{', '.join(nodes)}: {use}."
-    return f"{', '.join(nodes)} {'does' if len(nodes) == 1 else 'do'} not respond."
+    return {"notes": list(filter(None, notes)), "warnings": warnings, "details": details if verbosity else []}
 
 
 def _describe_use(state: Result, is_dr_node: bool) -> str:

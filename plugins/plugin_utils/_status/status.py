@@ -140,6 +140,10 @@ class ClusterStatus:
         return [node for node in self.nodes if node.works in works]
 
     @property
+    def is_writable(self) -> bool:
+        return self.state in (FULL, DEGRADED)
+
+    @property
     def needed(self) -> int:
         """How many nodes must be up for writes."""
         return quorum.count_quorum_size(len(self.nodes))

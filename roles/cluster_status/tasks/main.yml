@@ -29,13 +29,22 @@
 - name: Ask again from other hosts
   ansible.builtin.import_tasks: ask_again.yml
 
-- name: Determine the state of the cluster
+- name: Combine the state of the nodes with the site's open work
   ansible.builtin.set_fact:
-    cluster_status_found: "{{ __cluster_status_now }}"
+    __dsm_status: "{{ __cluster_status_now }}"
   run_once: true
 
+- name: Return the state of the cluster
+  ansible.builtin.set_fact:
+    cluster_status_found: "{{ __dsm_status.found }}"
+  run_once: true
+
+# An interim status is printed, but stays out of the summary.
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "{{ cluster_status_found.report if ansible_verbosity else cluster_status_found.answer }}"
+    fields: "{{ {} if __cluster_status_is_interim | default(false) else __dsm_status.fields }}"
+    details: >-
+      {{ cluster_status_found.report if ansible_verbosity
+         else cluster_status_found.answer if __cluster_status_is_interim | default(false) else [] }}
   no_log: false
   run_once: true

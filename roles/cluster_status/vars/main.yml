@@ -12,9 +12,9 @@ __cluster_status_before: >-
   {{ __cluster_status_nodes | kmsops.fortanix_dsm.dsm_cluster_status(
        hostvars, __cluster_status_own) }}
 __cluster_status_now: >-
-  {{ __cluster_status_nodes | kmsops.fortanix_dsm.dsm_cluster_status(
+  {{ __cluster_status_nodes | kmsops.fortanix_dsm._build_status_summary(
        hostvars, __cluster_status_own | combine(__cluster_status_bystanders, __cluster_status_others, __cluster_status_own),
-       cluster_status_urgent, __cluster_status_alone | default(false)) }}
+       cluster_status_urgent, __dsm_site_work | default([]), __cluster_status_readiness | default([])) }}
 __cluster_status_own: "{{ {cluster_status_api_host: __cluster_status_first} }}"
 # Other hosts that have responded in this run. They send no health checks, but show that the controller is online.
 __cluster_status_bystanders: "{{ dict(__cluster_status_responding | default([]) | product([{'endpoints': []}])) }}"

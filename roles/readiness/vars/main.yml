@@ -33,3 +33,6 @@ __readiness_unknown:
   line: >-
     Not ready: nothing to restore is known on {{ readiness_store }}: {{ __readiness_first.msg | default('no response') }}
     {{ __readiness_first.remedy | default('') }}
+  problem: >-
+    Cannot query {{ readiness_store }} for restorable backups: {{ __readiness_first.msg | default('no response') }}
+    {{ __readiness_first.remedy | default('') }}

@@ -7,6 +7,7 @@
   vars:
     cluster_status_nodes: "{{ recover_nodes_nodes }}"
     cluster_status_store: "{{ recover_nodes_store }}"
+    __cluster_status_is_interim: true
 
 - name: Determine when the wait ends
   ansible.builtin.set_fact:
@@ -40,6 +41,7 @@
   vars:
     cluster_status_nodes: "{{ recover_nodes_nodes }}"
     cluster_status_store: "{{ recover_nodes_store }}"
+    __cluster_status_is_interim: true
   when:
     - not ansible_check_mode
     - cluster_status_found.state != 'full'
@@ -70,14 +72,14 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    answer: "All {{ cluster_status_found.nodes | length }} nodes have rejoined. Their pods and databases are healthy."
+    fields: "{{ __dsm_status.fields | combine(__recover_nodes_missing if recover_nodes_missing else __recover_nodes_complete) }}"
   no_log: false
   run_once: true
-  when: recover_nodes_missing | length == 0
 
 - name: Fail if nodes are missing
   ansible.builtin.fail:
-    msg: "{{ __recover_nodes_told | join('\n') }}"
+    msg: "{{ __recover_nodes_failure | join('\n') }}"
   no_log: false
   run_once: true
   when: recover_nodes_missing | length > 0
+  vars: {__dsm_is_summarised: true}

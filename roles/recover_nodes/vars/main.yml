@@ -6,8 +6,15 @@ __recover_nodes_endpoints: >-
      | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=recover_nodes_service_name) }}
 __recover_nodes_working: >-
   {{ cluster_status_found.nodes | selectattr('works', 'equalto', 'full') | map(attribute='name') | list }}
-__recover_nodes_told: >-
-  {{ ['NODES_MISSING: ' ~ (recover_nodes_missing | length) ~ ' of ' ~ (cluster_status_found.nodes | length)
-      ~ ' nodes are not back.']
-     + recover_nodes_missing | map(attribute='name') | zip(recover_nodes_missing | map(attribute='why')) | map('join', ': ') | list
-     + ['Next: ' ~ cluster_status_found.next] }}
+__recover_nodes_count: "{{ recover_nodes_missing | length }} of {{ cluster_status_found.nodes | length }} nodes have not rejoined"
+__recover_nodes_reasons: "{{ recover_nodes_missing | map(attribute='name') | zip(recover_nodes_missing | map(attribute='why')) | map('join', ': ') | list }}"
+__recover_nodes_failure: "{{ ['NODES_MISSING: ' ~ __recover_nodes_count ~ '.'] + __recover_nodes_reasons + ['Next: ' ~ cluster_status_found.next] }}"
+# These replace the fields of the last status.
+__recover_nodes_complete:
+  result: "OPERATIONAL. All {{ cluster_status_found.nodes | length }} nodes have rejoined. Their pods and databases are healthy."
+__recover_nodes_missing:
+  result: "{{ ['FAILED. ' ~ __recover_nodes_count ~ ' (NODES_MISSING).'] + __dsm_status.fields.result }}"
+  error: "{{ __recover_nodes_reasons + __dsm_status.fields.error | default([]) }}"
+  table: []
+  next: "{{ __dsm_status.fields.next if cluster_status_found.state != 'full' else ['Find out why these pods are not ready (kubectl get pods), then rerun.'] }}"
+  severity: bad

@@ -29,6 +29,7 @@ class InventoryFacts(t.NamedTuple):
 
     nodes: t.Sequence[str] = ()
     dr_nodes: t.Sequence[str] = ()
+    spare_nodes: t.Sequence[str] = ()
     home_nodes: t.Sequence[str] = ()
     stores: t.Mapping[str, str] = {}  # the store and the second store -> their data centres
     watchers: t.Sequence[str] = ()

@@ -11,7 +11,7 @@ from ..._base.output.playbook_commands import THIS_RUN, YOUR_NAME, format_comman
 from ..._base.output.summary_fields import SummaryFields
 from ..facts.goal_facts import MoveSides, find_move_sides, split_members_for_move
 from ..plan_types import Goal, Plan, join_names
-from ..planner import build_plan, predict_site
+from ..planner import predict_site
 from ..site import Site
 from ..steps.member_steps import JOIN, KEEP_MEMBER
 from ..steps.service_steps import REDIRECT
@@ -46,36 +46,6 @@ def has_equal_sites(site: Site) -> bool:
     if not site.move:
         return False
     return split_members_for_move(site.move.hosts, site.production().members, site).are_equal
-
-
-def describe_next_move_command(site: Site) -> str:
-    """Return the step that continues a move, or "" if there is no move or production has no quorum."""
-    move = site.move
-    if not move or not site.production_with_quorum():
-        return ""
-    goal = Goal("move", hosts=move.hosts, move_to=move.target, dead_nodes=move.dead)
-    members = find_move_sides(goal, site)
-    # A node that has left may still have to be wiped.
-    goal = goal._replace(may_leave=move.leaving | members.leaving)
-    first_stage = build_plan(goal._replace(redirect_clients=False, accepted_by_person=False), site)
-    what, stage = _choose_next_stage(members, first_stage, site)
-    return f"{what}: {_format_move_command(goal, site, first_stage, stage)}"
-
-
-def _choose_next_stage(members: MoveSides, first_stage: Plan, site: Site) -> tuple[str, dict[str, str]]:
-    """Return the description and the variables of the earliest unfinished stage."""
-    if not members.leaving:
-        return "Finish the move", _LEAVE
-    if members.are_equal:
-        return "Continue immediately, because both sites have the same number of nodes", _REDIRECT
-    if members.new_site_has_majority and clients_have_moved(members, site):
-        leave = f"remove {', '.join(sorted(members.leaving))}"
-        if site.is_balanced:
-            return f"Check that the load balancer uses {', '.join(sorted(members.staying))}, then {leave}", _LEAVE
-        return f"Clients have moved, so {leave}", _LEAVE
-    if first_stage.steps or not members.staying:
-        return "Finish the first stage of the move", _JOIN
-    return "Continue the move and redirect clients", _REDIRECT
 
 
 def clients_have_moved(members: MoveSides, site: Site) -> bool:

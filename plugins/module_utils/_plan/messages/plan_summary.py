@@ -12,22 +12,19 @@ from ..._cluster.event_log import EventLog
 from ..execution.run_facts import ObservedRun
 from ..facts.backup_choice import should_decrypt
 from ..facts.disaster_time import find_reported_disaster_time
-from ..facts.goal_facts import find_move_sides
-from ..facts.newer_data import omits_noted_choice, warn_of_newer_data
-from ..facts.site_facts import list_guests, list_read_only_survivors, production_works, serves_clients
+from ..facts.newer_data import warn_of_newer_data
+from ..facts.site_facts import list_guests
 from ..observe.host_reports import list_reported_endpoints
 from ..plan_types import Goal, Plan
 from ..planner import build_plan, predict_site
 from ..site import Cluster, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
-from ..steps.recovery_steps import RESTORE
 from ..steps.service_steps import REDIRECT
 from . import failover_loss, move_wording, plan_notes, plan_wording
-from .active_cluster import build_standing_fields, describe_guest, format_host_names, list_failover_authors
+from .active_cluster import build_standing_fields, describe_guest, list_failover_authors
 from .data_loss import describe_existing_restore
-from .goal_results import build_goal_result, find_goal_recovery
-from .remedies import Remedy, RemedyAction
+from .goal_results import build_goal_result
 
 
 def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> PlanDigest:
@@ -62,7 +59,6 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         notes=[note for note in planned.notes if note not in omitted_notes],
         restore_notes=loss.list_restore_notes(),
         is_reached=is_reached,
-        following=[] if is_reached else _suggest_after_check_mode(run, planned),
         lost_hosts=_list_lost_hosts(run) if goal.traits.is_about_clients else [],
         silence=silence,
         goes_on=bool(planned.steps) and not planned.refusals,
@@ -222,39 +218,3 @@ def _list_unneeded_acceptances(goal: Goal, planned: Plan, site: Site) -> list[st
         if plan_redirection(*needed - {token}) == with_all:
             needed.remove(token)
     return sorted(goal.accept - needed)
-
-
-def _suggest_after_check_mode(run: ObservedRun, planned: Plan) -> list[str]:
-    """Return the steps that carry out a failover which was previewed while production is down."""
-    goal = run.goal
-    is_possible = goal.traits.is_failover and run.given.check_mode and not planned.refusals
-    if not is_possible or goal.start_over or production_works(run.site):
-        return []
-    serve = Remedy(RemedyAction.OPEN, goal.host).text
-    survivors = format_host_names(list_read_only_survivors(run.site), run.site)
-    needs_restore = any(step.kind is RESTORE for step in planned.steps)
-    if survivors and needs_restore:
-        restore = Remedy(RemedyAction.FAIL_OVER, goal.host).text
-        return [
-            f"Leave {survivors} running, so that clients can still read. Restore the backup: {restore}",
-            f"When the restore has finished, power off all old production nodes, then redirect clients: {serve}",
-        ]
-    members = format_host_names(run.site.production().members, run.site)
-    old_nodes = f"all old production nodes ({members})" if members else "all old production nodes"
-    action = "restore the backup and redirect clients" if needs_restore else "redirect clients"
-    return [f"Make sure that {old_nodes} are powered off, then {action}: {serve}"]
-
-
-def takes_next_step_of_site(goal: Goal, site: Site, planned: Plan) -> bool:
-    """Return whether the summary ends with the site's open work. Some results supply their own next step."""
-    cluster = find_goal_recovery(goal, site)
-    if planned.steps or planned.refusals:
-        finishes_failover = goal.kind == "open" and not goal.start_over
-        return goal.kind == "expand" or (finishes_failover and cluster is not None and serves_clients(cluster, site))
-    if goal.kind == "move":
-        return site.move is not None or (bool(goal.done) and not find_move_sides(goal, site).leaving)
-    if not cluster or move_wording.format_run_result(goal, site, planned):
-        return goal.kind == "abort"
-    if goal.kind == "fail_over":
-        return not (omits_noted_choice(goal, cluster) and warn_of_newer_data(goal, site))
-    return cluster.stage is Stage.ACCEPTED or not planned.warning

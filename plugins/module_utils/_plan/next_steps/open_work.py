@@ -26,10 +26,20 @@ def list_open_work(
     site: Site, hosts: t.Sequence[InventoryHost], reports: ModuleReports, log: EventLog, groups: Groups
 ) -> list[Work]:
     """Return the open work on an observed site. The list is empty if nothing needs to be done."""
-    return list_situation_work(Situation(site, hosts, reports, log, groups))
+    return _list_planned_work(Situation(site, hosts, reports, log, groups))
 
 
-def list_situation_work(situation: Situation) -> list[Work]:
+def list_work_for_summary(situation: Situation) -> list[Work]:
+    """Return the open work. An error becomes an item itself, because advice must never stop a run."""
+    try:
+        return _list_planned_work(situation)
+    except Exception as error:
+        finding = f"The next steps could not be determined because of an internal error: {error!r}."
+        runbook = Way(first=(ManualStep(Action.REPAIR, detail="follow the runbook (docs/disaster-runbook.md)"),))
+        return [Work(Kind.UNDETERMINED, Harm.CHORE, findings=(finding,), ways=(runbook,))]
+
+
+def _list_planned_work(situation: Situation) -> list[Work]:
     """Return the open work, with each command planned in advance."""
     if situation.overview.is_doubtful:
         return []
@@ -103,6 +113,9 @@ def _list_outage_work(of_other_clusters: t.Sequence[Work], situation: Situation)
     """Return the work for a production cluster that is not operational."""
     if any(work.forbids_start for work in of_other_clusters) or not situation.production_hosts:
         return []
+    production = situation.site.production_cluster()
+    if production and production.certificate_problem:
+        return [outages.build_untrusted_api_work(situation, production.certificate_problem)]
     failovers = [work for work in of_other_clusters if work.kind in (Kind.OPEN_RECOVERY, Kind.BEGUN_RECOVERY)]
     found = [] if failovers else _drop_missing(unfinished_runs.find_isolated_host(situation))
     failovers += found

@@ -10,7 +10,7 @@ from ..._base.output.command_lines import AnsibleCommand
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
 from ..facts.cluster_overview import BEGUN, RECOVERED, ClusterOverview
 from ..facts.replica_count import ENOUGH
-from ..messages.remedies import RemedyAction
+from ..messages.remedies import Remedy, RemedyAction
 from ..plan_types import Goal
 from ..planner import build_plan
 from .advance_plans import plan_way
@@ -50,6 +50,13 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
         ways.append(_choose_failover_way(situation))
     finding = f"Production ({names}) is not operational."
     return Work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, (finding,), tuple(ways), tuple(cautions))
+
+
+def build_untrusted_api_work(situation: Situation, problem: str) -> Work:
+    """Return the work item for a production cluster that may well be operational, but cannot be verified."""
+    finding = f"Cannot tell whether production is operational, because its certificate is not trusted: {problem}."
+    trust = ManualStep(Action.REPAIR, detail=Remedy(RemedyAction.TRUST_CERTIFICATE).text)
+    return Work(Kind.OUTAGE, Harm.NO_SERVICE, situation.production_hosts, (finding,), (Way(first=(trust,)),))
 
 
 def _build_repair_way(hosts: tuple[str, ...]) -> Way:

@@ -25,13 +25,16 @@ from .situation import Situation
 from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
 
-def build_failover_way(target: ClusterOverview, situation: Situation) -> Way:
-    """Return the next part of a failover to a host that has no restored data yet, if production stays down."""
+def build_failover_way(target: ClusterOverview, situation: Situation, is_restored: bool = False) -> Way:
+    """Return the next part of a failover, if production stays down."""
     condition = Condition(When.STAYS_DOWN, situation.production_hosts)
-    if survivors := join_hosts(situation.name_hosts(list_read_only_survivors(situation.site))):
+    survivors = join_hosts(situation.name_hosts(list_read_only_survivors(situation.site)))
+    if survivors and not is_restored:
         purpose = f"leave {survivors} running so that clients can still read, and restore a backup on {target.names}"
         return Way(condition, command=build_restore_command(target, situation), purpose=purpose)
     purpose = f"restore a backup on {target.names} and redirect clients"
+    if is_restored:
+        purpose = f"redirect clients to {target.names}"
     return Way(condition, _list_fencing_steps(situation), build_open_command(target, situation), purpose)
 
 

@@ -6,10 +6,11 @@
 
 from __future__ import annotations
 
+import functools
 import typing as t
 
 from ..._cluster.event_log import EventLog
-from ..facts.cluster_overview import ClusterOverview, build_site_overview
+from ..facts.cluster_overview import ClusterOverview, SiteOverview, build_site_overview
 from ..observe.host_reports import ModuleReports
 from ..observe.node_identities import NodeIdentities
 from ..site import InventoryHost, Site
@@ -25,8 +26,16 @@ class Situation:
         self.site = site
         self.log = log
         self.groups = groups
-        self.overview = build_site_overview(site, hosts, reports, log=log, listed=groups.nodes)
-        self._identities = NodeIdentities(hosts, reports["cluster_info"], log)
+        self._hosts = hosts
+        self._reports = reports
+
+    @functools.cached_property
+    def overview(self) -> SiteOverview:
+        return build_site_overview(self.site, self._hosts, self._reports, log=self.log, listed=self.groups.nodes)
+
+    @functools.cached_property
+    def _identities(self) -> NodeIdentities:
+        return NodeIdentities(self._hosts, self._reports["cluster_info"], self.log)
 
     @property
     def production(self) -> ClusterOverview:

@@ -57,6 +57,7 @@ class Kind(enum.IntEnum):
     RUNNING_REHEARSAL = enum.auto()
     LEFTOVER_REHEARSAL = enum.auto()
     LEFTOVER_ISOLATION = enum.auto()
+    UNDETERMINED = enum.auto()  # this run cannot list the site's work
     READINESS_FINDING = enum.auto()  # any other finding of the readiness report
 
 
@@ -135,6 +136,10 @@ class Way(t.NamedTuple):
     preview: AnsibleCommand | None = None
     blocked: tuple[Blocker, ...] = ()
 
+    def without_inventory_steps(self) -> Way:
+        done = (Action.ADD_TO_DNS, Action.UPDATE_INVENTORY)
+        return self._replace(first=tuple(step for step in self.first if step.action not in done))
+
     @property
     def needs_hardware(self) -> bool:
         return any(step.action is Action.ADD_HOST for step in self.first)
@@ -158,6 +163,10 @@ class Work(t.NamedTuple):
     cautions: tuple[str, ...] = ()
     #: Whether starting production's nodes is harmful or pointless until this item is resolved
     forbids_start: bool = False
+
+    def without_inventory_steps(self) -> Work:
+        """Return the item as it is once the inventory has been updated."""
+        return self._replace(ways=tuple(way.without_inventory_steps() for way in self.ways))
 
     @property
     def is_emergency(self) -> bool:

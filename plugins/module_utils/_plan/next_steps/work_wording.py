@@ -43,10 +43,9 @@ _ACTIONS = {
     Action.WAIT: "{detail}",
     Action.REPAIR: "{detail}",
 }
-_PREVIEWS = {"fail_over": "preview a failover", "fail_back": "preview the failback"}
+_PREVIEWS = {"fail_over": "call Fortanix support or preview a failover", "fail_back": "preview the failback"}
 #: A preview changes nothing, so these steps wait until the operator has seen it.
 _AFTER_PREVIEW = (Action.KEEP_OFF, Action.POWER_OFF)
-_INVENTORY_STEPS = (Action.ADD_TO_DNS, Action.UPDATE_INVENTORY)
 
 
 def format_next_steps(items: t.Iterable[Work]) -> list[str]:
@@ -55,19 +54,10 @@ def format_next_steps(items: t.Iterable[Work]) -> list[str]:
     has_updated_inventory = False
     for work in items:
         for position, way in enumerate(work.ways):
-            remaining = _drop_inventory_steps(way) if has_updated_inventory else way
+            remaining = way.without_inventory_steps() if has_updated_inventory else way
             entries += format_way(remaining, is_alternative=position > 0)
         has_updated_inventory = has_updated_inventory or work.kind is Kind.OUTDATED_INVENTORY
     return list(dict.fromkeys(entries))
-
-
-def _drop_inventory_steps(way: Way) -> Way:
-    return way._replace(first=tuple(step for step in way.first if step.action not in _INVENTORY_STEPS))
-
-
-def list_warnings(items: t.Iterable[Work]) -> list[str]:
-    """Return the findings and cautions of work items."""
-    return list(dict.fromkeys(text for work in items for text in (*work.findings, *work.cautions)))
 
 
 def format_way(way: Way, is_alternative: bool = False) -> list[str]:

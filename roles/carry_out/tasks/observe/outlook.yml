@@ -22,11 +22,9 @@
 
 - name: Determine the next step
   ansible.builtin.set_fact:
-    __dsm_outlook:
-      standing: "{{ __carry_out_status.standing | default([]) }}"
-      next_step: >-
-        {{ __carry_out_compared | kmsops.fortanix_dsm._find_next_step(
-             __carry_out_status.state | default({}), groups.get(__carry_out_node_groups[1], []), groups.get(__carry_out_node_groups[2], [])) }}
+    __dsm_outlook: >-
+      {{ __carry_out_compared | kmsops.fortanix_dsm._build_site_outlook(
+           __carry_out_status, carry_out_goal.goal | default(''), __carry_out_wrote_inventory | default(false)) }}
   no_log: false
   vars:
     __carry_out_compared: >-

@@ -1,0 +1,106 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Ends the summary of a planned run with the site's open work. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.output.playbook_commands import format_command
+from ..._base.output.run_notes import PlanDigest
+from ..._base.output.summary_fields import SummaryFields
+from ..facts.cluster_overview import BEGUN, ClusterOverview
+from ..facts.goal_facts import find_move_sides
+from ..facts.newer_data import omits_noted_choice, warn_of_newer_data
+from ..facts.site_facts import find_current_recovery, production_works, serves_clients
+from ..messages.move_wording import format_run_result
+from ..plan_types import Goal, Plan
+from ..site import Site, Stage
+from .open_work import list_work_for_summary
+from .recoveries import build_failover_way
+from .situation import Situation
+from .work import Harm, Kind, Work, select_next_work
+from .work_wording import format_next_steps, format_way
+
+_CHECK_READINESS = f"Check whether production is fully protected: {format_command('report_readiness')}"
+#: The work that need not wait if a run with this goal fails
+_INDEPENDENT_WORK = {"expand": Kind.UNFINISHED_FAILOVER, "open": Kind.TOO_FEW_NODES}
+
+
+def add_open_work(digest: PlanDigest, goal: Goal, planned: Plan, situation: Situation) -> PlanDigest:
+    """Return a plan's summary with its next steps."""
+    site = situation.site
+    if _previews_needed_failover(goal, planned, site):
+        return digest._replace(following=_list_steps_after_preview(goal, situation))
+    is_reached = not planned.steps and not planned.refusals
+    ends_with_open_work = is_reached and _ends_with_open_work(goal, planned, site)
+    if not ends_with_open_work and not _has_independent_work(goal, site):
+        return digest
+
+    items = list_work_for_summary(situation)
+    independent = [work for work in items if work.kind is _INDEPENDENT_WORK.get(goal.kind)]
+    runnable = [work for work in independent if work.ways[0].can_run and not work.ways[0].condition]
+    digest = digest._replace(after_failure=[f"Meanwhile: {step}" for step in format_next_steps(runnable)])
+    if not ends_with_open_work:
+        return digest
+    selected = select_next_work([work for work in items if not _is_covered_by_run(work, goal, planned)])
+    fields = digest.fields.extended(SummaryFields(warning=_list_new_warnings(selected, planned)))
+    return digest._replace(fields=fields, following=format_next_steps(selected) or [_CHECK_READINESS])
+
+
+def _previews_needed_failover(goal: Goal, planned: Plan, site: Site) -> bool:
+    is_preview = goal.traits.is_failover and goal.only_checks and not goal.start_over
+    return is_preview and bool(planned.steps) and not planned.refusals and not production_works(site)
+
+
+def _list_steps_after_preview(goal: Goal, situation: Situation) -> list[str]:
+    """Return the failover that was just previewed. The summary adds this run's own options to its command."""
+    cluster = situation.site.cluster_on(goal.host)
+    is_restored = cluster is not None and bool(cluster.restored)
+    way = build_failover_way(ClusterOverview(kind=BEGUN, hosts={goal.host: ""}), situation, is_restored)
+    return format_way(way._replace(condition=None))
+
+
+def _has_independent_work(goal: Goal, site: Site) -> bool:
+    """Return whether clients may be using a restored cluster that needs both more nodes and the failover's end."""
+    cluster = site.cluster_on(goal.host)
+    finishes_failover = goal.kind == "open" and not goal.start_over
+    return goal.kind == "expand" or (finishes_failover and cluster is not None and serves_clients(cluster, site))
+
+
+def _ends_with_open_work(goal: Goal, planned: Plan, site: Site) -> bool:
+    """Return whether a reached goal is followed by the site's open work. Some results have their own next step."""
+    if goal.kind in ("abort", "declare", "save_former"):
+        return True
+    if goal.kind == "move":
+        return site.move is not None or (bool(goal.done) and not find_move_sides(goal, site).leaving)
+    if goal.kind == "expand":
+        recovery = None if goal.peer else find_current_recovery(site)
+        return recovery is not None and (recovery.stage is Stage.ACCEPTED or not planned.warning)
+    cluster = site.cluster_on(goal.host) if goal.traits.is_failover else None
+    if not cluster or format_run_result(goal, site, planned):
+        return False
+    if goal.kind == "fail_over":
+        return not (omits_noted_choice(goal, cluster) and warn_of_newer_data(goal, site))
+    return cluster.stage is Stage.ACCEPTED or not planned.warning
+
+
+def _is_covered_by_run(work: Work, goal: Goal, planned: Plan) -> bool:
+    """Return whether an item would contradict the run, or repeat the run's own warning."""
+    if goal.traits.is_failover and work.kind is Kind.OUTAGE:
+        return True
+    has_warned = goal.kind == "open" and bool(planned.warning)
+    return has_warned and work.kind in (Kind.UNFINISHED_FAILOVER, Kind.STORE_UNUSABLE)
+
+
+def _list_new_warnings(selected: t.Sequence[Work], planned: Plan) -> list[str]:
+    """Return the findings that the run's result, its Clients field and its warning do not already report."""
+    warnings: list[str] = []
+    for work in selected:
+        is_reported = work.harm is Harm.NO_SERVICE or (work.harm is Harm.TWO_CLUSTERS and bool(planned.warning))
+        if not is_reported:
+            warnings += work.findings
+        warnings += work.cautions
+    return warnings

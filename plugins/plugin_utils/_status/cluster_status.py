@@ -1,0 +1,145 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Combines the health checks of production's nodes with the site's open work into the status summary. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.output.playbook_commands import format_command
+from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, SummaryFields
+from ...module_utils._plan.next_steps.work import (
+    Action,
+    Harm,
+    Kind,
+    ManualStep,
+    Way,
+    Work,
+    select_next_work,
+    sort_by_harm,
+)
+from ...module_utils._plan.next_steps.work_results import parse_work
+from ...module_utils._plan.next_steps.work_wording import format_next_steps
+from . import status, status_report
+from .merged_work import Fact, list_readiness_work, merge_node_work
+from .node_work import list_node_work
+from .site_summary import build_work_fields
+from .status import ClusterStatus, Result
+
+HostVariables = t.Mapping[str, t.Mapping[str, t.Any]]
+
+_NO_CAUSE = "none, all copies of the data respond."
+_NOTHING = "nothing to do."
+_STATE_WORDS = {
+    status.FULL: "OPERATIONAL",
+    status.DEGRADED: "DEGRADED",
+    status.READ_ONLY: "READ-ONLY",
+    status.LIKELY: "READ-ONLY",
+    status.DOWN: "DOWN",
+    status.UNKNOWN: "UNKNOWN",
+}
+
+
+def build_cluster_status(
+    hosts: t.Iterable[str], hostvars: HostVariables, asked: Result, urgent: str = "", alone: bool = False
+) -> dict[str, t.Any]:
+    """Return the state of a cluster as plain data.
+
+    :param urgent: a step that comes before the cluster's own next steps, or replaces them if it comes ``alone``
+    """
+    declared = _declare_nodes(hosts, hostvars)
+    found = status.derive_cluster_status(declared, asked)
+    items = _add_urgent_step(list_node_work(found), urgent)
+    with_steps = [work for work in items if work.kind is Kind.URGENT] if urgent and alone else items
+    return _describe_cluster(found, declared, items, with_steps)
+
+
+def build_status_summary(
+    hosts: t.Iterable[str],
+    hostvars: HostVariables,
+    asked: Result,
+    urgent: str = "",
+    site_work: t.Sequence[Result] = (),
+    readiness_facts: t.Sequence[Fact] = (),
+) -> dict[str, t.Any]:
+    """Return the cluster's state as ``found``, and the summary's ``fields``, both with the whole site's open work."""
+    declared = _declare_nodes(hosts, hostvars)
+    found = status.derive_cluster_status(declared, asked)
+    of_nodes = list_node_work(found)
+    items = _add_urgent_step(merge_node_work(parse_work(site_work), of_nodes, found.is_writable), urgent)
+    selected = select_next_work(items) if site_work else items
+    described = _describe_cluster(found, declared, of_nodes, selected)
+
+    of_readiness = [work for work in list_readiness_work(readiness_facts, items) if work.ways]
+    has_command = any(way.can_run for work in selected for way in work.ways)
+    worst_finding = [] if has_command or not found.is_writable else of_readiness[:1]
+    fields = build_work_fields([*items, *worst_finding], [*selected, *worst_finding])
+    if worst_finding and len(of_readiness) > 1:
+        more = f"List all {len(of_readiness)} readiness findings: {format_command('report_readiness')}"
+        fields = fields.extended(SummaryFields(next=[more]))
+    fields = fields._replace(
+        result=[f"{_STATE_WORDS[found.state]}. {status_report.format_headline(found)}"],
+        table=status_report.format_node_rows(found) if of_nodes and not found.nothing_responds else (),
+        next=fields.next or [_NOTHING.capitalize()],
+        severity=_rate_status(found, items),
+    )
+    return {"found": described, "fields": fields.as_result()}
+
+
+def _declare_nodes(hosts: t.Iterable[str], hostvars: HostVariables) -> list[status.DeclaredNode]:
+    declared = []
+    for host in dict.fromkeys(map(str, hosts)):
+        # Look up each host only once, because Ansible combines all of its variables each time.
+        variables = hostvars[host]
+        address = str(variables.get("dsm_address") or variables.get("ansible_host") or "")
+        datacenter = str(variables.get("dsm_datacenter") or "")
+        declared.append(status.DeclaredNode(host, address, datacenter, str(variables.get("dsm_service_address") or "")))
+    return declared
+
+
+def _add_urgent_step(items: list[Work], urgent: str) -> list[Work]:
+    if not urgent:
+        return items
+    way = Way(first=(ManualStep(Action.REPAIR, detail=urgent),))
+    return sort_by_harm([*items, Work(Kind.URGENT, Harm.NO_SERVICE, ways=(way,))])
+
+
+def _rate_status(found: ClusterStatus, items: t.Sequence[Work]) -> str:
+    if not found.is_writable or any(work.harm is Harm.TWO_CLUSTERS for work in items):
+        return BAD
+    return CAUTION if items else GOOD
+
+
+def _describe_cluster(
+    found: ClusterStatus, declared: t.Sequence[status.DeclaredNode], causes: t.Sequence[Work], steps: t.Sequence[Work]
+) -> dict[str, t.Any]:
+    """Return the released form of a status, which has its cause and its next steps as one text each."""
+    findings = [finding for work in causes for finding in work.findings]
+    cautions = [caution for work in steps for caution in work.cautions]
+    instructions = " ".join(dict.fromkeys([*format_next_steps(steps), *cautions]))
+    cause = " ".join(findings) or _NO_CAUSE
+    following = instructions.replace("\n", " ") or _NOTHING
+    headline = status_report.format_headline(found)
+    report = [headline, "", *status_report.format_node_rows(found), "", f"Cause: {cause}", f"Next: {following}"]
+    return {
+        "state": found.state,
+        "writable": found.is_writable,
+        "nodes": [
+            {
+                "name": node.name,
+                "datacenter": node.datacenter,
+                "works": node.works,
+                "why": node.why,
+                "responds": node.responds,
+            }
+            for node in found.nodes
+        ],
+        "cause": cause,
+        "next": following,
+        "ask_again": status.list_uncertain_nodes(found),
+        "ask_from": status.choose_checking_nodes(found, {node.name for node in declared}),
+        "answer": report if findings else [headline, f"Next: {following}"],
+        "report": report,
+    }

@@ -1,0 +1,107 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Builds the summary fields of a readiness report, with its findings merged into the site's open work. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, SummaryFields
+from ...module_utils._base.settings.variables import THREE_DAYS
+from ...module_utils._plan.next_steps.work import Work, select_next_work, sort_by_harm
+from ...module_utils._plan.next_steps.work_results import parse_work
+from ...module_utils._plan.observe.host_reports import Result
+from ...module_utils._readiness import wording
+from ...module_utils._readiness.readiness_types import UNTRIED
+from ...module_utils._report.formatting import format_duration_range, format_seconds, format_time
+from .merged_work import list_readiness_work
+from .site_summary import RecordedProduction, build_work_fields, read_site_state, read_standing
+
+_SEVERITIES = {"ready": GOOD, "at_risk": CAUTION, "not_ready": BAD}
+
+
+def build_readiness_summary(found: Result, planned: Result, recorded: RecordedProduction) -> dict[str, t.Any]:
+    """Return the summary of ``report_readiness``.
+
+    :param found: the result of role ``readiness``
+    :param planned: the result of a status plan
+    """
+    state = read_site_state(planned)
+    of_site = parse_work(state["work"]) if state else []
+    fields = SummaryFields(warning=state["warnings"] if state else recorded["compared"])
+    if any(work.is_emergency for work in of_site):
+        fields = read_standing(planned).extended(fields)
+    if "reports" not in found:
+        verdict = SummaryFields(["NOT READY"], backups=[found["problem"]], severity=BAD)
+        return verdict.extended(build_work_fields(of_site, select_next_work(of_site))).extended(fields).as_result()
+
+    report, *others = found["reports"]
+    items = sort_by_harm([*of_site, *list_readiness_work(report["facts"], of_site)])
+    verdict = SummaryFields(
+        result=[f"{_format_verdict(report)} ({wording.name_cluster(report)})", *_describe_recovery_time(report)],
+        data_loss=_describe_data_loss(report),
+        backups=_describe_chosen_backup(report),
+        severity=_SEVERITIES[report["verdict"]],
+    )
+    remarks = SummaryFields(result=list(map(wording.format_verdict_line, others)), warning=_list_untested_needs(report))
+    of_work = build_work_fields(items, _select_steps(items))
+    return verdict.extended(of_work).extended(fields).extended(remarks).as_result()
+
+
+def build_backup_outlook(found: Result, store: str) -> dict[str, t.Any]:
+    """Return the Backups field of the status. ``found``: the result of role ``readiness``, empty without a store."""
+    if "report" not in found:
+        problem = found.get("problem") or f"Cannot query {store} for restorable backups."
+        return SummaryFields(backups=[f"{problem.rstrip('. ')} (status: NOT READY)."]).as_result()
+    report = found["report"]
+    backup = _describe_chosen_backup(report) or ["No DR node can restore a stored backup."]
+    return SummaryFields(backups=[f"{backup[0].rstrip('.')} (status: {_format_verdict(report)})."]).as_result()
+
+
+def _select_steps(items: t.Sequence[Work]) -> t.Sequence[Work]:
+    """Return the items whose steps are printed: all of them, unless a decision between clusters must come first."""
+    return select_next_work(items) if any(work.forbids_start for work in items) else items
+
+
+def _format_verdict(report: Result) -> str:
+    return str(report["verdict"]).upper().replace("_", " ")
+
+
+def _describe_data_loss(report: Result) -> list[str]:
+    loss = report["data_loss"]
+    if loss["seconds"] is None:
+        return []
+    target = _format_target(loss) or f"default target: {format_seconds(THREE_DAYS)}"
+    return [f"{format_seconds(loss['seconds'])} if you failed over now ({target})"]
+
+
+def _describe_recovery_time(report: Result) -> list[str]:
+    time = report["recovery_time"]
+    if not report["recovery"]["node"] or time["low"] is None:
+        return []
+    duration = format_duration_range(time["low"], time["high"])
+    return [f"Recovery time: {duration} ({_format_target(time) or 'no target'})"]
+
+
+def _format_target(measured: Result) -> str:
+    if measured["target"] is None:
+        return ""
+    return f"target: {format_seconds(measured['target'])}{', missed' if measured['met'] is False else ''}"
+
+
+def _describe_chosen_backup(report: Result) -> list[str]:
+    """Return the node and the backup that a recovery would use. Nothing is promised for an unreachable node."""
+    node = report["recovery"]["node"]
+    if not node:
+        return []
+    is_unreachable = any(fact["code"] == "NODE_SILENT" and fact["subject"] == node for fact in report["facts"])
+    condition = ", but only once it is reachable" if is_unreachable else ""
+    return [f"{node} would restore the backup from {format_time(report['recovery']['taken_at'])}{condition}."]
+
+
+def _list_untested_needs(report: Result) -> list[str]:
+    """Return a warning about what a run could test but has not. The HTML report has the full list."""
+    untested = [need["headline"] for need in report.get("needs", ()) if need["result"] == UNTRIED and need["headline"]]
+    return [f"Not tested: {', '.join(dict.fromkeys(untested))}."] if untested else []

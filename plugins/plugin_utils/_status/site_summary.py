@@ -1,0 +1,134 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Builds the summary fields that describe a whole site, for the status and for the end of a job. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base.output.summary_fields import BAD, SummaryFields
+from ...module_utils._plan.next_steps.site_state import SiteState
+from ...module_utils._plan.next_steps.work import Kind, Work, select_next_work
+from ...module_utils._plan.next_steps.work_results import parse_work
+from ...module_utils._plan.next_steps.work_wording import format_next_steps
+from ...module_utils._plan.observe.host_reports import Result
+
+#: These emergencies are decisions in progress rather than faults.
+_IN_PROGRESS = (Kind.URGENT, Kind.OPEN_RECOVERY, Kind.BEGUN_RECOVERY, Kind.LEFTOVER_RECOVERY)
+#: After a failed run, these gaps would distract from the failure.
+_LASTING_GAPS = (
+    Kind.BACKUPS_DISABLED,
+    Kind.BACKUPS_MISSING,
+    Kind.NO_DR_NODE,
+    Kind.OUTDATED_INVENTORY,
+    Kind.STORE_UNUSABLE,
+    Kind.TOO_FEW_NODES,
+)
+#: A goal -> the work that a rerun of its playbook would finish
+_OWN_WORK = {
+    "abort": (Kind.LEFTOVER_RECOVERY, Kind.LEFTOVER_REHEARSAL, Kind.LEFTOVER_ISOLATION, Kind.OPEN_RECOVERY),
+    "fail_over": (Kind.BEGUN_RECOVERY, Kind.OPEN_RECOVERY, Kind.OUTAGE),
+    "move": (Kind.UNFINISHED_MOVE, Kind.UNSAVED_CLUSTER, Kind.REPLACED_CLUSTER),
+    "open": (Kind.BEGUN_RECOVERY, Kind.OPEN_RECOVERY, Kind.OUTAGE, Kind.UNFINISHED_FAILOVER),
+    "prepare": (Kind.UNFINISHED_PREPARATION,),
+    "replace": (Kind.UNFINISHED_REPLACEMENT, Kind.EMPTIED_MEMBER, Kind.REMOVED_MEMBER, Kind.MEMBER_DOWN),
+    "save_former": (Kind.UNSAVED_CLUSTER,),
+}
+
+
+class RecordedProduction(t.TypedDict):
+    """What :mod:`production_hosts` found before any node was queried."""
+
+    hosts: list[str]
+    compared: list[str]  # sentences about an outdated inventory or an unreadable event log
+
+
+def read_site_state(planned: Result) -> SiteState | None:
+    """Return the state in the result of a status plan, or None if that plan could not identify production."""
+    state = t.cast("SiteState | None", planned.get("state"))
+    return state if state and state["is_certain"] else None
+
+
+def read_standing(planned: Result) -> SummaryFields:
+    """Return the fields of a status plan that say which cluster serves clients."""
+    return SummaryFields.from_result((planned.get("state") or {}).get("standing") or {})
+
+
+def build_work_fields(reported: t.Iterable[Work], selected: t.Iterable[Work]) -> SummaryFields:
+    """Return the findings of the ``reported`` items, and the cautions and steps of the ``selected`` items."""
+    errors: list[str] = []
+    warnings: list[str] = []
+    for work in reported:
+        is_error = work.is_emergency and work.kind not in _IN_PROGRESS
+        (errors if is_error else warnings).extend(work.findings)
+    steps = list(selected)
+    for work in steps:
+        warnings += work.cautions
+    return SummaryFields().extended(SummaryFields(error=errors, warning=warnings, next=format_next_steps(steps)))
+
+
+def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str, t.Any]:
+    """Return what the playbooks ``cluster_status`` and ``recover_nodes`` know before they check the nodes' health.
+
+    :param planned: the result of a status plan
+    :returns: production's ``members``; the ``hosts`` to check; the ``fields`` to show at once; the open ``work`` and
+        its ``next`` steps
+    """
+    state = read_site_state(planned)
+    fields = read_standing(planned)
+    if not state:
+        fields = fields.extended(SummaryFields(warning=recorded["compared"]))
+        hosts = recorded["hosts"]
+        known = {"members": hosts, "hosts": hosts, "work": [], "next": []}
+        return {**known, "fields": fields.as_result()}
+
+    items = parse_work(state["work"])
+    of_work = build_work_fields(items, select_next_work(items))
+    members = state["members"] or recorded["hosts"]
+    fields = fields.extended(
+        SummaryFields(clients=[state["no_failover"]], warning=state["warnings"], note=state["notes"])
+    )
+    hosts = [] if state["is_wiped"] else members
+    if state["is_wiped"]:
+        result = "DOWN. Production was wiped to make room for a new recovery."
+        fields = fields.extended(SummaryFields([result], severity=BAD))
+    if not hosts:
+        fields = fields.extended(of_work)
+    return {
+        "members": members,
+        "hosts": hosts,
+        "work": state["work"],
+        "next": list(of_work.next),
+        "fields": fields.as_result(),
+    }
+
+
+def build_site_outlook(
+    recorded: RecordedProduction | None, planned: Result, failed_goal: str = "", wrote_inventory: bool = False
+) -> dict[str, t.Any]:
+    """Return the fact ``__dsm_outlook``, which ends the summary of a job or a failed run.
+
+    :param recorded: empty if the run has changed the site since it read the event log
+    :param failed_goal: the goal of the run if it has failed. Its summary offers the rerun itself.
+    :param wrote_inventory: whether the run has updated the inventory, which it still sees in its old form
+    """
+    state = read_site_state(planned)
+    fields = read_standing(planned)
+    if not state:
+        warnings = recorded["compared"] if recorded else []
+        return {"fields": fields.extended(SummaryFields(warning=warnings)).as_result(), "awaits_backup": False}
+
+    items = parse_work(state["work"])
+    if wrote_inventory:
+        items = [work.without_inventory_steps() for work in items if work.kind is not Kind.OUTDATED_INVENTORY]
+    if failed_goal:
+        omitted = (*_LASTING_GAPS, *_OWN_WORK.get(failed_goal, ()))
+        items = [work for work in items if work.kind not in omitted]
+    selected = select_next_work(items)
+    fields = fields.extended(build_work_fields(selected, selected))
+    if recorded and not wrote_inventory:
+        fields = fields.extended(SummaryFields(warning=state["warnings"]))
+    awaits_backup = any(work.kind in (Kind.BACKUPS_MISSING, Kind.UNFINISHED_FAILOVER) for work in items)
+    return {"fields": fields.as_result(), "awaits_backup": awaits_backup}
