@@ -116,6 +116,17 @@ parts:
   returned: success
   type: dict
   version_added: 0.3.0
+details:
+  description: The lines of O(details).
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.7.0
+is_lasting:
+  description: Whether all fields stay in the summary.
+  returned: success
+  type: bool
+  version_added: 0.7.0
 fields:
   description: The entries of each field that is not empty.
   returned: success
