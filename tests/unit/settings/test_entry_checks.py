@@ -28,7 +28,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
         ("dsm_former_sources: [{path: /a/*, address: x}]", "entry 1 of dsm_former_sources has an address but no user"),
         ("dsm_other_store: {path: /a, host: x}", "dsm_other_store has an unknown key: host"),
         ("dsm_store_timers: [{job: ship, on_calendar: daily}]", "entry 1 of dsm_store_timers is missing calendar"),
-        ("dsm_restore_steps: [{name: a, argv: [b], keyerror: c}]", "entry 1 of dsm_restore_steps has an unknown key: keyerror"),
+        (
+            "dsm_restore_steps: [{name: a, argv: [b], keyerror: c}]",
+            "entry 1 of dsm_restore_steps has an unknown key: keyerror",
+        ),
         (
             "dsm_open_service_steps: [{name: a, argv: [b], sudo: true}]",
             "entry 1 of dsm_open_service_steps has an unknown key: sudo",
