@@ -231,7 +231,7 @@ def _describe_other_cluster(cluster: Cluster, site: Site) -> str:
         state = "no longer needed" if is_abandoned(cluster, site) else "not serving clients"
         return f"The restored cluster on {hosts} is {state}. It holds {describe_origin_backup(cluster, site)}."
     if cluster.stage in RECOVERING:
-        return f"A failover to {hosts} has started, but its restore is not complete."
+        return f"The restore on {hosts} is not complete."
     if is_former_production(cluster, site):
         state = "running" if cluster.has_quorum else "powered on"
         return f"A former production cluster is {state} on {hosts}."

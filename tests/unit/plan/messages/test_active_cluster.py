@@ -65,7 +65,7 @@ def told(seen, log=None):
             site(recovery(), silent=ALL, backups=BACKUPS),
             "on d1 is not serving clients. It holds backup backup-1.",
         ),
-        "a recovery has begun": (site(empty_recovery(), silent=ALL), "A failover to d1 has started"),
+        "a recovery has begun": (site(empty_recovery(), silent=ALL), "The restore on d1 is not complete"),
     },
 )
 def test_each_finding_has_its_own_words(seen, expected):
