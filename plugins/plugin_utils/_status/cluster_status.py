@@ -73,7 +73,7 @@ def build_status_summary(
     described = _describe_cluster(found, declared, of_nodes, selected)
 
     of_readiness = [work for work in list_readiness_work(readiness_facts, items) if work.ways]
-    has_command = any(way.can_run for work in selected for way in work.ways)
+    has_command = any(work.has_command for work in selected)
     worst_finding = [] if has_command or not found.is_writable else of_readiness[:1]
     fields = build_work_fields([*items, *worst_finding], [*selected, *worst_finding])
     if worst_finding and len(of_readiness) > 1:

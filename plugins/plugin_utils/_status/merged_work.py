@@ -42,7 +42,8 @@ def merge_node_work(of_site: t.Sequence[Work], of_nodes: t.Sequence[Work], is_wr
         # Production has returned since the site was observed, as it does while ``recover_nodes`` waits.
         return sort_by_harm([*of_nodes, _LOOK_AGAIN])
     is_restart_decided = any(work.forbids_start or work.kind in _MEMBERSHIP_CHANGES for work in of_site)
-    merged = [work for work in of_site if work.kind not in _RESTARTS]
+    superseded = {*_RESTARTS, *(work.kind for work in of_nodes if work.kind is Kind.OWN_CONNECTION)}
+    merged = [work for work in of_site if work.kind not in superseded]
     for work in of_nodes:
         if work.kind in planned:
             cautions = tuple(dict.fromkeys([*planned[work.kind].cautions, *work.cautions]))

@@ -12,8 +12,8 @@ import typing as t
 from ...module_utils._base.output.command_lines import AnsibleCommand
 from ...module_utils._base.output.playbook_commands import HOST
 from ...module_utils._cluster import quorum
-from ...module_utils._plan.next_steps.common_ways import build_replace_command
-from ...module_utils._plan.next_steps.outages import NEW_HOST, build_restart_way
+from ...module_utils._plan.next_steps.common_ways import NEW_HOST, build_replace_command
+from ...module_utils._plan.next_steps.outages import build_restart_way
 from ...module_utils._plan.next_steps.work import Condition, Harm, Kind, Way, When, Work, sort_by_harm
 from .layout_report import format_name_list
 from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, ClusterStatus, NodeFinding, NodeStatus

@@ -22,7 +22,7 @@ from ..rules.setup_rules import goes_without_backups
 from ..site import RECOVERING, RECOVERY, Cluster, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_QUORUM
-from ..steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
+from ..steps.service_steps import ACCEPT, ENABLE_BACKUPS, NOTE_CLIENTS, REDIRECT
 from ..steps.store_steps import RECORD_MEMBERS, VERIFY
 from .common import (
     must_finish_redirection,
@@ -100,6 +100,8 @@ def open_service(goal: Goal, site: Site) -> Step | None:
     is_unfinished = site.nodes[goal.host].is_redirecting and must_finish_redirection(goal, site)
     if is_unfinished or not serves_clients(cluster, site):
         return Step(REDIRECT, goal.host, nodes=cluster.up)
+    if step := _plan_client_note(goal, cluster, site):
+        return step
     if not goal.accepted_by_person:
         return None
     if step := plan_member_record(cluster, site):
@@ -110,6 +112,19 @@ def open_service(goal: Goal, site: Site) -> Step | None:
     if goal.did(ENABLE_BACKUPS) and not store_takes_backups(site):
         return None
     return Step(ENABLE_BACKUPS, goal.host)
+
+
+def _plan_client_note(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
+    """Return the record that clients have arrived behind a load balancer without this run redirecting them.
+
+    Only a canary value shows where a load balancer sends clients. The status writes none, and relies on this record.
+    """
+    if not site.is_balanced or site.service_is_assumed or not cluster.purpose or goal.did(REDIRECT):
+        return None
+    for host in site.hosts_with(cluster.name):
+        if site.nodes[host].is_redirecting:
+            return Step(NOTE_CLIENTS, host)
+    return None if cluster.was_opened else Step(NOTE_CLIENTS, goal.host)
 
 
 def _choose_next_generation(cluster: Cluster | None, site: Site) -> int:

@@ -9,6 +9,7 @@ Only hard refusals block a way. A refusal that can be overridden remains a quest
 
 from __future__ import annotations
 
+from ..._cluster.parsers import versions
 from ..facts.host_states import predict_power_loss
 from ..messages.remedies import RemedyAction
 from ..plan_types import Goal, Refusal
@@ -35,7 +36,7 @@ def plan_way(way: Way, situation: Situation) -> Way:
     if way.command.playbook in NEED_CURRENT_INVENTORY and situation.is_inventory_outdated:
         way = _add_first_steps(way, list_inventory_steps(situation))
     if any(step.action in _UNPREDICTABLE for step in way.first):
-        return way
+        return _add_expected_installations(way, situation)
     refusals = _list_hard_refusals(way, situation)
     if installations := _list_installations(refusals):
         way = _add_first_steps(way, installations)
@@ -50,6 +51,28 @@ def list_inventory_steps(situation: Situation) -> list[ManualStep]:
     if not missing:
         return [update]
     return [ManualStep(Action.ADD_TO_DNS, tuple(missing), addresses=tuple(missing.values())), update]
+
+
+def _add_expected_installations(way: Way, situation: Situation) -> Way:
+    """Return a way with the upgrade of the former production hosts that it starts and then joins to production."""
+    production = situation.site.production_with_quorum()
+    if not production or not way.command or way.command.playbook not in ("prepare_dr_node", "fail_back"):
+        return way
+    started = [host for step in way.first if step.action is Action.START_APART for host in step.hosts]
+    outdated = [
+        host for host in started if versions.releases_differ(_find_last_release(host, situation), production.release)
+    ]
+    if not outdated:
+        return way
+    install = ManualStep(Action.INSTALL, tuple(outdated), production.release)
+    return way._replace(first=tuple(dict.fromkeys([*way.first, install])))
+
+
+def _find_last_release(host: str, situation: Situation) -> str:
+    """Return the DSM version in the last backup of a host's former production cluster, or "" if it is unknown."""
+    former = situation.find_former_production(host)
+    releases = [backup.release for backup in situation.site.backups if former and backup.cluster == former.cluster]
+    return next(filter(None, reversed(releases)), "")
 
 
 def _add_first_steps(way: Way, steps: list[ManualStep]) -> Way:
@@ -105,7 +128,7 @@ def _apply_goal_settings(goal: Goal, site: Site) -> Site:
     nodes = {}
     for host, node in site.nodes.items():
         nodes[host] = node._replace(inventory=node.inventory._replace(command_problems=()))
-    return site._replace(nodes=nodes, unset=site.unset - {"dsm_open_service_steps"})
+    return site._replace(nodes=nodes)
 
 
 def _build_blocker(refusal: Refusal) -> Blocker:

@@ -16,6 +16,9 @@ from ..messages.dns_wording import describe_dns_change
 from .situation import Situation
 from .work import Action, Condition, ManualStep, Way, When
 
+#: Stands for a machine that the operator has yet to provide
+NEW_HOST = "NEW-HOST"
+
 
 def build_command(playbook: str, **variables: str) -> AnsibleCommand:
     """Return a command without its empty variables."""

@@ -11,10 +11,8 @@ from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup
 from ..goals.standby_goals import explain_needed_preparation
 from ..plan_types import Goal
-from ..site import ProductionGeneration
 from .advance_plans import plan_way
-from .common_ways import build_command, build_failback_way, join_hosts
-from .outages import NEW_HOST
+from .common_ways import NEW_HOST, build_command, build_failback_way, join_hosts
 from .situation import Situation
 from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
@@ -24,7 +22,7 @@ def find_missing_dr_node(situation: Situation) -> Work | None:
     site = situation.site
     dr_nodes = _list_dr_nodes(situation)
     is_observed = all(host in site.nodes or host in site.silent for host in dr_nodes)
-    if not site.production_with_quorum() or not site.store or not situation.groups.nodes or not is_observed:
+    if not site.production_with_quorum() or not site.store or not situation.has_node_groups or not is_observed:
         return None
     reachable = [host for host in dr_nodes if host in site.nodes]
     able = [host for host in reachable if _can_decrypt_backups(host, situation)]
@@ -75,7 +73,7 @@ def _list_preparation_ways(hosts: list[str], situation: Situation) -> list[Way]:
 
 def _build_preparation_way(host: str, situation: Situation) -> Way:
     first = []
-    wipes_former_production = _find_former_production(host, situation) is not None
+    wipes_former_production = situation.find_former_production(host) is not None
     if situation.is_unreachable(host):
         first.append(ManualStep(Action.START_APART if wipes_former_production else Action.START, (host,)))
     if host not in _list_dr_nodes(situation):
@@ -112,7 +110,7 @@ def _build_returning_way(host: str, situation: Situation) -> Way:
     condition = Condition(When.MAY_RETURN, (host,))
     if host in situation.site.inaccessible:
         return Way(condition, first=(ManualStep(Action.REPAIR, (host,), situation.site.inaccessible[host].remedy),))
-    if host in _list_dr_nodes(situation) and not _find_former_production(host, situation):
+    if host in _list_dr_nodes(situation) and not situation.find_former_production(host):
         return Way(condition, first=(ManualStep(Action.START, (host,)),))
     return _build_preparation_way(host, situation)._replace(condition=condition)
 
@@ -121,7 +119,7 @@ def _build_saving_way(home: list[str], situation: Situation) -> Way | None:
     """Return the way that saves the keys of the powered-off home site, before any of its hosts is wiped."""
     site = situation.site
     unreachable = tuple(filter(situation.is_unreachable, home))
-    former = _find_former_production(unreachable[0], situation) if unreachable else None
+    former = situation.find_former_production(unreachable[0]) if unreachable else None
     if not former:
         return None
     is_saved = any(backup.cluster == former.cluster and backup.is_last and backup.verified for backup in site.backups)
@@ -131,13 +129,3 @@ def _build_saving_way(home: list[str], situation: Situation) -> Way | None:
     start = ManualStep(Action.START_APART, unreachable)
     save = build_command("save_former_production")
     return Way(Condition(When.MAY_RETURN, unreachable), (start,), save, "save the old cluster's keys before a failback")
-
-
-def _find_former_production(host: str, situation: Situation) -> ProductionGeneration | None:
-    """Return the former production cluster whose data a host holds or, if it is unreachable, may hold."""
-    site = situation.site
-    node = situation.name_node(host)
-    for former in site.accepted()[1:]:
-        if node in former.members - site.nodes_without(former.cluster):
-            return former
-    return None

@@ -15,6 +15,7 @@ from ..observe.host_reports import ModuleReports
 from ..site import RECOVERY, InventoryHost, Site
 from . import outages, protection_gaps, recoveries, unfinished_runs
 from .advance_plans import plan_way
+from .common_ways import join_hosts
 from .dr_node_gap import find_missing_dr_node
 from .replaced_cluster import build_replaced_cluster_work
 from .situation import Situation
@@ -42,13 +43,28 @@ def list_work_for_summary(situation: Situation) -> list[Work]:
 def _list_planned_work(situation: Situation) -> list[Work]:
     """Return the open work, with each command planned in advance."""
     if situation.overview.is_doubtful:
-        return []
+        return [_build_doubt_work(situation)]
     items = _list_other_cluster_work(situation)
-    if not situation.production.works:
+    if unlisted := outages.find_unlisted_hosts(situation):
+        items.append(unlisted)
+    elif not situation.production.works:
         items += _list_outage_work(items, situation)
     elif not _is_production_disputed(situation):
         items += _list_production_work(situation)
     return sort_by_harm(_plan_ways(work, situation) for work in items)
+
+
+def _build_doubt_work(situation: Situation) -> Work:
+    """Return the only item for a site on which production may merely be the last cluster that responds."""
+    listed = tuple(situation.groups.nodes)
+    finding = (
+        f"Cannot tell which cluster is production: the inventory lists {join_hosts(listed)}, but only the cluster on "
+        f"{situation.production.names} is responding."
+    )
+    unreachable = tuple(filter(situation.is_unreachable, listed))
+    store = (situation.groups.store,) if situation.groups.store and not situation.site.store else ()
+    ways = (Way(first=(ManualStep(Action.START, store + unreachable),)),) if store or unreachable else ()
+    return Work(Kind.UNDETERMINED, Harm.NO_SERVICE, listed, (finding,), ways)
 
 
 def _plan_ways(work: Work, situation: Situation) -> Work:
@@ -124,7 +140,8 @@ def _list_outage_work(of_other_clusters: t.Sequence[Work], situation: Situation)
     if any(work.forbids_start for work in found):
         return found
     can_continue = any(way.can_run for work in failovers for way in _plan_ways(work, situation).ways)
-    return [*found, outages.build_outage_work(situation, bool(failovers), offers_failover=not can_continue)]
+    offers_failover = not can_continue and not any(other.led for other in situation.overview.others if other.works)
+    return [*found, outages.build_outage_work(situation, bool(failovers), offers_failover)]
 
 
 def _list_production_work(situation: Situation) -> list[Work]:
@@ -135,7 +152,10 @@ def _list_production_work(situation: Situation) -> list[Work]:
         return _drop_missing(misdirected, outages.find_down_members(situation, frozenset()))
 
     membership = _list_membership_work(situation)
-    found = [*_drop_missing(failover, _find_kubectl_problem(situation)), *membership]
+    found = [
+        *_drop_missing(failover, outages.find_missing_login(situation), _find_kubectl_problem(situation)),
+        *membership,
+    ]
     found += _drop_missing(
         protection_gaps.find_unusable_store(situation), unfinished_runs.find_isolated_host(situation)
     )

@@ -14,13 +14,17 @@ from ..messages.remedies import Remedy, RemedyAction
 from ..plan_types import Goal
 from ..planner import build_plan
 from .advance_plans import plan_way
-from .common_ways import build_command, build_dns_step, build_going_back_way, build_replace_command, join_hosts
+from .common_ways import (
+    NEW_HOST,
+    build_command,
+    build_dns_step,
+    build_going_back_way,
+    build_replace_command,
+    join_hosts,
+)
 from .recoveries import build_failover_way
 from .situation import Situation
 from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
-
-#: Stands for a machine that the operator has yet to provide
-NEW_HOST = "NEW-HOST"
 
 
 def build_restart_way(hosts: tuple[str, ...], when: When = When.MAY_RETURN) -> Way:
@@ -47,7 +51,7 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
         )
     ways = [build_restart_way(unreachable, when) if unreachable else _build_repair_way(hosts)]
     if offers_failover:
-        ways.append(_choose_failover_way(situation))
+        ways += _list_failover_ways(situation)
     finding = f"Production ({names}) is not operational."
     return Work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, (finding,), tuple(ways), tuple(cautions))
 
@@ -64,7 +68,7 @@ def _build_repair_way(hosts: tuple[str, ...]) -> Way:
     return build_restart_way(hosts)._replace(first=(ManualStep(Action.REPAIR, hosts, look),))
 
 
-def _choose_failover_way(situation: Situation) -> Way:
+def _list_failover_ways(situation: Situation) -> list[Way]:
     """Return a failover to the DR node that would lose the least data."""
     candidates = [host for host in situation.groups.dr_nodes if not situation.is_member(host)]
     if not candidates:
@@ -72,13 +76,16 @@ def _choose_failover_way(situation: Situation) -> Way:
     if not candidates:
         support = "call Fortanix support, because the inventory has no DR node that could take over"
         condition = Condition(When.STAYS_DOWN, situation.production_hosts)
-        return Way(condition, first=(ManualStep(Action.REPAIR, detail=support),))
+        return [Way(condition, first=(ManualStep(Action.REPAIR, detail=support),))]
     ways = {host: build_previewed_failover_way(host, situation) for host in candidates}
 
-    def rank(host: str) -> tuple[bool, bool, int]:
-        return not ways[host].blocked, host in situation.site.nodes, _rank_backup(host, situation)
+    def rank(host: str) -> tuple[bool, int, bool]:
+        # An unreachable DR node may be prepared, unlike a reachable one that can decrypt nothing.
+        return not ways[host].blocked, _rank_backup(host, situation), situation.is_unreachable(host)
 
-    return ways[max(candidates, key=rank)]
+    if not situation.site.backups:
+        return [ways[max(candidates, key=lambda host: host in situation.site.nodes)]]
+    return [ways[max(candidates, key=rank)]]
 
 
 def _list_unlisted_standby_hosts(situation: Situation) -> list[str]:
@@ -102,6 +109,35 @@ def _rank_backup(host: str, situation: Situation) -> int:
     backup = choose_best_backup(site, site.nodes[host]) if host in site.nodes else None
     oldest_first = list_backups_newest_first(site)[::-1]
     return oldest_first.index(backup) if backup in oldest_first else -1
+
+
+def find_unlisted_hosts(situation: Situation) -> Work | None:
+    """Return the work item for hosts that production or its move needs, and that the inventory does not list."""
+    site = situation.site
+    if not situation.has_node_groups:
+        return None
+    queried = site.nodes.keys() | site.silent
+    members = situation.name_hosts(site.production().members)
+    missing = tuple(host for host in members if host not in queried)
+    step = ManualStep(Action.LIST_AS_PRODUCTION, members)
+    if site.move and not missing:
+        missing = tuple(host for host in site.move.hosts if host not in queried)
+        step = ManualStep(Action.ADD_TO_GROUP, missing, "dsm_home_nodes")
+    if not missing:
+        return None
+    harm = Harm.NO_MARGIN if situation.production.works else Harm.NO_SERVICE
+    finding = f"Production needs {join_hosts(missing)}, which the inventory does not list and this run could not query."
+    return Work(Kind.OUTDATED_INVENTORY, harm, missing, (finding,), (Way(first=(step,)),), forbids_start=True)
+
+
+def find_missing_login(situation: Situation) -> Work | None:
+    """Return the work item for an operational production cluster of which only the API is reachable."""
+    if situation.site.production_cluster():
+        return None
+    hosts = situation.production_hosts
+    finding = "Production is operational, but this controller cannot log in to any of its nodes to check them."
+    repair = ManualStep(Action.REPAIR, hosts, f"restore SSH access from this controller to {join_hosts(hosts)}")
+    return Work(Kind.OWN_CONNECTION, Harm.NO_MARGIN, hosts, (finding,), (Way(first=(repair,)),))
 
 
 def find_misdirected_clients(situation: Situation) -> Work | None:
@@ -147,18 +183,20 @@ def find_down_members(situation: Situation, handled: frozenset[str]) -> Work | N
     unreachable = tuple(filter(situation.is_unreachable, down))
     ways = [build_restart_way(unreachable) if unreachable else _build_repair_way(down)]
     if not site.move:
-        ways.append(_build_replacement_way(unreachable or down, down, situation))
+        ways.append(build_replacement_way(unreachable or down, situation))
     working = len(production.up - production.guests)
     harm = Harm.TOO_FEW_NODES if working < ENOUGH else Harm.NO_MARGIN
     return Work(Kind.MEMBER_DOWN, harm, down, (f"Production is running without {join_hosts(down)}.",), tuple(ways))
 
 
-def _build_replacement_way(lost: tuple[str, ...], down: tuple[str, ...], situation: Situation) -> Way:
+def build_replacement_way(lost: tuple[str, ...], situation: Situation) -> Way:
     """Return the replacement of the first lost member."""
     broken = lost[0]
     also_dead = [host for host in lost if host != broken]
     way = Way(Condition(When.STAYS_DOWN, lost), purpose=f"replace {broken}")
-    working = [host for host in situation.production_hosts if host not in down and host in situation.site.nodes]
+    production = situation.site.production_with_quorum()
+    members = situation.name_hosts(production.up - production.guests) if production else ()
+    working = [host for host in members if host not in lost and host in situation.site.nodes]
     if new := next(iter(_list_replacement_hosts(situation)), ""):
         is_listed = new in situation.overview.unjoined
         first = () if is_listed else (ManualStep(Action.ADD_TO_GROUP, (new,), "dsm_nodes"),)

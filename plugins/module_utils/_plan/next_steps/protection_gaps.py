@@ -6,13 +6,13 @@
 
 from __future__ import annotations
 
-from ..facts.missing_backups import BackupCause, find_backup_obstacle
+from ..facts.missing_backups import BackupCause, BackupObstacle, find_backup_obstacle
 from ..facts.replica_count import ENOUGH
 from ..facts.site_facts import find_current_recovery
 from ..messages.backup_wording import explain_backup_obstacle
+from ..site import Cluster, Site
 from .advance_plans import list_inventory_steps
-from .common_ways import build_command, build_replace_command, join_hosts
-from .outages import NEW_HOST
+from .common_ways import NEW_HOST, build_command, build_replace_command, join_hosts
 from .situation import Situation
 from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
@@ -55,7 +55,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
 
     stored = [backup for backup in site.backups if backup.cluster == production.name and not backup.is_damaged]
     if any(not backup.is_old for backup in stored):
-        return None
+        return _find_unreadable_deliveries(situation)
     finding = "The backup store has no intact backup of production."
     if stored:
         finding = f"The newest stored backup was taken at {stored[-1].taken_text}, which misses the RPO target."
@@ -69,6 +69,17 @@ def find_missing_backups(situation: Situation) -> Work | None:
     return Work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, hosts, (f"{finding} {cause}",), (way,))
 
 
+def _find_unreadable_deliveries(situation: Situation) -> Work | None:
+    """Return the work item for a backup store that has tried in vain to read any delivery directory."""
+    site = situation.site
+    if site.unshipped is not None or not site.delivery_problems:
+        return None
+    problem = site.delivery_problems[0]
+    finding = explain_backup_obstacle(BackupObstacle(BackupCause.SOURCE_UNREADABLE, problem=problem)).message
+    repair = Way(first=(ManualStep(Action.REPAIR, detail=problem.remedy or "repair the delivery host"),))
+    return Work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, situation.production_hosts, (finding,), (repair,))
+
+
 def find_too_few_nodes(situation: Situation) -> Work | None:
     site = situation.site
     production = site.production_with_quorum()
@@ -77,8 +88,7 @@ def find_too_few_nodes(situation: Situation) -> Work | None:
     is_restored = production == find_current_recovery(site)
     members = production.permanent_members
     if is_restored:
-        # ``expand_cluster`` has to finish these joins.
-        members = members - production.unrecorded - {node.name for node in site.nodes.values() if node.is_joining}
+        members -= _list_unfinished_joins(production, site)
     if len(members) >= ENOUGH:
         return None
     ways = _list_expansion_ways(situation) if is_restored else [_build_joining_way(situation)]
@@ -86,17 +96,21 @@ def find_too_few_nodes(situation: Situation) -> Work | None:
     return Work(Kind.TOO_FEW_NODES, Harm.TOO_FEW_NODES, situation.production_hosts, (finding,), tuple(ways))
 
 
+def _list_unfinished_joins(production: Cluster, site: Site) -> frozenset[str]:
+    """Return the nodes whose join ``expand_cluster`` has yet to finish or to record."""
+    joining = frozenset(node.name for node in site.nodes.values() if node.is_joining)
+    is_recordable = site.store is not None and site.can_record and site.store.knows(production.name)
+    return joining | production.unrecorded if is_recordable else joining
+
+
 def _list_expansion_ways(situation: Situation) -> list[Way]:
     """Return the ways in which a restored cluster can grow."""
     site = situation.site
     expand = Way(command=build_command("expand_cluster"), purpose="add nodes")
     production = site.production_with_quorum()
-    settled = production.permanent_members - production.unrecorded if production else frozenset()
-    candidates = []
-    for host in dict.fromkeys([*situation.groups.spare_nodes, *situation.groups.dr_nodes]):
-        is_joining = host in site.nodes and site.nodes[host].is_joining
-        if is_joining or situation.name_node(host) not in settled:
-            candidates.append(host)
+    settled = production.permanent_members - _list_unfinished_joins(production, site) if production else frozenset()
+    standby = dict.fromkeys([*situation.groups.spare_nodes, *situation.groups.dr_nodes])
+    candidates = [host for host in standby if situation.name_node(host) not in settled]
     if any(host in site.nodes for host in candidates):
         return [expand]
     if situation.overview.unjoined:
@@ -126,7 +140,6 @@ def find_outdated_inventory(situation: Situation) -> Work | None:
     *first, _update = list_inventory_steps(situation)
     way = Way(first=tuple(first), command=build_command("discover"), purpose="update the inventory")
     finding = (
-        f"The inventory is outdated: it lists {join_hosts(situation.groups.nodes)} as production instead of "
-        f"{join_hosts(situation.production_hosts)}."
+        f"The inventory is outdated: dsm_nodes does not list production ({join_hosts(situation.production_hosts)})."
     )
     return Work(Kind.OUTDATED_INVENTORY, Harm.NO_DR_NODE, tuple(situation.groups.nodes), (finding,), (way,))

@@ -9,8 +9,11 @@ An abandoned recovery is only ever wiped. An operational production cluster is s
 
 from __future__ import annotations
 
+from ..facts.backup_choice import choose_best_backup
+from ..facts.client_facts import explain_client_reach
 from ..facts.cluster_overview import ABANDONED, ClusterOverview
 from ..facts.site_facts import list_read_only_survivors
+from .advance_plans import plan_way
 from .common_ways import (
     build_abort_command,
     build_condition,
@@ -42,16 +45,20 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a failover that has not restored a backup yet."""
     finding = f"A failover to {begun.names} has begun, but has not restored a backup yet."
     work = Work(Kind.BEGUN_RECOVERY, Harm.NO_SERVICE, tuple(begun.hosts), (finding,))
+    if not situation.production.works and _has_chosen_wrong_host(begun, situation):
+        return work._replace(findings=(finding, f"{begun.names} cannot decrypt any backup, but another DR node can."))
     if not situation.production.works:
         caution = "Before you continue the failover, make sure that no other operator is running it."
-        return work._replace(cautions=(caution,), ways=(build_failover_way(begun, situation),))
+        resume = build_failover_way(begun, situation)
+        return work._replace(cautions=(caution,), ways=(_leave_cluster_if_needed(resume, begun, situation),))
     cancel = Way(
         build_condition(When.NO_RUN_ACTIVE, begun),
         command=build_abort_command(begun, situation),
         purpose="cancel the failover, because production is operational",
     )
+    cancel = _leave_cluster_if_needed(cancel, begun, situation)
     if not begun.requested:
-        return work._replace(harm=Harm.NO_DR_NODE, ways=(cancel,))
+        return work._replace(harm=Harm.NO_SERVICE if begun.led else Harm.NO_DR_NODE, ways=(cancel,))
     # An operator who requests an earlier backup may know that production's data is corrupt.
     restore = Way(
         build_condition(When.WANTS_EARLIER_DATA, begun),
@@ -59,6 +66,20 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
         purpose=f"continue the restore of {begun.requested}",
     )
     return work._replace(ways=(restore, cancel))
+
+
+def _leave_cluster_if_needed(way: Way, begun: ClusterOverview, situation: Situation) -> Way:
+    """Return a way that first points the service name back, if it has to wipe the cluster that the name points to."""
+    if not begun.led or not plan_way(way, situation).blocked:
+        return way
+    point_dns = build_dns_step(situation.production_hosts, situation)
+    return way._replace(first=(point_dns, *way.first), loss=_describe_wiped_writes(begun))
+
+
+def _has_chosen_wrong_host(begun: ClusterOverview, situation: Situation) -> bool:
+    site = situation.site
+    able = {host for host, node in site.nodes.items() if choose_best_backup(site, node)}
+    return able.isdisjoint(begun.hosts) and not able.isdisjoint(situation.groups.dr_nodes)
 
 
 def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview) -> Work:
@@ -96,11 +117,7 @@ def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_
     if not situation.production.works:
         return _build_work_during_outage(restored, situation, is_use_unknown)
     hosts = tuple(restored.hosts)
-    wipe = Way(
-        build_condition(When.UNUSED, restored),
-        command=build_abort_command(restored, situation),
-        purpose=f"cancel the failover and wipe {restored.names}",
-    )
+    wipe = _build_wiping_way(restored, situation)
     if not restored.works:
         finding = f"The restored cluster on {restored.names} is not operational."
         return Work(Kind.OPEN_RECOVERY, Harm.NO_DR_NODE, hosts, (finding,), (wipe,))
@@ -120,6 +137,22 @@ def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_
     if is_use_unknown and not is_cut_off:
         work = work._replace(cautions=(CLIENTS_UNKNOWN,))
     return work._replace(ways=tuple(_list_ways_beside_production(restored, wipe, situation)))
+
+
+def _build_wiping_way(restored: ClusterOverview, situation: Situation) -> Way:
+    """Return the way that keeps production. It gives up data if clients can have reached the restored cluster."""
+    wipe = Way(
+        command=build_abort_command(restored, situation), purpose=f"cancel the failover and wipe {restored.names}"
+    )
+    cluster = situation.site.clusters.get(restored.name)
+    if cluster and not explain_client_reach(cluster, situation.site):
+        return wipe._replace(condition=build_condition(When.UNUSED, restored))
+    condition = Condition(When.KEEP_CLUSTER, situation.production_hosts)
+    return wipe._replace(condition=condition, loss=_describe_wiped_writes(restored))
+
+
+def _describe_wiped_writes(restored: ClusterOverview) -> str:
+    return f"You will lose anything that clients wrote to {restored.names}. Check its audit log in DSM first."
 
 
 def _build_work_during_outage(restored: ClusterOverview, situation: Situation, is_use_unknown: bool) -> Work:
@@ -180,7 +213,7 @@ def _list_ways_beside_production(restored: ClusterOverview, wipe: Way, situation
     )
     if restored.choice:
         return [switch._replace(condition=build_condition(When.WANTS_EARLIER_DATA, restored)), wipe]
-    if restored.is_isolated:
+    if not wipe.loss:
         return [wipe, switch]
     return [wipe, switch._replace(condition=build_condition(When.KEEP_CLUSTER, restored))]
 

@@ -23,6 +23,7 @@ from .common_ways import (
     build_power_off_step,
     join_hosts,
 )
+from .dr_node_gap import find_missing_dr_node
 from .situation import Situation
 from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
@@ -143,7 +144,8 @@ def _list_ways_during_outage(old: ClusterOverview, situation: Situation) -> list
 
 def _list_ways_before_saving(old: ClusterOverview, situation: Situation) -> list[Way]:
     if not old.works:
-        return [*_list_ways_to_majority(old, situation), Way(first=(build_power_off_step(old),))]
+        to_majority = _list_ways_to_majority(old, situation)
+        return [*to_majority, Way(first=(build_power_off_step(old),)) if to_majority else _retire(old, situation)]
     if not _is_failover_reversible(situation):
         return _list_saving_ways(None, old, situation)
     false_alarm = Way(
@@ -178,7 +180,16 @@ def _list_ways_to_majority(old: ClusterOverview, situation: Situation) -> list[W
 
 
 def _list_ways_after_saving(old: ClusterOverview, situation: Situation) -> list[Way]:
-    power_off = Way(first=(build_power_off_step(old),))
     failback = build_failback_way(situation)
     is_home = not set(old.hosts).isdisjoint(situation.home_hosts)
-    return [failback, power_off] if failback and is_home else [power_off]
+    return [failback, _retire(old, situation)] if failback and is_home else [_retire(old, situation)]
+
+
+def _retire(old: ClusterOverview, situation: Situation) -> Way:
+    """Return the way that powers the old hosts off, unless one of them is about to become the only DR node."""
+    gap = find_missing_dr_node(situation)
+    if gap and not set(gap.hosts).isdisjoint(old.hosts):
+        prepare = plan_way(gap.ways[-1], situation)
+        if prepare.can_run:
+            return prepare
+    return Way(first=(build_power_off_step(old),))

@@ -13,7 +13,7 @@ from ..._cluster.event_log import EventLog
 from ..facts.cluster_overview import ClusterOverview, SiteOverview, build_site_overview
 from ..observe.host_reports import ModuleReports
 from ..observe.node_identities import NodeIdentities
-from ..site import InventoryHost, Site
+from ..site import InventoryHost, ProductionGeneration, Site
 from .work import Groups
 
 
@@ -43,13 +43,18 @@ class Situation:
 
     @property
     def production_hosts(self) -> tuple[str, ...]:
-        """Production's members. If nothing else identifies them, the inventory does."""
-        return tuple(self.production.hosts or self.groups.nodes)
+        """Production's members. If neither its nodes nor the records identify them, the inventory does."""
+        return tuple(self.production.hosts or self.name_hosts(self.site.production().members) or self.groups.nodes)
+
+    @property
+    def has_node_groups(self) -> bool:
+        """Whether the inventory is meant to list the site's nodes. A timer's inventory lists none."""
+        return bool(self.groups.nodes or self.groups.dr_nodes)
 
     @property
     def is_inventory_outdated(self) -> bool:
-        """Whether ``dsm_nodes`` lists a former production cluster. A timer's inventory lists no cluster at all."""
-        return self.overview.is_outdated and bool(self.groups.nodes)
+        """Whether ``dsm_nodes`` lists a former production cluster, or no host at all."""
+        return self.overview.is_outdated and self.has_node_groups
 
     @property
     def home_hosts(self) -> list[str]:
@@ -62,6 +67,14 @@ class Situation:
     def has_moved(self) -> bool:
         """Whether production has completed a failback or a planned move."""
         return bool(self.log.generation(self.production.name).get("moved_at"))
+
+    def find_former_production(self, host: str) -> ProductionGeneration | None:
+        """Return the former production cluster whose data a host holds or, if it is unreachable, may hold."""
+        node = self.name_node(host)
+        for former in self.site.accepted()[1:]:
+            if node in former.members - self.site.nodes_without(former.cluster):
+                return former
+        return None
 
     def name_node(self, host: str) -> str:
         node = self.site.nodes.get(host)

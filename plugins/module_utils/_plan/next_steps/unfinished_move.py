@@ -10,6 +10,7 @@ import typing as t
 
 from ..._base.output.playbook_commands import YOUR_NAME
 from ..facts.goal_facts import MoveSides, find_move_sides
+from ..facts.replica_count import ENOUGH
 from ..messages.move_wording import clients_have_moved
 from ..plan_types import Goal, Plan, join_names
 from ..planner import build_plan
@@ -50,7 +51,7 @@ def _list_unreachable_hosts(situation: Situation) -> tuple[str, ...]:
     move = situation.site.move
     if not move:
         return ()
-    needed = {*move.hosts, *situation.production_hosts} - move.dead
+    needed = {*move.hosts, *situation.name_hosts(move.leaving), *situation.production_hosts} - move.dead
     return tuple(sorted(filter(situation.is_unreachable, needed)))
 
 
@@ -61,6 +62,8 @@ def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
     if not move:
         return Way()
     hosts = tuple(host for host in move.hosts if host not in dead)
+    if len(hosts) < min(ENOUGH, len(move.hosts)) and dead != move.dead:
+        return _build_ending_way(dead, situation)
     goal = Goal("move", hosts=hosts, move_to=move.target, dead_nodes=dead)
     sides = find_move_sides(goal, site)
     # A node that has already left may still have to be wiped.
@@ -82,6 +85,19 @@ def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
     awaits_dns = have_all_joined and was_requested and not clients_have_moved(sides, site)
     first = (build_dns_step(hosts, situation),) if awaits_dns else ()
     return Way(first=first, command=command, purpose=stage.purpose)
+
+
+def _build_ending_way(dead: frozenset[str], situation: Situation) -> Way:
+    """Return a move to the surviving members, which ends a move whose destination has lost too many hosts."""
+    survivors = [host for host in situation.production_hosts if host not in dead]
+    command = build_command(
+        "move_production",
+        dsm_move_to=":".join(survivors),
+        dsm_also_dead=join_names(dead),
+        dsm_open_service="true",
+        dsm_accepted_by=YOUR_NAME,
+    )
+    return Way(command=command, purpose=f"end the move, and keep production on {join_hosts(survivors)}")
 
 
 def _choose_stage(sides: MoveSides, first_stage: Plan, site: Site) -> _Stage:

@@ -23,6 +23,7 @@ from .common_ways import (
     build_replace_command,
     join_hosts,
 )
+from .outages import build_replacement_way
 from .recoveries import build_begun_work
 from .situation import Situation
 from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
@@ -101,14 +102,18 @@ def find_unfinished_replacement(situation: Situation) -> Work | None:
     broken = replacement["broken"]
     new = replacement["new"]
     dead = replacement.get("dead") or ()
-    finish = Way(
-        Condition(When.NO_RUN_ACTIVE, (new,)),
-        first=(ManualStep(Action.START, (new,)),) if situation.is_unreachable(new) else (),
-        command=build_replace_command(broken, new, dead),
-        purpose="finish the replacement",
-    )
+    command = build_replace_command(broken, new, dead)
+    finish = Way(Condition(When.NO_RUN_ACTIVE, (new,)), command=command, purpose="finish the replacement")
+    ways = [finish]
+    if situation.is_unreachable(new):
+        start = ManualStep(Action.START, (new,))
+        lost = tuple(dict.fromkeys(filter(situation.is_unreachable, (new, broken, *dead))))
+        ways = [
+            finish._replace(condition=Condition(When.MAY_RETURN, (new,)), first=(start,)),
+            build_replacement_way(lost, situation),
+        ]
     finding = f"The replacement of {broken} is unfinished."
-    return Work(Kind.UNFINISHED_REPLACEMENT, Harm.TOO_FEW_NODES, (broken, new, *dead), (finding,), (finish,))
+    return Work(Kind.UNFINISHED_REPLACEMENT, Harm.TOO_FEW_NODES, (broken, new, *dead), (finding,), tuple(ways))
 
 
 def find_emptied_member(situation: Situation) -> Work | None:
@@ -133,8 +138,12 @@ def find_unfinished_preparation(situation: Situation) -> Work | None:
     if not guests:
         return None
     guest = guests[0]
+    site = situation.site
+    has_clients = situation.name_node(guest) in site.service and not site.is_balanced
+    members = situation.name_hosts(site.production().members)
     finish = Way(
         Condition(When.NO_RUN_ACTIVE, (guest,)),
+        first=(build_dns_step(members, situation),) if has_clients else (),
         command=build_command("prepare_dr_node", dsm_confirm=guest),
         purpose="finish the preparation",
     )

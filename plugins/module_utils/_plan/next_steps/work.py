@@ -169,6 +169,11 @@ class Work(t.NamedTuple):
         return self._replace(ways=tuple(way.without_inventory_steps() for way in self.ways))
 
     @property
+    def has_command(self) -> bool:
+        """Whether a command can run now. That does not count if the way that applies otherwise is blocked."""
+        return any(way.can_run for way in self.ways) and not self.ways[-1].blocked
+
+    @property
     def is_emergency(self) -> bool:
         return self.harm <= Harm.NO_SERVICE
 
@@ -201,5 +206,5 @@ def select_next_work(items: t.Sequence[Work]) -> list[Work]:
         if has_command and not work.is_emergency:
             break
         selected.append(work)
-        has_command = has_command or any(way.can_run for way in work.ways)
+        has_command = has_command or work.has_command
     return selected

@@ -85,6 +85,28 @@ REDIRECT = StepKind(
     no_progress=_refuse_failed_redirection,
 )
 
+
+def _predict_client_note(step: Step, site: Site) -> Site:
+    cluster = site.cluster_on(step.host)
+    site = site._replace(nodes={**site.nodes, step.host: site.nodes[step.host]._replace(is_redirecting=False)})
+    return update_site_cluster(site, cluster._replace(was_opened=True)) if cluster else site
+
+
+NOTE_CLIENTS = StepKind(
+    name="note_clients",
+    summary="record on {host} that clients are using its cluster",
+    rules=(),
+    needs=(),
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_client_note,
+    changes_backups=False,
+    no_progress=build_no_progress_refusal(
+        "{subject} should have a record that clients were redirected",
+        but="it has none",
+        remedy="check that the disk of {subject} can be written",
+    ),
+)
+
 ANNOUNCE = StepKind(
     name="announce",
     summary="add {host} to the nodes that clients use",
