@@ -9,7 +9,7 @@
     dsm_needed_variables:
       dsm_address: ["{{ __dsm_dr_host }}"]
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
-    # The run may change which cluster that is.
+    # This run may change which cluster is production.
     __dsm_tells_production: true
 
 - name: Gather the state of all nodes

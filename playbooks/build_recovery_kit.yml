@@ -8,7 +8,7 @@
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
-- name: Read how the hosts are reached
+- name: Read the hosts' connection settings
   hosts: "{{ (__dsm_groups_of_kit + __dsm_hosts_of_task_files) | join(':') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
@@ -25,7 +25,7 @@
         name: kmsops.fortanix_dsm.recovery_kit
         tasks_from: look.yml
 
-- name: Build the recovery kit and keep it in the store
+- name: Build the recovery kit and save it in the backup store
   hosts: "{{ groups[__dsm_store_group] | default([__dsm_store_group], true) | first }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false

@@ -8,7 +8,7 @@
     dsm_needed_groups: ["{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, []) | first }}"]
     dsm_runs_on: "{{ dsm_needed_groups }}"
 
-- name: Compare the appliances with what the collection assumes
+- name: Check the collection's assumptions against the appliances
   hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_home_nodes_group]) | join(':') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
@@ -17,8 +17,8 @@
   vars:
     __dsm_answers_name: appliance-answers.json
   tasks:
-    - name: Read how the host works, and what DSM has delivered
+    - name: Inspect the host and the backups that DSM has delivered
       ansible.builtin.import_tasks: private/tasks/read_appliance.yml
 
-    - name: Compare the answers with the guesses, and report
+    - name: Compare the findings with the assumptions
       ansible.builtin.import_tasks: private/tasks/report_appliance_check.yml

@@ -13,14 +13,15 @@
   vars_files: [vars/hosts.yml]
   become: false
   tasks:
-    - name: Fail if the inventory, the limit or the tags do not fit the playbook
+    - name: Fail if the inventory, limit or tags are invalid for this playbook
       ansible.builtin.import_tasks: private/tasks/check_groups_and_tags.yml
 
-    - name: In AWX, name the run and prepare the check of SSH host keys
+    - name: Set the run ID and prepare SSH host key checking in AWX
       ansible.builtin.import_tasks: private/tasks/begin_awx_job.yml
 
-# The event log of the store shows which cluster was accepted last, and the inventory may still list the previous one.
-# In that case, dsm_if_outdated decides: refuse, follow the event log, or report it. If unset, the store is not queried.
+# The store's event log records which cluster was accepted last, but the inventory may still list the previous cluster.
+# dsm_if_outdated specifies what to do then: refuse, follow the event log, or report the mismatch. If it is unset, the store is
+# not queried.
 - name: Determine which hosts are production
   hosts: "{{ (dsm_if_outdated is defined) | ternary('localhost:all', 'all:!all') }}"
   strategy: ansible.builtin.linear
@@ -32,10 +33,10 @@
       {{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(
            groups, hostvars, __dsm_node_groups, dsm_if_outdated, __dsm_health | default({}), __dsm_identities | default({})) }}
   tasks:
-    - name: Show what the API answers, before a silent host can delay that
+    - name: Show the API status before waiting for unreachable hosts
       ansible.builtin.include_tasks: private/tasks/show_first_answer.yml
       when: __dsm_answers_first | default(false)
       run_once: true
 
-    - name: Compare the event log of the store with the inventory
+    - name: Compare the store's event log with the inventory
       ansible.builtin.import_tasks: private/tasks/find_production.yml

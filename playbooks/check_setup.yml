@@ -17,14 +17,14 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.setup_check
 
-    # The checks of other playbooks need hosts that respond, and variables that can be read.
-    - name: Save whether anything blocks the setup so far
+    # The other playbooks' checks require reachable hosts and readable variables.
+    - name: Record whether a blocking problem has been found
       ansible.builtin.set_fact:
         __dsm_is_blocked: >-
           {{ (hostvars | kmsops.fortanix_dsm.dsm_setup_report(groups, __dsm_groups, inventories=ansible_inventory_sources)).reasons | length > 0 }}
       run_once: true
 
-    - name: Find what the next playbooks would refuse
+    - name: Check whether the next playbooks would refuse to run
       when: not __dsm_is_blocked
       check_mode: true
       vars:
@@ -34,7 +34,7 @@
         - name: Run their preflight checks
           ansible.builtin.include_tasks: private/tasks/check_next_playbooks.yml
 
-        - name: Save that these checks have ended
+        - name: Record that the preflight checks have finished
           ansible.builtin.set_fact:
             __dsm_preflight_ended: true
 
@@ -49,7 +49,7 @@
   vars:
     setup_check_groups: "{{ __dsm_groups }}"
   tasks:
-    - name: Evaluate the inventory and the results of the hosts
+    - name: Evaluate the inventory and the host results
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.setup_check
         tasks_from: report.yml

@@ -9,20 +9,20 @@
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
-- name: Read which scp the nodes of a recovery have
+- name: Check the scp version on the DR nodes and spare nodes
   hosts: "{{ __dsm_standby | default('all:!all', true) }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Read the release of OpenSSH
+    - name: Read the OpenSSH version
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.setup_check
         tasks_from: read_ssh_release.yml
 
 # The inventory may have been copied from another cluster, so production itself identifies the account's owner.
-- name: Read the fingerprint of production
+- name: Read the production cluster's fingerprint
   hosts: "{{ __dsm_nodes | default('all:!all', true) }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
@@ -46,7 +46,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Restrict and create the account, and deliver a file with it
+    - name: Create the restricted account and test a delivery
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_store
         tasks_from: recovery_account.yml
@@ -56,7 +56,7 @@
           {{ __dsm_nodes | map('extract', hostvars) | selectattr('__dsm_account_owner', 'defined') | map(attribute='__dsm_account_owner')
              | kmsops.fortanix_dsm._find_production_fingerprint }}
         __backup_store_standby: "{{ __dsm_standby }}"
-        # The rest of the store stays as it is.
+        # Leave the rest of the store unchanged.
         backup_store_drop_user: ''
         backup_store_timers: []
         backup_store_leave_timers: true

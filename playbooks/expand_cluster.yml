@@ -6,7 +6,7 @@
   vars:
     dsm_if_outdated: follow
     dsm_needed_groups:
-      # One of the groups of spare nodes and DR nodes is enough.
+      # Either spare nodes or DR nodes are sufficient.
       - "{{ (__dsm_spare_nodes | length > 0) | ternary(__dsm_spare_nodes_group, __dsm_dr_nodes_group) }}"
       - "{{ __dsm_store_group }}"
     dsm_needed_variables:
@@ -36,7 +36,7 @@
             expand_cluster_candidates: "{{ (__dsm_spare_nodes + __dsm_dr_nodes) | unique }}"
             expand_cluster_store: "{{ __dsm_store }}"
       rescue:
-        - name: Save why the node did not join
+        - name: Record why the node did not join
           ansible.builtin.set_fact:
             __dsm_expansion_problem: "{{ ansible_failed_result.msg | default('no response') }}"
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Move production home
+- name: Move production back to the home site
   ansible.builtin.import_playbook: move_production.yml
   vars:
     __dsm_homeward: true

@@ -10,14 +10,14 @@
     dsm_needed_variables:
       dsm_address: ["{{ __dsm_failover_host }}"]
     dsm_runs_on: ["{{ __dsm_failover_host }}"]
-    # The list of backups comes with the event log, which saves a call.
+    # Fetch the backup list together with the event log, which saves a module call.
     __dsm_needs_backups: true
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
-- name: Restore the newest backup on the DR node, and redirect clients there with dsm_open_service
+- name: Restore the newest backup on the DR node, and redirect clients if dsm_open_service is set
   hosts: "{{ __dsm_failover_host }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
@@ -27,7 +27,7 @@
     __dsm_opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
     __dsm_recovery_began: "{{ hostvars.localhost.__dsm_began | kmsops.fortanix_dsm._from_host }}"
   tasks:
-    - name: Recover, and sign what was recorded
+    - name: Fail over and sign the evidence
       block:
         - name: Create a new cluster, restore the backup and check the canary keys
           ansible.builtin.include_role:
@@ -45,10 +45,10 @@
             __open_service_may_restore: "{{ not __dsm_runs_on_member }}"
           when: __dsm_opens
       always:
-        - name: Sign the events and the report of this run, also if it failed
+        - name: Sign this run's events and report, even after a failure
           ansible.builtin.import_tasks: private/tasks/sign_recovery.yml
 
-    - name: Once clients are redirected, show how the inventory has to change
+    - name: Show the inventory changes required after client redirection
       ansible.builtin.import_tasks: private/tasks/show_groups_after_failover.yml
       when:
         - __dsm_opens

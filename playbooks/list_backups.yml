@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Asks the store alone, so it works while production and the DR nodes are down.
+# Queries only the backup store, so it works while production and the DR nodes are down.
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
@@ -15,7 +15,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: List each backup with the DR nodes that decrypt it, and why it is kept
+    - name: List each backup, the DR nodes that can decrypt it and why it is kept
       ansible.builtin.import_role:
         name: kmsops.fortanix_dsm.backup_prune
         tasks_from: list.yml

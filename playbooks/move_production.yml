@@ -8,14 +8,14 @@
     dsm_needed_variables:
       dsm_address: "{{ __dsm_destination.hosts }}"
 
-- name: Check where production moves to
+- name: Check the destination of the move
   hosts: localhost:all
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Fail if it is not clear which hosts the move is about
+    - name: Fail if the destination hosts are unknown or excluded
       ansible.builtin.import_tasks: private/tasks/check_move_destination.yml
 
 - name: Gather the state of all nodes
@@ -29,7 +29,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Let nodes join, redirect clients, and let the other nodes leave
+    - name: Join the new nodes, redirect clients and remove the old nodes
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
         rolespec_validate: false
@@ -47,5 +47,5 @@
             opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
             leaving: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
 
-    - name: Show the result, and sign the events
+    - name: Show the result and sign the events
       ansible.builtin.import_tasks: private/tasks/report_move.yml

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Module plan needs this at the start of the same run.
+# The plan module requires this playbook to have run earlier in the same run.
 - name: Select the hosts
   ansible.builtin.import_playbook: private/select_hosts.yml
 

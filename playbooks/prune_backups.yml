@@ -15,11 +15,11 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Stop if a slip in the settings would delete too much
+    - name: Stop if a mistake in the settings would delete too many backups
       ansible.builtin.import_tasks: private/tasks/check_retention_settings.yml
 
-    # The inventory of a timer has no nodes.
-    - name: Ask production for its release, which a timer has not seen
+    # A timer's inventory contains no nodes.
+    - name: Read production's DSM version, which timer jobs cannot record
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.witnesses
         rolespec_validate: false

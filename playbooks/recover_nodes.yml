@@ -11,7 +11,7 @@
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
 
-- name: Ask the planner which hosts are members
+- name: Determine which hosts are cluster members
   hosts: localhost:all
   strategy: ansible.builtin.linear
   any_errors_fatal: false
@@ -22,7 +22,7 @@
     - name: Find the members of production
       ansible.builtin.import_tasks: private/tasks/find_members.yml
 
-- name: Wait until the nodes of production have rejoined
+- name: Wait until the production nodes have rejoined
   hosts: >-
     {{ (hostvars | default({})).localhost.__dsm_advice.members | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
   strategy: ansible.builtin.linear

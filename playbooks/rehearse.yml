@@ -24,7 +24,7 @@
   vars:
     __dsm_preferred: "{{ __dsm_rehearsal_host }}"
   tasks:
-    - name: Rehearse, and sign what was recorded
+    - name: Rehearse and sign the evidence
       block:
         - name: Restore on the isolated node, check the canary keys and wipe the node
           ansible.builtin.include_role:
@@ -37,5 +37,5 @@
             rehearsal_forbidden_paths: >-
               {{ __dsm_deliveries | map(attribute='path') | map('regex_replace', '/[^/]*[*?\\[].*$', '') | list }}
       always:
-        - name: Sign the events and the report of this run, also if it failed
+        - name: Sign this run's events and report, even after a failure
           ansible.builtin.import_tasks: private/tasks/sign_rehearsal.yml

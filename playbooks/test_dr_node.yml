@@ -23,20 +23,20 @@
   vars:
     __dsm_answers_name: appliance-test.json
   tasks:
-    - name: Test the node, and clean up
+    - name: Test the node and clean up
       vars:
         carry_out_goal: {goal: test_node, ended: "{{ __dsm_test_problem is defined }}"}
         carry_out_hosts: "{{ __dsm_nodes }}"
         carry_out_preflight: {confirm: true, hosts: "{{ __dsm_dr_nodes }}"}
         __carry_out_run: "test-{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
       block:
-        - name: Isolate the node, create a cluster, look at it and wipe the node
+        - name: Isolate the node, create and inspect a cluster, then wipe the node
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.carry_out
             rolespec_validate: false
       rescue:
-        - name: Save why the test failed, and wipe the node
+        - name: Record why the test failed and wipe the node
           ansible.builtin.import_tasks: private/tasks/clean_up_failed_test.yml
 
-    - name: Report the failure, or compare the answers with the guesses
+    - name: Report the failure, or compare the findings with the assumptions
       ansible.builtin.import_tasks: private/tasks/report_node_test.yml

@@ -15,13 +15,13 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Verify, and if that fails, tell what the site needs
+    - name: Verify the backups, and show the next step after a failure
       block:
         - name: Verify every byte of the stored backups
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.backup_verify
       always:
-        - name: Find the next step of the site
+        - name: Determine the operator's next step
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.carry_out
             tasks_from: find_next_step.yml

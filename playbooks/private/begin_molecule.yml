@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Writes what the checks of extensions/molecule/default need: names and paths, and no secret. Users have copies of that
-# scenario, so the name of this playbook and the keys of the file stay as they are.
+# Writes the names and paths (no secrets) that the checks in extensions/molecule/default require. Users have their own copies of
+# that scenario, so this playbook's name and the file's keys must not change.
 - name: Select the hosts
   ansible.builtin.import_playbook: select_hosts.yml
   vars: {__dsm_on_controller: true}
 
-- name: Note the rehearsal for the checks
+- name: Record the rehearsal details for the checks
   hosts: localhost
   strategy: ansible.builtin.linear
   any_errors_fatal: false
@@ -19,7 +19,7 @@
     __dsm_ephemeral: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
     __dsm_sources: "{{ ansible_inventory_sources | reject('eq', __dsm_ephemeral ~ '/inventory') | list }}"
   tasks:
-    - name: Fail if the inventory or the name of the node is missing
+    - name: Fail if the inventory or the node name is missing
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_problems[:1] }}"
       no_log: false
@@ -29,15 +29,15 @@
         __dsm_checks:
           - refuse: "{{ groups.all | length == 0 }}"
             code: GROUP_EMPTY
-            message: "no host was read from the inventory {{ __dsm_sources | join(', ') }}"
-            remedy: run molecule in the directory that has your inventory, or correct --inventory in molecule.yml
+            message: "no hosts were found in the inventory {{ __dsm_sources | join(', ') }}"
+            remedy: run molecule in the directory that contains your inventory, or correct --inventory in molecule.yml
           - refuse: "{{ __dsm_rehearsal_host | length == 0 }}"
             code: CONFIRM_MISSING
-            message: a rehearsal wipes a DR node, and no node was named
+            message: a rehearsal wipes a DR node, but no node was specified
             remedy: >-
               set dsm_rehearsal_host in the inventory, or run: molecule test -- -e dsm_confirm={{ __dsm_dr_nodes | first | default('HOST') }}
 
-    - name: Write the note
+    - name: Write the rehearsal details
       ansible.builtin.copy:
         content: "{{ __dsm_note | to_json }}"
         dest: "{{ __dsm_ephemeral }}/rehearsal.json"
@@ -46,7 +46,7 @@
       changed_when: false
       vars:
         __dsm_note:
-          # As in the ID of a drill, which is taken from the same clock
+          # Same format and clock as the rehearsal ID
           began: "{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
           inventory: "{{ __dsm_sources }}"
           node: "{{ __dsm_dr_host }}"

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Hosts that respond do not wait for silent ones. The store comes first, because it has most to tell.
-# With __dsm_nodes_only, store and API are left to role carry_out, which asks them anyway.
-# With __dsm_reads_ahead, the first answer of the status names the nodes that will take longest. They come next.
+# Reachable hosts do not wait for unreachable hosts. The store goes first, because it has the most data to read.
+# With __dsm_nodes_only, the store and the API are left to the carry_out role, which queries them anyway.
+# With __dsm_reads_ahead, the initial status identifies the nodes that will take longest. These nodes go next.
 - name: Gather the state of all hosts
   hosts: "{{ __dsm_asking + __dsm_ahead.ask_from + __dsm_ahead.ask_again + __dsm_observed }}"
   strategy: ansible.builtin.host_pinned
@@ -34,18 +34,18 @@
         __dsm_begins_observation: true
         ansible_ssh_timeout: 5
 
-    # Nodes have nothing else to tell, and each skipped task would cost time for each of them.
-    - name: End the play for all hosts but the store and those that query the API
+    # The remaining tasks do not apply to nodes, and every skipped task costs time on every node.
+    - name: End the play on all hosts except the store and the hosts that query the API
       ansible.builtin.meta: end_host
       when: inventory_hostname not in __dsm_asking + __dsm_ahead.ask_from
 
-    - name: Read ahead for the status
+    - name: Prefetch data for the status report
       ansible.builtin.include_tasks: tasks/read_ahead_for_status.yml
       when:
         - __dsm_reads_ahead | default(false)
         - inventory_hostname in __dsm_ahead.ask_from + [__dsm_store]
 
-    - name: Ask the API endpoints, while the store reads its own files
+    - name: Query the API endpoints while the store reads its files
       ansible.builtin.import_role:
         name: kmsops.fortanix_dsm.carry_out
         tasks_from: ask_api_and_store.yml
@@ -53,14 +53,14 @@
       vars:
         __carry_out_ask: {reuse: 60}
 
-# --limit says where a playbook acts. What it reports and decides is about the whole site.
-- name: Gather the state of the hosts outside of the limit
+# --limit restricts where a playbook makes changes. Its reports and decisions still cover the whole site.
+- name: Gather the state of the hosts excluded by --limit
   hosts: "{{ (ansible_limit is defined) | ternary('localhost:all', 'localhost') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
   tasks:
-    - name: Ask those that have not responded yet
+    - name: Query the hosts that have not responded yet
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
         tasks_from: ask_whole_site.yml

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The first play of every playbook. `hosts` of a play sees no variables of the inventory, such as dsm_store_group. So they
-# are read here, and vars/hosts.yml takes them from localhost. Runs on all hosts, so that --limit cannot skip it, but
-# connects to none.
-# The filter in `hosts` makes Ansible load the filters of the collection once, in its main process. Otherwise each task
-# loads them again in its own process, which takes up to a second.
+# The first play of every playbook. A play's `hosts` keyword cannot see inventory variables such as dsm_store_group, so this play
+# reads them and vars/hosts.yml retrieves them from localhost. The play targets all hosts so that --limit cannot skip it, but
+# opens no connections.
+# The filter in `hosts` makes Ansible load the collection's filters once, in its main process. Otherwise, every task would reload
+# them in its own process, which takes up to a second.
 - name: Select the hosts
   hosts: "{{ ['localhost', 'all'] + ([] | kmsops.fortanix_dsm.dsm_sentences) }}"
   strategy: ansible.builtin.linear
@@ -14,19 +14,19 @@
   become: false
   run_once: true
   tasks:
-    - name: Read the variables that name groups and hosts  # noqa: var-naming[read-only]
+    - name: Read the variables that specify groups and hosts  # noqa: var-naming[read-only]
       ansible.builtin.set_fact:
         __dsm_selection: "{{ hostvars | kmsops.fortanix_dsm._read_host_selection(groups, ansible_play_hosts_all, ansible_limit | default('', true)) }}"
         __dsm_began: "{{ now().timestamp() }}"
-        # Variables such as dsm_api_ca are written with it, and a controller that is not in the inventory lacks it.
+        # Variables such as dsm_api_ca refer to inventory_dir, which is undefined on a controller that is not in the inventory.
         inventory_dir: >-
           {{ hostvars.localhost.inventory_dir | default(hostvars[(groups['all'] + ['localhost'])[0]].inventory_dir) | default(omit, true) }}
       no_log: false
-      # An inventory may have the controller as 127.0.0.1.
+      # An inventory may list the controller as 127.0.0.1.
       delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
       delegate_facts: true
 
-    - name: Fail if it is not clear where the playbook runs
+    - name: Fail if the target hosts cannot be determined
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_problems }}"
       no_log: false

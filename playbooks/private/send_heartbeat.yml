@@ -16,7 +16,7 @@
       {{ ['dsm_heartbeat_url'] | kmsops.fortanix_dsm._check_settings
          or {'dsm_heartbeat_url': __dsm_heartbeat_url} | kmsops.fortanix_dsm.dsm_value_problems }}
   tasks:
-    - name: Tell the monitor that the readiness check has passed
+    - name: Notify the monitor that the readiness check has passed
       when:
         - ansible_play_hosts | length == ansible_play_hosts_all | length
         - readiness_found.report.verdict | default('not_ready') != 'not_ready'
@@ -58,7 +58,7 @@
           kmsops.fortanix_dsm.show:
             warning: >-
               The heartbeat request failed ({{ __dsm_cause }}), so your monitor may raise an alarm.
-              Check dsm_heartbeat_url, and that the controller can reach the monitor.
+              Check dsm_heartbeat_url, and make sure that the controller can reach the monitor.
           no_log: false
           when:
             - __dsm_heartbeat is not skipped

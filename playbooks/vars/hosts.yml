@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The groups of the inventory, which may have other names, and the hosts that playbooks need from them.
-# `hosts` of a play sees no variables of the inventory. `anywhere` finds those that private/select_hosts.yml has read.
+# The inventory groups, whose names are configurable, and the hosts that playbooks select from them.
+# A play's `hosts` keyword cannot see inventory variables. `anywhere` finds the values that private/select_hosts.yml has read.
 __dsm_nodes_group: "{{ 'dsm_nodes_group' | kmsops.fortanix_dsm._setting }}"
 __dsm_dr_nodes_group: "{{ 'dsm_dr_nodes_group' | kmsops.fortanix_dsm._setting }}"
 __dsm_spare_nodes_group: "{{ 'dsm_spare_nodes_group' | kmsops.fortanix_dsm._setting }}"
@@ -26,11 +26,13 @@ __dsm_known_sources: >-
 __dsm_named_dr_host: "{{ 'dsm_dr_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_rehearsal_host: "{{ 'dsm_rehearsal_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_confirmed: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
-# The DR node that the run is for. A play may prefer one with __dsm_preferred, and default to all with __dsm_first: false.
+# The DR node that this run targets. A play can prefer a node with __dsm_preferred, or default to all nodes with __dsm_first:
+# false.
 __dsm_dr_host: >-
   {{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(
        groups, __dsm_dr_nodes_group, __dsm_named_dr_host, __dsm_preferred | default(__dsm_confirmed, true), __dsm_first | default(true)) }}
-# Once the inventory lists the new production, it may have no DR node. A failover is then finished on the member that is named.
+# Once the inventory lists the new production cluster, it may contain no DR node. A failover then finishes on the specified
+# member.
 __dsm_named_member: "{{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(groups, __dsm_nodes_group, __dsm_named_dr_host, __dsm_confirmed, false) }}"
 __dsm_runs_on_member: "{{ not __dsm_dr_nodes and __dsm_named_member in __dsm_nodes }}"
 __dsm_failover_host: "{{ __dsm_named_member if __dsm_runs_on_member else __dsm_dr_host }}"
@@ -38,7 +40,7 @@ __dsm_failover_host: "{{ __dsm_named_member if __dsm_runs_on_member else __dsm_d
 __dsm_new_node: "{{ 'dsm_new_node' | kmsops.fortanix_dsm._setting(anywhere=true) | default(__dsm_broken_node, true) | default('localhost', true) }}"
 __dsm_broken_node: "{{ 'dsm_broken_node' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
-# Where production moves to
+# The destination of a move
 __dsm_move_to: "{{ 'dsm_move_to' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_home: "{{ groups[__dsm_home_nodes_group] | default(__dsm_nodes, true) }}"
 __dsm_dead: "{{ 'dsm_also_dead' | kmsops.fortanix_dsm._setting(anywhere=true) | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Reads who holds the roles in __dsm_awx_roles, which has their IDs by name.
+# Reads the holders of the roles in __dsm_awx_roles, which maps role names to IDs.
 - name: Read the users and teams of each role
   ansible.builtin.set_fact:
     __dsm_awx_holders:
@@ -12,6 +12,6 @@
   loop_control: {loop_var: __dsm_awx_role, label: "{{ __dsm_awx_role.key }}"}
   register: __dsm_awx_answered
 
-- name: Save the roles that anybody holds
+- name: Record the roles that are assigned
   ansible.builtin.set_fact:
     __dsm_awx_held: "{{ __dsm_awx_answered.results | default([]) | kmsops.fortanix_dsm._list_role_holders }}"

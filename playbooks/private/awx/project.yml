@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Keep a project up to date
+- name: Create or update a project
   block:
     - name: Create the project
       awx.awx.project:
@@ -22,6 +22,6 @@
     - name: Fail if AWX cannot read Git
       ansible.builtin.fail:
         msg: >-
-          AWX_REFUSES: "{{ __dsm_awx_project }}" was not updated: {{ ansible_failed_result.msg }} What to do: read the output of its last update
-          in AWX, check dsm_awx_project_url and the credential for Git, and run this playbook again.
+          AWX_REFUSES: "{{ __dsm_awx_project }}" was not updated: {{ ansible_failed_result.msg }}
+          Fix: read the output of the project's last update in AWX, check dsm_awx_project_url and the Git credential, then rerun this playbook.
       no_log: false

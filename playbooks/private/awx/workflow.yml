@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# AWX creates the nodes first and links them afterwards. A launch in between would run all of them at once, without any approval.
-# So a workflow that differs is created under another name, compared with the kit, and only then takes the place of the old one.
+# AWX creates the nodes first and links them afterwards. A launch in between would run all nodes at once, without approval. A
+# changed workflow is therefore created under a temporary name and compared with the kit before it replaces the old workflow.
 - name: Compare the workflow in AWX with the kit
   ansible.builtin.set_fact:
     __dsm_awx_same: "{{ __dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes) }}"
@@ -12,7 +12,7 @@
            'workflow_job_template__name': __dsm_awx_name | default(__dsm_awx_workflow.name),
            'workflow_job_template__organization__name': __dsm_awx_wish.organization}) }}
 
-- name: Remove what an interrupted run left
+- name: Remove any workflow left by an interrupted run
   awx.awx.workflow_job_template:
     name: "{{ __dsm_awx_workflow.unfinished }}"
     organization: "{{ __dsm_awx_wish.organization }}"
@@ -20,18 +20,18 @@
   when:
     - not __dsm_awx_same
     - not ansible_check_mode
-    # If only its name is missing, it has the roles of the old one, which is gone.
+    # Keep a complete workflow that only needs renaming: it holds the roles of the old workflow, which has been deleted.
     - __dsm_awx_workflow.exists or not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes))
   vars: &unfinished
     <<: *read
     __dsm_awx_name: "{{ __dsm_awx_workflow.unfinished }}"
 
-- name: Create the workflow under another name, or only update its questions
+- name: Create the workflow under a temporary name, or update its survey
   awx.awx.workflow_job_template:
     name: "{{ __dsm_awx_workflow.name if __dsm_awx_same else __dsm_awx_workflow.unfinished }}"
     organization: "{{ __dsm_awx_wish.organization }}"
     description: "{{ __dsm_awx_workflow.description }}"
-    # Other variables than those of the survey would reach every step. With dsm_confirm each of them could wipe a host.
+    # Variables outside the survey would be passed to every step. With dsm_confirm, any step could wipe a host.
     ask_variables_on_launch: false
     survey_enabled: true
     survey_spec: "{{ __dsm_awx_workflow.survey }}"
@@ -43,7 +43,7 @@
     workflow_nodes: "{{ omit if __dsm_awx_same else __dsm_awx_workflow.nodes }}"
   when: __dsm_awx_same or not ansible_check_mode
 
-- name: Let the workflow take its place
+- name: Replace the old workflow
   when:
     - not __dsm_awx_same
     - not ansible_check_mode
@@ -51,19 +51,20 @@
     - name: Fail if AWX has not saved every step and every link
       ansible.builtin.fail:
         msg: >-
-          WORKFLOW_INCOMPLETE: AWX has not saved "{{ __dsm_awx_workflow.unfinished }}" as it was sent, so it is not used. What to do: run
-          this playbook again. If that does not help, compare the steps in AWX with playbooks/vars/awx_kit.yml.
+          WORKFLOW_INCOMPLETE: AWX did not save "{{ __dsm_awx_workflow.unfinished }}" as it was sent, so this workflow will not be used.
+          Fix: rerun this playbook. If the error persists, compare the steps in AWX with playbooks/vars/awx_kit.yml.
       no_log: false
       when: not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes))
       vars: *unfinished
 
-    - name: Read who has a role in the old workflow
+    - name: Read the role assignments of the old workflow
       ansible.builtin.import_tasks: holders.yml
       vars:
         __dsm_awx_roles: "{{ __dsm_awx_workflow.roles }}"
 
-    # By its ID, because other organizations may have that name, and users and teams may belong to them.
-    - name: Give them the same role in the new one
+    # Select the workflow by ID, because other organisations may use the same name, and users and teams may belong to those
+    # organisations.
+    - name: Copy the role assignments to the new workflow
       awx.awx.role:
         role: "{{ __dsm_awx_role.role }}"
         users: "{{ __dsm_awx_role.users }}"
@@ -81,21 +82,21 @@
             organization: "{{ __dsm_awx_wish.organization }}"
             state: absent
       rescue:
-        # AWX refuses this while the workflow runs. Then the old one stays as it is.
+        # AWX refuses to delete a running workflow. In that case, the old workflow is left unchanged.
         - name: Remove the new workflow
           awx.awx.workflow_job_template:
             name: "{{ __dsm_awx_workflow.unfinished }}"
             organization: "{{ __dsm_awx_wish.organization }}"
             state: absent
 
-        - name: Fail because the workflow runs
+        - name: Fail because the workflow is running
           ansible.builtin.fail:
             msg: >-
-              WORKFLOW_RUNS: "{{ __dsm_awx_workflow.name }}" is running, so AWX keeps it as it is: {{ ansible_failed_result.msg }} Its schedules
-              were not compared either. What to do: run this playbook again when the workflow has ended.
+              WORKFLOW_RUNS: "{{ __dsm_awx_workflow.name }}" is running, so AWX cannot replace it: {{ ansible_failed_result.msg }}
+              Its schedules were not compared either. Fix: rerun this playbook after the workflow has finished.
           no_log: false
 
-    - name: Give the new workflow its name
+    - name: Rename the new workflow
       awx.awx.workflow_job_template:
         name: "{{ __dsm_awx_workflow.unfinished }}"
         new_name: "{{ __dsm_awx_workflow.name }}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # The name contains the time, because a new AWX installation numbers its jobs from 1 again.
-- name: Name the run by the AWX job and the person who started it
+- name: Build the run ID from the AWX job and the user who launched it
   ansible.builtin.set_fact:
     dsm_run_id: >-
       {{ ['awx', awx_job_id | default(tower_job_id | default('')),
@@ -13,7 +13,7 @@
     - "'dsm_run_id' | kmsops.fortanix_dsm._setting | string | length == 0"
   run_once: true
 
-- name: Prepare the check of SSH host keys in AWX
+- name: Prepare SSH host key checking in AWX
   ansible.builtin.include_tasks: host_keys_of_job.yml
   when: awx_job_id is defined or tower_job_id is defined
   run_once: true

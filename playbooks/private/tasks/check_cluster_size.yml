@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Show which nodes the limit has left out
+- name: Show the nodes excluded by --limit
   kmsops.fortanix_dsm.show:
-    warning: "This run has not tried to add {{ __dsm_left_out | join(', ') }}, because of --limit."
+    warning: "Because of --limit, this run did not try to add {{ __dsm_left_out | join(', ') }}."
   no_log: false
   when: __dsm_left_out | length > 0
   run_once: true
@@ -21,7 +21,7 @@
       {{ ansible_play_hosts_all | kmsops.fortanix_dsm.dsm_expansion_shortfall(
            hostvars, 'expand_cluster_target' | kmsops.fortanix_dsm._option) }}
 
-- name: Fail if the cluster is too small, and there was no node to add
+- name: Fail if the cluster is too small and no node is available to add
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __dsm_too_small }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"

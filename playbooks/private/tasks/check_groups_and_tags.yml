@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Check the groups and variables of the inventory
+- name: Check the inventory's groups and variables
   run_once: true
   vars:
     __dsm_inventory_problems: >-
@@ -38,12 +38,12 @@
         - __dsm_tolerated_codes | length > 0
         - __dsm_inventory_warnings | length > 0
 
-# The only task that tags do not leave out. In a site.yml, they may be meant for other plays.
+# The only task that tags cannot skip. In a site.yml, the tags may be intended for other plays.
 - name: Fail if the selected tags leave nothing to do
   ansible.builtin.fail:
     msg: >-
       TAGS_LEAVE_NOTHING: no task has the tag {{ ansible_run_tags | join(', ') }}, so nothing would be done. Fix: omit
-      --tags and --skip-tags (in AWX the job tags).
+      --tags and --skip-tags (in AWX, clear the job tags).
   no_log: false
   when:
     - __dsm_inventory_checked is not defined

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Fail if it is not clear which hosts the move is about
+- name: Fail if the destination hosts are unknown or excluded
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __dsm_checks | selectattr('refuse') | list }}"
   no_log: false
@@ -12,10 +12,10 @@
       - refuse: "{{ __dsm_destination.unknown | length > 0 or __dsm_destination.hosts | length == 0 }}"
         code: HOST_UNKNOWN
         message: "the inventory has no host {{ __dsm_destination.unknown | join(', ') | default('to move to', true) }}"
-        remedy: name hosts or groups, as in -e dsm_move_to=dsm_dr_nodes:dsm_spare_nodes. fail_back moves to dsm_home_nodes
+        remedy: specify hosts or groups, for example -e dsm_move_to=dsm_dr_nodes:dsm_spare_nodes. fail_back moves to dsm_home_nodes
       - refuse: >-
           {{ hostvars.localhost.__dsm_selection.outside_limit | kmsops.fortanix_dsm._from_host | length > 0
              or __dsm_destination.hosts is not subset(ansible_play_hosts_all) }}
         code: HOST_NOT_IN_LIMIT
-        message: a move changes the hosts of both sites, also those that --limit excludes
-        remedy: omit --limit, or let it include all hosts of the cluster
+        message: a move changes hosts at both sites, including hosts that --limit excludes
+        remedy: omit --limit, or extend it to all of the cluster's hosts

@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Runs the checks with which the playbooks of the first day begin, and collects their reasons for the report.
+# Runs the preflight checks of the first-day playbooks and collects their refusals for the report.
 - name: Run the checks of configure_backup
   when: inventory_hostname in __dsm_nodes and 'dsm_backup' | kmsops.fortanix_dsm._setting | length > 0
   vars:
     __dsm_checked_playbook: configure_backup
   block:
-    - name: Read config.yaml and what would change in it
+    - name: Read config.yaml and determine the required changes
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_config
         tasks_from: look.yml

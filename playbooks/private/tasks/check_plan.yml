@@ -1,15 +1,15 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Collects what the planner and the preflight checks have against carry_out_goal. No step is carried out.
+# Collects the planner's and the preflight checks' refusals for carry_out_goal. Does not run any steps.
 - name: Plan the steps to the goal
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
     tasks_from: plan.yml
     rolespec_validate: false
 
-# On a node that has a cluster, a try may write a canary value.
-- name: Try what the steps need, and plan again
+# On a node that belongs to a cluster, a probe may write a canary value.
+- name: Probe the steps' prerequisites and plan again
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
     tasks_from: run_probes.yml

@@ -5,13 +5,13 @@
   vars:
     __dsm_slips: "{{ hostvars[inventory_hostname] | kmsops.fortanix_dsm._check_retention_variables }}"
   block:
-    - name: Stop if a slip in the settings would delete too much
+    - name: Stop if a mistake in the settings would delete too many backups
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_slips.reasons }}"
       no_log: false
       when: __dsm_slips.reasons | length > 0
 
-    - name: Warn of an age that may be meant to be longer
+    - name: Warn about a retention age that may be shorter than intended
       kmsops.fortanix_dsm.show:
         warning: "{{ __dsm_slips.warnings }}"
       no_log: false

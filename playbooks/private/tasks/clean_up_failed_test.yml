@@ -1,23 +1,23 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Sets the fact __dsm_test_problem. The block around it has the options of role carry_out.
-- name: Save why the test failed
+# Sets the fact __dsm_test_problem. The enclosing block supplies the options for the carry_out role.
+- name: Record why the test failed
   ansible.builtin.set_fact:
     __dsm_test_problem: "{{ ansible_failed_result.msg | default(ansible_failed_task.name) }}"
 
 - name: Clean up after the failure
   when: carry_out_plan.done | default([]) | length > 0 or carry_out_created is defined
   block:
-    - name: Wipe the node and lift its isolation
+    - name: Wipe the node and remove its network isolation
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
         rolespec_validate: false
   rescue:
-    - name: Save that the node stays isolated
+    - name: Record that the node remains isolated
       ansible.builtin.set_fact:
         __dsm_test_problem: >-
           {{ __dsm_test_problem }}
-          ISOLATION_STAYS: {{ inventory_hostname }} stays isolated, because it could not be wiped:
-          {{ ansible_failed_result.msg | default(ansible_failed_task.name) }} When that is repaired, run test_dr_node again, which
-          cleans up first.
+          ISOLATION_STAYS: {{ inventory_hostname }} remains isolated because it could not be wiped:
+          {{ ansible_failed_result.msg | default(ansible_failed_task.name) }}
+          Fix: correct the cause, then rerun test_dr_node. It will clean up first.

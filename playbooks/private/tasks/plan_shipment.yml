@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Plan the steps until the store has all backups
+- name: Plan the steps to ship all backups
   kmsops.fortanix_dsm.plan:
     goal: ship
     store: "{{ inventory_hostname }}"
@@ -11,7 +11,7 @@
     __dsm_just_observed: true
   register: __dsm_planned
 
-- name: Find the next step of the site
+- name: Determine the operator's next step
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
     tasks_from: find_next_step.yml

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# While the observation waits for silent hosts, the others answer what the status will ask them. It reuses what fits.
-- name: Ask the silent nodes from this one
+# While the play waits for unreachable hosts, query the other hosts in advance. The status role reuses any matching results.
+- name: Probe the unreachable nodes from this node
   ansible.builtin.import_role:
     name: kmsops.fortanix_dsm.cluster_status
     tasks_from: ask_again.yml
@@ -16,7 +16,7 @@
   ansible.builtin.meta: end_host
   when: inventory_hostname not in __dsm_asking
 
-- name: Read the addresses of the store, for role readiness
+- name: Read the store's addresses for the readiness role
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
   failed_when: false

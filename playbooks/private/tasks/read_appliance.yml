@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Read how the host works
+- name: Inspect the host
   kmsops.fortanix_dsm.appliance_info:
     config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
     store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting }}"

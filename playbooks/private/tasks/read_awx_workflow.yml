@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Denied and expired approvals look the same in a workflow, but not in the API. Skipped without the credential.
-- name: Ask AWX where its API is
+- name: Locate the AWX API
   ansible.builtin.uri: &request
     url: "{{ lookup('ansible.builtin.env', 'CONTROLLER_HOST').rstrip('/') }}{{ __dsm_awx_path }}"
     headers: {Authorization: "Bearer {{ lookup('ansible.builtin.env', 'CONTROLLER_OAUTH_TOKEN') }}"}
@@ -18,20 +18,20 @@
     __dsm_awx_path: /api/
   register: __dsm_awx_root
 
-- name: Ask AWX what became of each step
+- name: Read the outcome of each workflow step from AWX
   ansible.builtin.uri: *request
   when: *can_ask
   check_mode: false
   failed_when: false
   no_log: true
   vars:
-    # The gateway of Automation Platform has the API of AWX below its own.
+    # The Automation Platform gateway serves the AWX API under its own path.
     __dsm_awx_api: &api >-
       {{ lookup('ansible.builtin.env', 'CONTROLLER_OPTIONAL_API_URLPATTERN_PREFIX') or __dsm_awx_root.json.apis.controller | default('/api/') }}
     __dsm_awx_path: "{{ __dsm_awx_api }}v2/workflow_jobs/{{ __dsm_workflow_job }}/workflow_nodes/?page_size=100"
   register: __dsm_awx_nodes
 
-- name: Ask AWX who has answered each approval
+- name: Read who answered each approval in AWX
   ansible.builtin.uri: *request
   loop: "{{ __dsm_awx_nodes.json.results | default([]) }}"
   loop_control:

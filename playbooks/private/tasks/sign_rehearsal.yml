@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Sign the events and the report of this run, also if it failed
+- name: Sign this run's events and report, even after a failure
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.evidence
   vars:

@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Tasks for the report in __dsm_appliance_report.
-- name: Show details of each guess
+# Shows and writes the report in __dsm_appliance_report.
+- name: Show the details of each assumption
   kmsops.fortanix_dsm.show:
     details: "{{ __dsm_appliance_report.details }}"
   no_log: false
 
-- name: Write the file with the answers
+- name: Write the answers file
   when: not ansible_check_mode
   delegate_to: "{{ __dsm_answers_host }}"
   become: false
