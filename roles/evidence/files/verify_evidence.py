@@ -1,15 +1,15 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verifies the event log of a backup store, its signatures, and reports. Needs Python 3.8 and ssh-keygen (OpenSSH 8.1).
+"""Verifies a backup store's event log, signatures and reports. Requires Python 3.8 and ssh-keygen (OpenSSH 8.1).
 
     python3 verify_evidence.py DIRECTORY KEYS [REPORT ...]
 
 DIRECTORY  copy of the cluster's directory in the store, with ledger.jsonl and evidence/
-KEYS       public keys of the people who run the drills (*.pub). Get them from these people, not with the evidence.
-REPORT     reports to verify. Without one, a log whose end was cut off is not recognised.
+KEYS       public keys (*.pub) of the operators who run the rehearsals. Obtain them directly, not with the evidence.
+REPORT     reports to verify. Without a report, a truncated log cannot be detected.
 
-Exit code: 0 all is signed, 3 all is intact, but some events are not signed, 4 the same for a report,
-1 something is wrong, 2 wrong use.
+Exit code: 0 everything is signed, 3 intact but some events are not signed, 4 intact but a report is not signed,
+1 verification failed, 2 usage error.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ def read_log(path: str, problems: list[str]) -> list[tuple[str, str]]:
             except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
                 right = False
             if not right:
-                problems.append(f"{path}: event {number} was changed, or one before it is missing")
+                problems.append(f"{path}: event {number} was changed, or an earlier event is missing")
                 break
             events.append((found, told))
             previous = found
@@ -91,19 +91,21 @@ def read_signatures(
             except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
                 right = False
             if not right:
-                problems.append(f"{name}: not signed with one of the keys, or changed")
+                problems.append(f"{name}: changed, or not signed with any of the given keys")
                 continue
             previous[name] = said["previous"]
             if said["events"] and (events[said["events"] - 1 :] or [("", "")])[0][0] != said["head"]:
-                problems.append(f"{name}: the log does not have event {said['events']} as it was signed")
+                problems.append(
+                    f"{name}: event {said['events']} is missing from the log or differs from the signed event"
+                )
                 continue
             good.append(said)
-    problems += [f"{name}: the signature before it is missing" for name in names if previous.get(name, "") not in files]
+    problems += [f"{name}: the previous signature is missing" for name in names if previous.get(name, "") not in files]
     return good
 
 
 def read_report(path: str, good: list[Statement], problems: list[str]) -> bool:
-    """Compare a report with the signed ones. Returns whether it is one that no run was to sign."""
+    """Compare a report with the signed reports. Return whether it was deliberately left unsigned."""
     with open(path, "rb") as file:
         page = file.read()
     found = hashlib.sha256(page).hexdigest()

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds a recovery kit on the controller. Role ``recovery_kit`` passes its options as JSON on standard input.
+"""Builds a recovery kit on the controller. The ``recovery_kit`` role passes its options as JSON on standard input.
 
-Prints JSON: the path of the ``archive`` with its ``name`` and ``sha256``, ``lines`` and ``contents`` for a person, and
-``reasons`` why no kit was built. With ``check``, it collects everything but writes nothing. Equal content gives the
-same archive on every day and every controller.
+Prints JSON: the ``archive`` path with its ``name`` and ``sha256``, ``lines`` and ``contents`` for the operator, and the
+``reasons`` if no kit was built. With ``check``, it collects everything but writes nothing. Identical content always
+produces an identical archive, regardless of the date or the controller.
 """
 
 from __future__ import annotations
@@ -81,7 +81,7 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     archive.write_bytes(data)
     archive.chmod(0o600)
     lines = [f"{name} ({len(data) >> 20} MiB) is in", *(f"  {place}" for place in wish["places"])]
-    lines += [f"to use it: tar xf {shlex.quote(name)} && {TOP}/recover.sh", *said]
+    lines += [f"to use the kit, run: tar xf {shlex.quote(name)} && {TOP}/recover.sh", *said]
     return {"archive": str(archive), "name": name, "sha256": digest, "lines": lines, **told}
 
 
@@ -102,8 +102,8 @@ def of_site(
     if any(kit.passwords.are_in(str(holder).encode()) for holder in wish["holders"]):
         raise Refusal(
             "PLAIN_SECRETS",
-            "dsm_recovery_kit_holders has a password, and the first page of the kit is not encrypted",
-            "only say there who has the password, and where it is kept",
+            "dsm_recovery_kit_holders contains a password, but the kit's start page is not encrypted",
+            "list only who holds the password and where it is kept",
         )
     # Ansible only reads the variables in a directory that has an inventory.
     kit.files["site/hosts.yml"] = NO_HOSTS
@@ -113,23 +113,30 @@ def of_site(
 
 
 def notes(kit: Kit, wish: Mapping[str, Any], site: Mapping[str, Any], without_host_key: Sequence[str]) -> list[str]:
-    """Return what the person who builds the kit has to know."""
+    """Return the notes for the operator who builds the kit."""
     key = kit.passwords.key
-    whose = "its own password" if key is None or key.is_own else "the password of the inventory's vault"
-    counts = f"{len(kit.with_state(ENCRYPTED))} encrypted with {whose}, {len(kit.with_state(AS_IT_IS))} as they are"
-    found = [f"files of this site: {counts}; START-HERE.html lists them"]
+    whose = "its own password" if key is None or key.is_own else "the inventory's vault password"
+    counts = (
+        f"{len(kit.with_state(ENCRYPTED))} encrypted with {whose}, {len(kit.with_state(AS_IT_IS))} copied unchanged"
+    )
+    found = [f"site files: {counts}; START-HERE.html lists them"]
     if left_out := kit.with_state(LEFT_OUT):
-        found.append(f"left out, because a password of the kit or of a vault is in there: {', '.join(left_out)}")
+        found.append(
+            "these files were left out because they contain the kit password or a vault password: "
+            f"{', '.join(left_out)}"
+        )
     found += [*kit_site.program_notes(site["programs"], wish["missing_programs"]), *site["gaps"], *site["notes"]]
     if without_host_key:
-        found.append(f"no SSH host key is known of {', '.join(without_host_key)}; run this again when they respond")
+        found.append(
+            f"no SSH host key is known for {', '.join(without_host_key)}; rerun when these hosts are reachable"
+        )
     if kit.vaults and not wish["holders"]:
-        found.append("the kit does not say who knows the vault password; set dsm_recovery_kit_holders")
+        found.append("the kit does not list who holds the vault password; set dsm_recovery_kit_holders")
     return found
 
 
 def facts(kit: Kit, wish: Mapping[str, Any], site: Mapping[str, Any]) -> dict[str, Any]:
-    """Return what ``kit.json`` and the first page say about the site. They are not encrypted, so no value is in it."""
+    """Return the site description for ``kit.json`` and the start page, which are unencrypted and hold no secrets."""
     opened = kit.with_state(ENCRYPTED)
     return {
         **{key: site[key] for key in ("name", "node", "login", "steps", "programs", "gaps", "runs_on")},
@@ -163,7 +170,7 @@ def add_collection(kit: Kit, root: Path, node: str) -> None:
 
 
 def files_of_collection(root: Path) -> list[Path]:
-    """Return the files of the collection, without those that people have put among them."""
+    """Return the collection's files, excluding any that users have added."""
     documents = [root / name for name in DOCUMENTS if (root / name).is_file()]
     files = [file for part in PARTS if (root / part).is_dir() for file in files_below(root / part)]
     if (root / "FILES.json").is_file():
@@ -173,7 +180,7 @@ def files_of_collection(root: Path) -> list[Path]:
 
 
 def _belongs_to_checkout(relative: Path) -> bool:
-    """Return whether a file looks like a part of the collection. Only a release has a list of them."""
+    """Return whether a file appears to belong to the collection. Unlike a release, a checkout has no file list."""
     is_hidden = any(part.startswith(".") for part in relative.parts)
     is_variable_of_site = relative.parts[0] == "playbooks" and relative.parts[1] in kit_inventory.VARIABLES
     return relative.suffix in SUFFIXES and not is_hidden and not is_variable_of_site
@@ -199,18 +206,18 @@ def refuse_unusable_paths(paths: Collection[str]) -> None:
     faults = [f"{path!a} {fault}" for path in sorted(paths) if (fault := _fault_of(path, directories))]
     if faults:
         message = f"the kit could not be unpacked and checked: {'; '.join(faults)}"
-        raise Refusal("FILE_UNUSABLE", message, "rename the file or the host that has this name, then run this again")
+        raise Refusal("FILE_UNUSABLE", message, "rename the affected file or host, then rerun")
 
 
 def _fault_of(path: str, directories: Collection[str]) -> str:
     """Return why a file cannot have this path in the kit, "" if it can."""
     names = path.split("/")
     if _NOT_LISTABLE.search(path):
-        return "has a line break, or is not UTF-8"
+        return "contains a line break or is not valid UTF-8"
     if {"", ".", ".."}.intersection(names):
-        return "is no direct path inside the kit"
+        return "is not a normalised path inside the kit"
     if any(len(name.encode()) > LONGEST_NAME for name in names):
-        return f"has a name of more than {LONGEST_NAME} bytes"
+        return f"has a name longer than {LONGEST_NAME} bytes"
     return "is both a file and a directory" if path in directories else ""
 
 
@@ -235,8 +242,8 @@ def python_versions(given: Sequence[Any]) -> list[str]:
     versions = [str(version) for version in given]
     wrong = [version for version in versions if not re.fullmatch(r"3\.(1[1-9]|[2-9]\d)", version)]
     if wrong or not versions:
-        remedy = "write versions in quotes, such as '3.11'; 3.11 is the oldest that the Ansible of the kit runs on"
-        raise Refusal("PYTHON_VERSION", f"dsm_recovery_kit_pythons has {', '.join(wrong) or 'no version'}", remedy)
+        remedy = "put each version in quotes, for example '3.11'; the kit's Ansible requires Python 3.11 or newer"
+        raise Refusal("PYTHON_VERSION", f"dsm_recovery_kit_pythons contains {', '.join(wrong) or 'no version'}", remedy)
     return versions
 
 
@@ -249,7 +256,7 @@ def main() -> None:
         result = {"lines": [], "reasons": [{"code": code, "message": message, "remedy": remedy}]}
     except OSError as error:
         message = f"{error.filename or 'a file'} cannot be used: {error.strerror}"
-        remedy = "see who may read it, and whether the disk is full, then run this again"
+        remedy = "check the file's permissions and the free disk space, then rerun"
         result = {"lines": [], "reasons": [{"code": "FILE_UNUSABLE", "message": message, "remedy": remedy}]}
     json.dump(result, sys.stdout)
 

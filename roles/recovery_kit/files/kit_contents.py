@@ -1,8 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides how each file of a site gets into a recovery kit.
+"""Decides how each site file is added to a recovery kit.
 
-Only what is known to be harmless goes as it is. All else is encrypted, and no password goes at all.
+Only files that are known to be harmless are copied unchanged. All other files are encrypted. Files that contain the kit
+password or a vault password are never included.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ class Kit:
         self._named_secrets: dict[str, list[str]] = {}
 
     def add(self, file: SiteFile) -> None:
-        """Add a file of the site, or note why it must not go."""
+        """Add a site file, or record why it cannot be included."""
         self.origins.add(os.path.realpath(file.origin))
         if self.passwords.are_in(file.data):
             self._leave_out(file)
@@ -69,8 +70,10 @@ class Kit:
 
     def _encrypt(self, file: SiteFile) -> None:
         if file.data.startswith(kit_secrets.VAULT):
-            message = f"{file.origin} begins as a vault, and has other text, too"
-            raise Refusal("FILE_UNUSABLE", message, "remove that text, which Ansible cannot read either")
+            message = f"{file.origin} starts with a vault header but also contains other text"
+            raise Refusal(
+                "FILE_UNUSABLE", message, "remove the extra text, which also prevents Ansible from reading the file"
+            )
         key = self.passwords.key
         has_own_key = key is not None and key.is_own
         # Those who know the password of the inventory's vault must not get an SSH key, say, without a decision.
@@ -84,18 +87,19 @@ class Kit:
                 self.vaults[key.label] = key.encrypted(b"recovery kit")
 
     def refuse_leaks(self) -> None:
-        """Raise :class:`Refusal` if the kit needs a file that must not go."""
-        set_password = "set dsm_recovery_kit_password_file to a file with a password, with which the kit encrypts them"
+        """Raise :class:`Refusal` if the kit requires a file that cannot be included safely."""
+        set_password = "set dsm_recovery_kit_password_file to a password file so that the kit can encrypt them"
         if self._with_password:
             raise Refusal(
                 "PLAIN_SECRETS",
-                f"the password of the kit or of a vault is in {', '.join(self._with_password)}, which the kit needs",
-                "take the password out of there. If it is an ordinary word, choose another password",
+                f"the kit password or a vault password appears in {', '.join(self._with_password)}, which the kit "
+                "requires",
+                "remove the password from these files. If the password is an ordinary word, choose a different one",
             )
         if self._named_secrets:
             listed = "; ".join(f"{origin}: {', '.join(names)}" for origin, names in sorted(self._named_secrets.items()))
-            message = f"these files have secrets in plain text, which must not get into a kit: {listed}"
+            message = f"these files contain secrets in plain text, which a kit must not include: {listed}"
             raise Refusal("PLAIN_SECRETS", message, f"{set_password}, or encrypt them yourself with ansible-vault")
         if self._unprotected:
-            message = f"these files may have secrets, and the kit has no password: {', '.join(self._unprotected)}"
+            message = f"the kit has no password, and these files may contain secrets: {', '.join(self._unprotected)}"
             raise Refusal("PLAIN_SECRETS", message, set_password)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files of a site on the controller, as they are collected for a recovery kit."""
+"""Reads site files on the controller for inclusion in a recovery kit."""
 
 from __future__ import annotations
 

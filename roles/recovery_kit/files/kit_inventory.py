@@ -57,8 +57,8 @@ def _of_source(source: str, top: str) -> list[SiteFile]:
     if sum(file.stat().st_size for file in files) > LARGEST:
         raise Refusal(
             "INVENTORY_TOO_LARGE",
-            f"{source} has more than {LARGEST >> 20} MiB, which is no inventory",
-            "name the directory or the file of the inventory alone with -i",
+            f"{source} is larger than {LARGEST >> 20} MiB, which is too large for an inventory",
+            "pass only the inventory file or directory to -i",
         )
     found = []
     for file in files:
@@ -114,7 +114,9 @@ def _exported(source: str) -> bytes:
         groups[name] = {"hosts": hosts, "vars": _own(group.vars), "children": children}
     if not found.hosts:
         raise Refusal(
-            "INVENTORY_EMPTY", f"the inventory {source} has no hosts now", "see what ansible-inventory --list says"
+            "INVENTORY_EMPTY",
+            f"the inventory {source} currently has no hosts",
+            "check the output of ansible-inventory --list",
         )
     return yaml.dump(groups, Dumper=AnsibleDumper, allow_unicode=True, width=1 << 20).encode()
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pages of a recovery kit: the documentation as HTML, and a first page about this site."""
+"""Renders a recovery kit's HTML pages: the documentation and a start page for this site."""
 
 from __future__ import annotations
 
@@ -140,18 +140,27 @@ def commands(node: str) -> list[tuple[str, str]]:
     node = node or "DR_NODE"
     recover = f"./recover.sh fail_over -e dsm_confirm={shlex.quote(node)}"
     return [
-        ("./recover.sh check_setup", "reports what is missing on this host and on the others; changes nothing"),
-        ("./recover.sh cluster_status", "shows what still works, why, and what to do next; changes nothing"),
-        ("./recover.sh report_readiness", "tells from which backup a recovery would start; changes nothing"),
-        ("./recover.sh ship_backups", "fetches what the delivery host still has. If that host is lost it fails: go on"),
+        ("./recover.sh check_setup", "reports what is missing on this host and the other hosts; changes nothing"),
+        (
+            "./recover.sh cluster_status",
+            "shows what is still operational, the cause of any failure and what to do next; changes nothing",
+        ),
+        ("./recover.sh report_readiness", "shows which backup a failover would restore; changes nothing"),
+        (
+            "./recover.sh ship_backups",
+            "fetches any backups left on the delivery host. If that host is lost, this command fails; continue anyway",
+        ),
         (f"{recover} --check", "shows the plan; changes nothing"),
         (
             f"{recover} -e dsm_backup_id=before:LAST-GOOD-TIME",
-            "only if data was deleted or corrupted: restores an earlier backup in isolation, while production serves",
+            "only if data was deleted or corrupted: restores an earlier backup in isolation while production runs",
         ),
         (
             f"{recover} -e dsm_open_service=true -e \"dsm_accepted_by='YOUR-NAME'\"",
-            f"once the old production is off: restores on {node} and redirects clients. Started again, it resumes",
+            (
+                f"once the old production cluster is powered off: restores on {node} and redirects clients. Rerun to "
+                "resume"
+            ),
         ),
         ("./recover.sh expand_cluster", "adds nodes until there are three. Until then, losing one node loses data"),
     ]
@@ -171,28 +180,29 @@ def first_page(kit: Mapping[str, Any]) -> str:
     ]
     table = "\n".join("| " + " | ".join(str(cell).replace("|", "\\|") for cell in row) + " |" for row in rows)
     steps = "\n".join(f"| `{command}` | {description} |" for command, description in commands(kit["node"]))
-    text = f"""# Recovery kit of {kit["name"]}
+    text = f"""# Recovery kit for {kit["name"]}
 
-With this directory you carry out the [disaster runbook](runbook/disaster-runbook.html) without AWX, Git or DNS.
-It needs {fits(kit)}, and an SSH client.
+This kit lets you follow the [disaster runbook](runbook/disaster-runbook.html) without AWX, Git or DNS.
+It requires {fits(kit)}, and an SSH client.
 
-Type this here, as a normal user:
+Run these commands from this directory as a normal user:
 
-| command | does |
+| Command | Purpose |
 |---|---|
 {steps}
 
-Read the [runbook](runbook/disaster-runbook.html) before `fail_over`. A person decides on a failover, not a monitor.
+Read the [runbook](runbook/disaster-runbook.html) before `fail_over`. Failover is an operator's decision.
+Do not let a monitor trigger it.
 
-## Log in
+## Logging in
 
 {kit["login"]}
 
-## Who can open the secrets
+## Who can decrypt the secrets
 
 {opening(kit)}
 
-## How this site isolates and redirects
+## Isolation and client redirection
 
 {site_commands(kit)}
 
@@ -200,13 +210,13 @@ Read the [runbook](runbook/disaster-runbook.html) before `fail_over`. A person d
 
 {table}
 
-## Files of this site
+## Site files
 
-The rest of the kit is the collection, its documentation, Ansible, licences, and the SSH host keys.
+The kit also contains the collection, its documentation, Ansible, licences and the SSH host keys.
 """
     body = rendered(text, "collections/ansible_collections/kmsops/fortanix_dsm")
     files = html.escape("\n".join(contents(kit["files"])))
-    return page(f"Recovery kit of {kit['name']}", f"{body}\n<pre>{files}</pre>")
+    return page(f"Recovery kit for {kit['name']}", f"{body}\n<pre>{files}</pre>")
 
 
 def contents(states: Mapping[str, str]) -> list[str]:
@@ -215,10 +225,10 @@ def contents(states: Mapping[str, str]) -> list[str]:
 
 
 _STEPS = {
-    "firewall": "uses the node's own firewall, and needs nothing on this host",
-    "by_hand": "says what people have to change, and needs nothing on this host",
-    "ready": "runs the tasks `{name}` of the collection on this host",
-    "own": "runs the tasks in `{name}` from the kit, on this host",
+    "firewall": "uses the node's own firewall and requires nothing on this host",
+    "by_hand": "tells the operator what to change and requires nothing on this host",
+    "ready": "runs the collection's `{name}` tasks on this host",
+    "own": "runs the kit's copy of `{name}` on this host",
 }
 
 
@@ -227,13 +237,13 @@ def site_commands(kit: Mapping[str, Any]) -> str:
     items = [f"- `{step['variable']}` {_STEPS[step['kind']].format(name=step['name'])}." for step in kit["steps"]]
     items += [f"- `{program['variable']}` runs `{program['name']}` {_where(program)}." for program in kit["programs"]]
     items += [f"- **Warning:** {gap}." for gap in kit["gaps"]]
-    paragraphs = ["\n".join(items) or "The inventory has no step for that."]
+    paragraphs = ["\n".join(items) or "The inventory does not configure isolation or client redirection."]
     for host, options in if_lost(kit["runs_on"]).items():
         has_programs = any(program["host"] == host for program in kit["programs"])
-        programs = "needs the same programs under the same paths, and " if has_programs else ""
+        programs = "must have the same programs at the same paths, and " if has_programs else ""
         paragraphs.append(
-            f"**If {host} is lost**, add `{options}` to each command, or name another host there. "
-            f"That host {programs}must reach the DR node on its API port."
+            f"**If {host} is lost**, add `{options}` to each command, or replace `localhost` with another host. The "
+            f"replacement host {programs}must be able to reach the DR node's API port."
         )
     return "\n\n".join(paragraphs)
 
@@ -242,7 +252,7 @@ def _where(program: Mapping[str, Any]) -> str:
     if program["is_packed"]:
         return "from the kit"
     host = "this host" if program["host"] == "localhost" else program["host"]
-    return f"on {host}. The kit does not have it"
+    return f"on {host}. The kit does not include this program"
 
 
 def if_lost(runs_on: Mapping[str, Sequence[str]]) -> dict[str, str]:
@@ -261,7 +271,7 @@ def fits(kit: Mapping[str, Any]) -> str:
 def opening(kit: Mapping[str, Any]) -> str:
     """Describe who has the passwords."""
     if not kit["vaults"]:
-        return "The kit has no secrets and asks for no password."
+        return "The kit contains no secrets and does not require a password."
     names = " and ".join(f"`{name}`" for name in kit["vaults"])
     holders = "\n".join(f"- {holder}" for holder in kit["holders"]) or "- not recorded (`dsm_recovery_kit_holders`)"
-    return f"`recover.sh` asks for the Ansible vault password of {names}. These people have it:\n\n{holders}"
+    return f"`recover.sh` prompts for the Ansible vault password for {names}. Password holders:\n\n{holders}"

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The passwords of a recovery kit and of the vaults in it: which one encrypts, and which files have one."""
+"""Selects the password that encrypts a recovery kit, and detects files that contain a kit or vault password."""
 
 from __future__ import annotations
 
@@ -123,6 +123,6 @@ def password_of(path: str) -> bytes:
         secret = get_file_vault_secret(filename=path, vault_id=VAULT_ID, loader=DataLoader())
         secret.load()
     except AnsibleError as error:
-        remedy = "write the password alone into the file that dsm_recovery_kit_password_file names"
-        raise Refusal("PASSWORD_FILE", f"{path} gives no password: {error}", remedy) from None
+        remedy = "put only the password in the file specified by dsm_recovery_kit_password_file"
+        raise Refusal("PASSWORD_FILE", f"cannot read a password from {path}: {error}", remedy) from None
     return bytes(secret.bytes)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells from the content of a file that it is harmless, or which secrets it has by their names."""
+"""Determines from a file's content whether it is harmless, and identifies plain-text secrets by name."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ _IN_ADDRESS = re.compile(r"\w+://[^/\s:@{]+:[^/\s@{]+@")
 _OPTION = re.compile(r"""--[\w-]*(?:password|passphrase|token|secret)["']?[, ]\s*["']?(?![{\s"'-])""", re.IGNORECASE)
 _UNNAMED = {
     "a private key": _PRIVATE_KEY,
-    "a password in an address": _IN_ADDRESS,
-    "a secret among the arguments of a command": _OPTION,
+    "a password in a URL": _IN_ADDRESS,
+    "a secret in a command's arguments": _OPTION,
 }
 _NAMED = re.compile(
     r"""([\w.-]*(?:pass|passwd|password|passphrase|secrets?|token|credentials?|(?:api|secret|access|account|private|shared)[_-]?key))
@@ -48,7 +48,7 @@ def is_encrypted(data: bytes) -> bool:
 
 
 def is_harmless(data: bytes) -> bool:
-    """Return whether a file is known to have no secret in plain text. A comment in it is enough for doubt."""
+    """Return whether a file is known to contain no plain-text secret. Even a comment makes this uncertain."""
     content = data.strip()
     return not content or any(form.fullmatch(content) for form in _HARMLESS_FILES)
 

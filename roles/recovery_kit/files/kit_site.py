@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The variables with which a recovery kit overrides the inventory, and the files that they lead to."""
+"""Builds the variables with which a recovery kit overrides the inventory, and collects the files they refer to."""
 
 from __future__ import annotations
 
@@ -80,11 +80,11 @@ def program_notes(programs: Sequence[Mapping[str, Any]], missing: Sequence[Mappi
     for host, names in absent.items():
         listed = ", ".join(dict.fromkeys(names))
         if host == "localhost":
-            notes.append(f"the kit does not have {listed}; the host that runs the kit needs that installed")
+            notes.append(f"the kit does not include {listed}, which must be installed on the host that runs the kit")
         else:
             notes.append(f"the kit runs {listed} on {host}; keep a copy elsewhere, in case {host} is lost")
     for program in missing:
         notes.append(
-            f"{program['host']} has no program {program['name']}; install it, or correct {program['variable']}"
+            f"{program['name']} was not found on {program['host']}; install it, or correct {program['variable']}"
         )
     return notes

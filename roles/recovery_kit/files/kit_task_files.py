@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The site's own task files in a recovery kit, and the collections that task files use."""
+"""Adds the site's own task files, and the collections they use, to a recovery kit."""
 
 from __future__ import annotations
 

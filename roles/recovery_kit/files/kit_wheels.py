@@ -63,8 +63,8 @@ def wheels(wanted: str, pythons: Sequence[str], machines: Sequence[str], wheelho
         return found
     raise Refusal(
         "WHEELS_MISSING",
-        f"the wheels in {cache} do not have their pinned hashes, and could not be replaced",
-        "find out who has changed them, delete that directory, and run this again",
+        f"the wheels in {cache} do not match their pinned hashes and could not be replaced",
+        "find out who changed them, delete that directory, then rerun",
     )
 
 
@@ -110,7 +110,7 @@ def find_pip() -> list[str]:
         return [program]
     raise Refusal(
         "WHEELS_MISSING",
-        "the controller has no pip to get the wheels with",
+        "cannot download the wheels because pip is not installed on the controller",
         f"install the package python3-pip, or run: {shlex.quote(sys.executable)} -m ensurepip",
     )
 
@@ -128,7 +128,8 @@ def download(target: Path, python: str, machine: str, wheelhouse: str) -> None:
         lines = [line for line in done.stderr.splitlines() if line.startswith("ERROR")] or done.stderr.splitlines()
         raise Refusal(
             "WHEELS_MISSING",
-            f"pip did not get the wheels for Python {python} on {machine}: {' '.join(lines[-1:]) or 'it said nothing'}",
-            "connect the controller to a package index, or name a directory that has these wheels in "
-            "dsm_recovery_kit_wheelhouse (docs/options/recovery-kit.md)",
+            f"pip could not download the wheels for Python {python} on {machine}: "
+            f"{' '.join(lines[-1:]) or 'no output'}",
+            "connect the controller to a package index, or set dsm_recovery_kit_wheelhouse to a directory that "
+            "contains these wheels (docs/options/recovery-kit.md)",
         )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decrypts the files of the site for one run of a recovery kit, and deletes them again."""
+"""Decrypts the site files for one run of a recovery kit, and deletes them afterwards."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def place_for_secrets() -> Path:
 
 @contextlib.contextmanager
 def private_directory(parent: Path) -> Iterator[Path]:
-    """Yield a directory that only this user can read, and delete it afterwards. So goes what a killed run has left."""
+    """Yield a private directory and delete it afterwards. Also deletes directories left by killed runs."""
     for other in parent.glob(f"{_PREFIX}*"):
         with contextlib.suppress(OSError), _locked(other):
             shutil.rmtree(other)
@@ -61,7 +61,7 @@ def copy_site(kit: Path, private: Path, encrypted: Container[Path]) -> None:
     """Copy the files of the site as a whole, because they find each other by relative paths."""
 
     def copy_or_link(source: str, target: str) -> None:
-        """Wheels would fill the memory."""
+        """Link unencrypted wheels instead of copying them, because they would fill the memory."""
         if source.endswith(".whl") and Path(target) not in encrypted:
             os.symlink(source, target)
         else:
@@ -92,7 +92,7 @@ def unpack_collections(private: Path) -> None:
 
 
 def make_runnable(programs: Sequence[Path], elsewhere: Path) -> None:
-    """Let programs run. Hardened hosts run nothing from memory: there, each one moves, and leaves a link."""
+    """Make programs executable. If the host forbids execution from memory, move each program and leave a link."""
     for number, program in enumerate(programs):
         program.chmod(0o700)
         if not os.access(program, os.X_OK):

@@ -30,7 +30,7 @@ MISREAD = '[*?:${"\\'
 
 def leave(problem: str, remedy: str) -> None:
     """Exit with an error message and a remedy."""
-    sys.exit(f"recover.sh: {problem}\nWhat to do: {remedy}")
+    sys.exit(f"recover.sh: {problem}\nFix: {remedy}")
 
 
 def fits(kit: Mapping[str, Any]) -> bool:
@@ -53,7 +53,8 @@ def refuse_misread_directory() -> None:
     parent = next((place for place in places if os.access(place, os.W_OK) and not misread_in(place)), Path("/tmp"))
     create = shlex.join(["mktemp", "-d", str(parent / "recovery-kit-XXXXXX")])
     leave(
-        f"Ansible cannot run in {KIT}, because that path has {' and '.join(map(ascii, characters))}. Nothing was run.",
+        f"Ansible cannot run in {KIT}, because the path contains {' and '.join(map(ascii, characters))}. Nothing was "
+        "run.",
         "copy the kit with this command, then type ./recover.sh there:\n"
         f'  copy=$({create}) && cp -R {shlex.quote(f"{KIT}/.")} "$copy" && cd "$copy"',
     )
@@ -61,18 +62,18 @@ def refuse_misread_directory() -> None:
 
 def explain(kit: Mapping[str, Any]) -> None:
     """Print what can be done with this kit, and how."""
-    print(f"Recovery kit of {kit['name']}. Nothing was done yet. Type, in this order:\n")
+    print(f"Recovery kit for {kit['name']}. Nothing has been run yet. Run these commands in order:\n")
     for command, description in kit["help"]:
         print(f"  {command}\n      {description}")
-    print("\nEach command checks the kit, installs Ansible into it (once, without a network), and runs a playbook with")
     print(
-        "the inventory of the kit. Options of ansible-playbook can follow, such as --check, --limit or -e NAME=VALUE."
+        "\nEach command verifies the kit, installs Ansible into it (once, offline), and runs a playbook with the kit's"
     )
-    print(f"More in {KIT}/START-HERE.html, with the runbook.")
+    print("inventory. You can append ansible-playbook options such as --check, --limit or -e NAME=VALUE.")
+    print(f"For details and the runbook, see {KIT}/START-HERE.html.")
     for host, options in kit["if_lost"].items():
         print(f"\nSome steps run on {host}. If that host is lost, add {options}")
     if kit["vaults"]:
-        print(f"\nIt will ask for the vault password of {' and '.join(kit['vaults'])}. These people have it:")
+        print(f"\nYou will be prompted for the vault password for {' and '.join(kit['vaults'])}. Password holders:")
         print("\n".join(f"  {one}" for one in kit["holders"]) or "  (not recorded)")
     playbooks = sorted(path.stem for path in (COLLECTION / "playbooks").glob("*.yml"))
     print(f"\nAll playbooks: {', '.join(playbooks)}")
@@ -89,7 +90,9 @@ def installed(packages: list[str]) -> Path:
         target.parent.mkdir(exist_ok=True)
         partial = Path(tempfile.mkdtemp(prefix="partial-", dir=target.parent))
     except OSError as error:
-        leave(f"{KIT} cannot be written: {error.strerror}.", "unpack the archive where you may write, and use that.")
+        leave(
+            f"cannot write to {KIT}: {error.strerror}.", "unpack the archive in a writable directory and run it there."
+        )
     try:
         argv = [sys.executable, str(pip / "pip"), "install", "--no-index", "--find-links", str(KIT / "wheels")]
         argv += [
@@ -107,7 +110,10 @@ def installed(packages: list[str]) -> Path:
             argv, env={**environment, "PIP_CONFIG_FILE": os.devnull}, stdin=subprocess.DEVNULL, check=False
         )
         if done.returncode != 0:
-            leave("Ansible could not be installed, see above.", "free space if the disk is full, or use another host.")
+            leave(
+                "Ansible could not be installed. See the error above.",
+                "if the disk is full, free some space. Otherwise, use another host.",
+            )
         try:
             partial.rename(target)
         except OSError:  # another run was faster
@@ -137,12 +143,15 @@ def passwords(kit: Mapping[str, Any], private: Path) -> list[str]:
         for _try in range(3):
             if password:
                 break
-            given = getpass.getpass(f"Vault password of {label}: ").strip().encode()
+            given = getpass.getpass(f"Vault password for {label}: ").strip().encode()
             password = given if given and opens(given) else b""
             if not password:
-                print("That password does not open it.", file=sys.stderr)
+                print("Incorrect password.", file=sys.stderr)
         if not password:
-            leave(f"without the password of {label} nothing can be run.", "ask one of the people in START-HERE.html.")
+            leave(
+                f"cannot run any playbook without the vault password for {label}.",
+                "contact one of the password holders listed in START-HERE.html.",
+            )
         known[label] = password
         file = private / f"password-{len(known)}"
         file.write_bytes(password)
@@ -162,11 +171,12 @@ def open_files(
         opening.make_runnable([private / name for name in kit["opened_programs"]], for_programs)
     except opening.StaysClosed as error:
         remedy = (
-            f"give the vault password of {' and of '.join(kit['vaults'])}. Without vault options, this asks for it."
+            f"supply the vault password for {' and '.join(kit['vaults'])}. To be prompted for it, omit the vault "
+            "options."
         )
-        leave(f"the files of the site cannot be decrypted: {error}", remedy)
+        leave(f"cannot decrypt the site files: {error}", remedy)
     except OSError as error:
-        leave(f"the files of the site cannot be opened in {private}: {error}.", f"free space in {private.parent}.")
+        leave(f"cannot unpack the site files into {private}: {error}.", f"free some space in {private.parent}.")
 
 
 def run(kit: Mapping[str, Any], playbook: str, options: list[str]) -> int:
@@ -232,7 +242,7 @@ def main() -> int:
         return 0
     playbook = words[0].rsplit(".", 1)[-1] if words[0].startswith("kmsops.") else words[0]
     if not (COLLECTION / "playbooks" / f"{playbook}.yml").is_file():
-        leave(f"there is no playbook {words[0]}.", "type ./recover.sh to see all of them.")
+        leave(f"there is no playbook {words[0]}.", "run ./recover.sh to list the playbooks.")
     try:
         return run(kit, playbook, words[1:])
     except KeyboardInterrupt:

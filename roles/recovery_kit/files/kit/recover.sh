@@ -2,16 +2,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Runs a playbook of this recovery kit: ./recover.sh PLAYBOOK [OPTION ...]. Without arguments it explains itself.
+# Runs a playbook from this recovery kit: ./recover.sh PLAYBOOK [OPTION ...]. Without arguments, it prints help.
 set -eu
 
 kit=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 here=$(pwd)
 cd "$kit"
 if ! changed=$(sha256sum --check --quiet SHA256SUMS 2>&1); then
-  echo "recover.sh: this kit is incomplete or was changed, so nothing was run:" >&2
+  echo "recover.sh: this kit is incomplete or has been modified, so nothing was run:" >&2
   echo "$changed" | head -n 10 >&2
-  echo "What to do: compare the archive with its .sha256 file, and unpack it again into an empty directory." >&2
+  echo "Fix: verify the archive against its .sha256 file, then unpack it again into an empty directory." >&2
   exit 1
 fi
 cd "$here"
@@ -20,7 +20,7 @@ for python in python3 python3.14 python3.13 python3.12 python3.11; do
     exec "$python" -BE "$kit/recover.py" "$@"
   fi
 done
-echo "recover.sh: this host has no Python that fits the kit. It needs:" >&2
+echo "recover.sh: this host has no Python that is compatible with the kit. The kit requires:" >&2
 sed -n 's/^ "fits": "\(.*\)",$/  \1/p' "$kit/kit.json" >&2
-echo "What to do: install such a Python (Debian: apt install python3), or use another host." >&2
+echo "Fix: install a compatible Python (Debian: apt install python3), or use another host." >&2
 exit 1
