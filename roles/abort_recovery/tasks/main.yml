@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
-# site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
+# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) skips completed steps and adds any others that the
+# site requires. The carry_out role runs each step from its file in roles/carry_out/tasks/.
 #
 #   step            does                            module         file
-#   reset           wipe each node of the recovery  cluster_reset  steps/reset.yml
-#   lift_isolation  lift the isolation              node_firewall  steps/lift_isolation.yml
+#   reset           wipe each restored node         cluster_reset  steps/reset.yml
+#   lift_isolation  remove network isolation        node_firewall  steps/lift_isolation.yml
 
 - name: Wipe the restored cluster and return its nodes to standby
   ansible.builtin.include_role:

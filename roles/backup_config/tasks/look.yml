@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Read config.yaml and what would change in it
+- name: Read config.yaml and determine the required changes
   kmsops.fortanix_dsm.backup_config:
     path: "{{ backup_config_path }}"
     backup: "{{ backup_config_backup }}"

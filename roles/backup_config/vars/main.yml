@@ -3,7 +3,7 @@
 ---
 __backup_config_sources_group: "{{ 'dsm_backup_sources_group' | kmsops.fortanix_dsm._setting }}"
 __backup_config_sources: "{{ groups[__backup_config_sources_group] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars) }}"
-# Backups of the audit log may share the directory if the store can tell them from those of the database.
+# Audit log backups may share the directory if the store can distinguish them from database backups.
 __backup_config_accept: >-
   {{ [backup_config_accept] | select | flatten(levels=1)
      + 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._list_codes_to_accept(__backup_config_sources) }}

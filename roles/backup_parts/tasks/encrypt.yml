@@ -10,7 +10,7 @@
     mode: '0700'
   delegate_to: "{{ __backup_parts_member }}"
 
-- name: Copy the certificates of the recipients to the member
+- name: Copy the recipients' certificates to the member
   ansible.builtin.copy:
     content: "{{ __backup_parts_certificate.1 }}"
     dest: "{{ __backup_parts_certificate.0 }}"

@@ -10,7 +10,7 @@
     witnesses_kubeconfig: "{{ backup_parts_kubeconfig }}"
     witnesses_one_is_enough: true
 
-- name: Look at the member
+- name: Inspect the member
   delegate_to: "{{ __backup_parts_member | default(inventory_hostname, true) }}"
   when: __backup_parts_member | length > 0
   block:
@@ -23,7 +23,7 @@
       no_log: true
       register: __backup_parts_config
 
-    - name: Look for an encrypted config.yaml of an earlier run
+    - name: Look for an encrypted config.yaml from an earlier run
       ansible.builtin.stat:
         path: "{{ backup_parts_directory }}/config.cms"
         get_checksum: false

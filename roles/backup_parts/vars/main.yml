@@ -22,7 +22,7 @@ __backup_parts_recipient_files: >-
      | map('truncate', 20, true, '.pem') | map('regex_replace', '^', backup_parts_directory ~ '/') | list }}
 __backup_parts_unusable: "{{ (__backup_parts_texts | kmsops.fortanix_dsm.dsm_recipients).unusable }}"
 __backup_parts_config_origin: >-
-  {{ __backup_parts_current | bool | ternary('the encrypted config.yaml that exists on', 'a newly encrypted config.yaml of') }}
+  {{ __backup_parts_current | bool | ternary('the existing encrypted config.yaml on', 'a newly encrypted config.yaml from') }}
   {{ __backup_parts_member }}
 __backup_parts_plan: >-
   {{ ([__backup_parts_config_origin] if __backup_parts_config_wanted | bool else [])
@@ -32,14 +32,13 @@ __backup_parts_checks:
     code: NOTHING_TO_ESCROW
     message: neither recipients for config.yaml nor a secrets bundle are configured, so there is nothing to store
     remedy: >-
-      set dsm_escrow_recipients to the certificates of the people who may decrypt config.yaml, or dsm_secrets_bundle to an
-      encrypted bundle
+      set dsm_escrow_recipients to the certificates of everyone who may decrypt config.yaml, or set dsm_secrets_bundle to an encrypted bundle
   - refuse: "{{ __backup_parts_config_wanted | bool and __backup_parts_member | length == 0 }}"
     code: NO_HEALTHY_MEMBER
     message: >-
-      {{ (__backup_parts_members | length > 0) | ternary('none of ' ~ __backup_parts_members | join(', '), 'no host') }} responds
+      {{ (__backup_parts_members | length > 0) | ternary('none of ' ~ __backup_parts_members | join(', '), 'no host') }} is responding
       as a healthy member, so the current config.yaml cannot be read
-    remedy: start a cluster member, or check it with cluster_info; files stored earlier are kept
+    remedy: start a cluster member, or check it with cluster_info; previously stored files are kept
   - refuse: >-
       {{ __backup_parts_config_wanted | bool and __backup_parts_member | length > 0
          and not (__backup_parts_config.stat.exists | default(false)) }}
@@ -48,20 +47,20 @@ __backup_parts_checks:
     remedy: set dsm_config_path to the config.yaml that the cluster was created with
   - refuse: "{{ __backup_parts_unusable | length > 0 }}"
     code: RECIPIENT_INVALID
-    message: "these files cannot be used as certificates of recipients: {{ __backup_parts_unusable | join(', ') }}"
+    message: "these files cannot be used as recipient certificates: {{ __backup_parts_unusable | join(', ') }}"
     remedy: >-
       use files on the controller that contain only certificates in PEM format (openssl x509 -in FILE -out CERTIFICATE.pem
-      copies the first one of a file)
+      extracts the first certificate from a file)
   - refuse: >-
       {{ __backup_parts_secrets_wanted | bool and __backup_parts_secrets_text | length == 0 }}
     code: BUNDLE_MISSING
     message: "{{ backup_parts_secrets_bundle }} does not exist or is empty"
     remedy: >-
       create the bundle: openssl cms -encrypt -binary -aes256 -outform PEM -in SECRETS -out FILE RECIPIENT.pem
-      (one certificate file for each person)
+      (one certificate file per recipient)
   - refuse: "{{ __backup_parts_secrets_text | length > 0 and '-----BEGIN CMS-----' not in __backup_parts_secrets_text }}"
     code: NOT_ENCRYPTED
     message: "{{ backup_parts_secrets_bundle }} is not an encrypted bundle in PEM format, so it was not copied from the controller"
     remedy: >-
       encrypt the bundle: openssl cms -encrypt -binary -aes256 -outform PEM -in SECRETS -out FILE RECIPIENT.pem
-      (one certificate file for each person)
+      (one certificate file per recipient)

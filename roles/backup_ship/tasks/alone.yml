@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Used by the timer jobs of the store, which can read from the delivery hosts but cannot reach a cluster member.
-- name: Read the event log of the store
+- name: Read the store's event log
   kmsops.fortanix_dsm.ledger:
     store: "{{ backup_ship_store_path }}"
     cluster_id: "{{ (backup_ship_cluster_id | length > 0) | ternary(backup_ship_cluster_id, omit) }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A clock that cannot be read is as wrong as at the last shipment, or else right.
+# If a clock cannot be read, assume the skew from the last shipment, or no skew if none was recorded.
 - name: Read the clocks
   ansible.builtin.command:
     argv: [date, +%s]
@@ -19,6 +19,6 @@
     ansible_ssh_timeout: 5
   register: __backup_ship_clocks
 
-- name: Save the differences
+- name: Record the clock skews
   ansible.builtin.set_fact:
     __backup_ship_skews: "{{ __backup_ship_clocks.results | kmsops.fortanix_dsm._compute_clock_skews }}"

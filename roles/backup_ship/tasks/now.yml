@@ -3,12 +3,12 @@
 ---
 - name: Fail if no healthy member can take the backup
   ansible.builtin.fail:
-    msg: "NO_HEALTHY_MEMBER: no healthy cluster member responds, so no backup can be started"
+    msg: "NO_HEALTHY_MEMBER: no healthy cluster member is responding, so no backup can be started"
   no_log: false
   when: witnesses_member | length == 0
 
 # Files that are delivered after this list was made belong to the new backup. Without the list, no backup counts as new.
-- name: List the backups on the delivery hosts before the new one
+- name: List the existing backups on the delivery hosts
   kmsops.fortanix_dsm.backup_ship:
     store: "{{ backup_ship_store_path }}"
     cluster: "{{ __backup_ship_whose.cluster }}"
@@ -56,7 +56,7 @@
     __dsm_node_options:
       kubeconfig: "{{ backup_ship_kubeconfig }}"
 
-- name: Record the start of the snapshot and the cluster members
+- name: Record the snapshot's start time and the cluster members
   kmsops.fortanix_dsm.ledger:
     store: "{{ backup_ship_store_path }}"
     fingerprint: "{{ __backup_ship_whose.cluster.fingerprint }}"

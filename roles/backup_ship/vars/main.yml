@@ -3,7 +3,7 @@
 ---
 # A string is accepted in place of a list.
 __backup_ship_members: "{{ [backup_ship_members] | select | flatten(levels=1) }}"
-# The cluster as a member describes it. A playbook may name one whose members are gone.
+# The cluster as reported by a member. A playbook may instead specify a cluster whose members are unreachable.
 __backup_ship_seen: "{{ __backup_ship_silent_cluster | default(witnesses_cluster) }}"
 __backup_ship_whose: >-
   {{ witnesses_ledger.folded | default({}) | kmsops.fortanix_dsm.dsm_ship_cluster(
@@ -18,7 +18,7 @@ __backup_ship_from: >-
 __backup_ship_found_before: "{{ __backup_ship_look.at_sources | default((__backup_ship_look.details | default({})).at_sources | default([])) }}"
 # If a backup was discarded and started again, that list counts as unknown.
 __backup_ship_known_before: "{{ [] if __backup_ship_started.discarded | default([]) else __backup_ship_found_before }}"
-# It is not used if a running backup was joined, because that may have been delivered before the list was made.
+# The list is not used if this run attached to a running backup, which may have been delivered before the list was made.
 __backup_ship_looks_before: "{{ [] if __backup_ship_started.attached | default(false) or not __backup_ship_look else [__backup_ship_known_before] }}"
 __backup_ship_waited: "{{ __backup_ship_expected | length > 0 and __backup_ship_expected is not skipped }}"
 # Seconds. The checksum task has already waited for the new backup, so the transfer only waits for unchanged files.
@@ -35,13 +35,13 @@ __backup_ship_report: >-
   {{ __backup_ship_result | kmsops.fortanix_dsm.dsm_ship_report(
        backup_ship_golden_for, __backup_ship_started.snapshot_started | default(''), __backup_ship_seen.version | default(''),
        __backup_ship_around.nodes | default({})) }}
-# Two backups end a doubt about their cluster. A scheduled time in between spoils up to two more.
+# Two backups resolve any doubt about which cluster made them. A scheduled start in between can invalidate up to two more.
 __backup_ship_most_attempts: 4
 __backup_ship_alone_reasons: "{{ (__backup_ship_book.folded | default({}) | kmsops.fortanix_dsm.dsm_ship_cluster).reasons }}"
 __backup_ship_limit: "{{ 'dsm_bandwidth_limit' | kmsops.fortanix_dsm._setting(backup_ship_store) }}"
 __backup_ship_limit_problems: "{{ {'dsm_bandwidth_limit': __backup_ship_limit} | kmsops.fortanix_dsm.dsm_value_problems }}"
-# Nothing waits for the lock of the store while clients wait for a failover. A timer has no members to ask.
+# Never wait for the store's lock while clients are waiting for a failover. A timer job has no members to query.
 __backup_ship_is_urgent: "{{ __backup_ship_before_failover | default(false) or (__backup_ship_members | length > 0 and witnesses_member | length == 0) }}"
 __backup_ship_may_wait: "{{ not (__backup_ship_is_urgent | bool or ansible_check_mode) }}"
-# A backup that this run has started is not turned away because a scheduled shipment waits.
+# A backup started by this run waits for the lock even if a scheduled shipment is already queued.
 __backup_ship_way_to_wait: "{{ 'backup_ship_now' | kmsops.fortanix_dsm._option | ternary('wait', 'queue') }}"

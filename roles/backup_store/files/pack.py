@@ -51,7 +51,7 @@ def main() -> None:
     root = os.path.realpath(sys.argv[1])
     paths = parts(root)
     if not any(path.startswith("plugins/") for path in paths):
-        sys.exit(f"{root} is no collection")
+        sys.exit(f"{root} is not a collection")
     if len(sys.argv) > 2:
         pack(root, paths, sys.argv[2])
     print(digest(root, paths))

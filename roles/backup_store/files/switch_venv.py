@@ -18,14 +18,14 @@ DAY = 86400
 
 
 def put_directory_aside(link: Path, aside: Path) -> None:
-    """Make room for the link. Only a virtual environment or an empty directory gives way."""
+    """Make room for the link. Only a virtual environment or an empty directory is moved."""
     if not (link / "pyvenv.cfg").exists() and any(link.iterdir()):
-        sys.exit(f"{link} is no virtual environment: move it away, or correct dsm_store_venv")
+        sys.exit(f"{link} is not a virtual environment: move it elsewhere, or correct dsm_store_venv")
     link.rename(aside)
 
 
 def remove_old_environments(link: Path, in_use: set[Path]) -> None:
-    """Remove what earlier runs have built. A young directory may be that of a run beside this one."""
+    """Remove environments from earlier runs. Recent directories are kept, because a concurrent run may own them."""
     for path in link.parent.iterdir():
         is_unused = path.name.startswith(f"{link.name}.built-") and path.resolve() not in in_use
         if is_unused and path.lstat().st_mtime < time.time() - DAY:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Look at the store
+- name: Inspect the store
   ansible.builtin.include_tasks:
     file: look.yml
 

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Confine the keys of other stores
+- name: Restrict the other stores' SSH keys
   block:
-    - name: Confine the keys of other stores to the directory of this one
+    - name: Restrict the other stores' SSH keys to this store's directory
       kmsops.fortanix_dsm.store_access:
         state: present
         user: root
@@ -13,10 +13,10 @@
       loop_control:
         loop_var: __backup_store_other_key
   rescue:
-    # Backups are shipped all the same.
+    # This failure does not prevent shipping.
     - name: Warn that another store can read all files
       kmsops.fortanix_dsm.show:
         warning: >-
-          Another store can read all files of {{ inventory_hostname }}, because ~root/.ssh/authorized_keys could not be
-          changed there. Make that file and its directory writable, then run this again.
+          Another store can read all files on {{ inventory_hostname }}, because ~root/.ssh/authorized_keys could not be updated on that host. Make the
+          file and its directory writable, then rerun.
       no_log: false

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Create the directories of the store
+- name: Create the store's directories
   ansible.builtin.file:
     path: "{{ __backup_store_directory }}"
     state: directory

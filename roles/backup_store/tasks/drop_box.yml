@@ -50,15 +50,15 @@
         msg: >-
           SSHD_REFUSES: sshd would not restrict {{ backup_store_drop_user }} to its directory
           ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }}). The new sshd configuration was
-          removed, and sshd was not reloaded. What to do: include /etc/ssh/sshd_config.d/*.conf in /etc/ssh/sshd_config
-          before any Match, which needs OpenSSH 8.2 or newer, then run this playbook again.
+          removed, and sshd was not reloaded. Fix: include /etc/ssh/sshd_config.d/*.conf in /etc/ssh/sshd_config before any Match block (requires
+          OpenSSH 8.2 or newer), then rerun this playbook.
       no_log: false
 
 - name: Reload sshd
   ansible.builtin.include_tasks:
     file: reload_sshd.yml
 
-- name: Create the delivery account without shell and password
+- name: Create the delivery account with no shell or password
   ansible.builtin.user:
     name: "{{ backup_store_drop_user }}"
     comment: kmsops drop box

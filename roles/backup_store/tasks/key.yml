@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # FIPS mode refuses Ed25519.
-- name: Generate the SSH key of the store
+- name: Generate the store's SSH key
   ansible.builtin.command:
     argv: [ssh-keygen, -q, -t, "{{ __backup_store_type }}", -N, '', -C, "kmsops pull from {{ inventory_hostname }}", -f, "{{ backup_store_key_file }}"]
     creates: "{{ backup_store_key_file }}"
@@ -13,6 +13,6 @@
   failed_when: __backup_store_type == 'ecdsa' and __backup_store_new_key.rc != 0
   register: __backup_store_new_key
 
-- name: Read the new public key of the store
+- name: Read the store's new public key
   ansible.builtin.include_tasks:
     file: look.yml

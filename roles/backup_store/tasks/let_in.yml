@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Allow this store to read the directory of the other one
+- name: Allow this store to read the other store's directory
   kmsops.fortanix_dsm.store_access:
     state: present
     user: "{{ __backup_store_source.user }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Check the directories, the Python packages, the SSH key and the systemd units of the store
+- name: Check the store's directories, Python packages, SSH key and systemd units
   ansible.builtin.command:
     argv: >-
       {{ [backup_store_system_python, '-', __backup_store_python, __backup_store_probe, backup_store_key_file,

@@ -26,7 +26,7 @@
   any_errors_fatal: false
   register: __backup_store_host_keys
 
-- name: Check what this store may read on the other one
+- name: Check this store's read access to the other store
   kmsops.fortanix_dsm.store_access:
     state: present
     user: "{{ __backup_store_source.user }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Stop the timers that are no longer wanted
+- name: Stop the timers that are no longer configured
   ansible.builtin.systemd_service:
     name: "{{ __backup_store_leftover | basename }}"
     enabled: false
@@ -18,6 +18,6 @@
   loop_control:
     loop_var: __backup_store_leftover
 
-- name: Reload systemd after the removal of timers
+- name: Reload systemd after removing timers
   ansible.builtin.systemd_service:
     daemon_reload: true

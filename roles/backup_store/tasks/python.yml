@@ -1,12 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A virtual environment cannot be moved. So each has a directory of its own, and backup_store_venv is a link to the last one that worked.
+# A virtual environment cannot be moved, so each is built in its own directory. backup_store_venv links to the latest working
+# environment.
 - name: Name the new Python environment
   ansible.builtin.set_fact:
     __backup_store_new_venv: "{{ backup_store_venv | normpath }}.built-{{ now(utc=true, fmt='%Y%m%dT%H%M%S.%f') }}"
 
-- name: Build a Python environment beside the present one
+- name: Build a new Python environment alongside the current one
   block:
     - name: Copy the Python wheels to the store
       ansible.builtin.copy:
@@ -40,7 +41,7 @@
       loop_control:
         loop_var: __backup_store_requirements
 
-    - name: Try the new environment, and switch to it
+    - name: Test the new environment and switch to it
       ansible.builtin.command:
         argv: ["{{ backup_store_system_python }}", '-', "{{ backup_store_venv | normpath }}", "{{ __backup_store_new_venv }}", "{{ __backup_store_probe }}"]
         stdin: "{{ lookup('ansible.builtin.file', role_path ~ '/files/switch_venv.py') }}"
@@ -51,13 +52,13 @@
         path: "{{ __backup_store_new_venv }}"
         state: absent
 
-    - name: Fail without a Python environment
+    - name: Fail because the Python environment could not be built
       kmsops.fortanix_dsm.refuse:
         reasons:
           - code: NO_PARAMIKO
             message: "the store could not build its Python environment: {{ ansible_failed_result | kmsops.fortanix_dsm._quote_program_failure }}"
             remedy: >-
-              install the module venv of {{ backup_store_system_python }} there, and let it reach a package index.
-              Or set dsm_store_wheelhouse to a directory on the controller with wheels for the present Python of the store:
+              install the venv module for {{ backup_store_system_python }} on the store, and give the store access to a package index.
+              Alternatively, set dsm_store_wheelhouse to a directory on the controller that contains wheels for the store's Python version:
               pip download --require-hashes --only-binary :all: -d wheels -r {{ __backup_store_list_paths | map('quote') | join(' -r ') }}
       no_log: false

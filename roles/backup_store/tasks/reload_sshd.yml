@@ -8,7 +8,7 @@
         name: "{{ backup_store_ssh_service }}"
         state: reloaded
   rescue:
-    - name: Reload sshd where its unit has this name, as on RHEL and SUSE
+    - name: Reload sshd using the RHEL and SUSE unit name
       ansible.builtin.systemd_service:
         name: sshd
         state: reloaded

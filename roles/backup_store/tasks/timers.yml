@@ -88,7 +88,7 @@
   register: __backup_store_old
 
 # The previous copy is kept, because a running job may still use it.
-- name: Delete earlier copies of this collection except the last one
+- name: Delete older copies of this collection, keeping the previous copy
   ansible.builtin.file:
     path: "{{ __backup_store_old_collection }}"
     state: absent

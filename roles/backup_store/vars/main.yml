@@ -1,31 +1,31 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# What the plan says for each step
+# The description of each step in the plan
 __backup_store_words:
-  directories: create the directories of the store
+  directories: create the store's directories
   python: install its Python environment
   key: create its SSH key
   introduce: give it read access to the delivery hosts
-  let_in: let it read the directory of the other store
+  let_in: give it read access to the other store's directory
   drop_box: create the delivery account
   no_drop_box: remove the delivery account
   timers: install the timers
-  no_timers: remove the timers that are no longer wanted
-  confine: confine the keys of other stores to the directory of this one
+  no_timers: remove the timers that are no longer configured
+  confine: restrict the other stores' SSH keys to this store's directory
 __backup_store_directories: "{{ [backup_store_path, backup_store_etc] }}"
 __backup_store_python: "{{ backup_store_venv }}/bin/python3"
 __backup_store_pip_args: >-
   --require-hashes --only-binary=:all: {{ (backup_store_wheelhouse | length > 0)
   | ternary('--no-index --find-links=' ~ backup_store_venv ~ '.wheels', '') }}
-# The sources of a recovery count, too: a disaster is no time to install anything.
+# Include the restored cluster's sources, so that nothing has to be installed during a disaster.
 __backup_store_later_sources: >-
   {{ [] if 'backup_store_second' | kmsops.fortanix_dsm._option
      else ['dsm_recovery_sources' | kmsops.fortanix_dsm._setting, 'dsm_former_sources' | kmsops.fortanix_dsm._setting] }}
 __backup_store_reads_buckets: >-
   {{ [backup_store_sources, __backup_store_later_sources] | flatten | select('mapping')
      | selectattr('bucket', 'defined') | selectattr('bucket') | list | length > 0 }}
-# A run that leaves the timers alone must not take their Ansible away.
+# A run that leaves the timers unchanged must not uninstall the Ansible that they use.
 __backup_store_has_timers: >-
   {{ backup_store_timers | length > 0
      or ('backup_store_leave_timers' | kmsops.fortanix_dsm._option and __backup_store_here.units | default([]) | length > 0) }}
@@ -33,7 +33,7 @@ __backup_store_list_paths: "{{ [role_path ~ '/files'] | product(__backup_store_l
 __backup_store_lists: >-
   {{ [backup_store_requirements] + ([backup_store_timer_requirements] if __backup_store_has_timers | bool else [])
      + (['buckets.txt'] if __backup_store_reads_buckets | bool else []) }}
-# The oldest releases that the modules accept. The SDKs are not imported, which would take a second in each run.
+# The minimum versions that the modules support. The SDKs are not imported, because that would add a second to every run.
 __backup_store_oldest: >-
   {{ {'paramiko': [3, 5]} | combine({'boto3': [1, 42], 'azure-storage-blob': [12, 30]} if __backup_store_reads_buckets | bool else {}) }}
 __backup_store_probe: >-
@@ -48,7 +48,8 @@ __backup_store_line: "{{ __backup_store_restriction }} {{ __backup_store_public_
 __backup_store_remote: "{{ backup_store_sources | selectattr('name', 'defined') | list }}"
 __backup_store_answering: >-
   {{ __backup_store_host_keys.results | selectattr('stdout', 'defined') | map(attribute='__backup_store_source') | list }}
-# Where the role adds the key of this store: on another store as root, confined, and on delivery hosts as DSM's account.
+# The hosts on which the role authorises this store's key: another store (as root, restricted) or delivery hosts (as DSM's
+# account).
 __backup_store_authorizing: "{{ __backup_store_answering if 'backup_store_authorize' | kmsops.fortanix_dsm._option else [] }}"
 __backup_store_others: "{{ __backup_store_authorizing if 'backup_store_second' | kmsops.fortanix_dsm._option else [] }}"
 __backup_store_delivering: "{{ [] if 'backup_store_second' | kmsops.fortanix_dsm._option else __backup_store_authorizing }}"
@@ -61,7 +62,7 @@ __backup_store_wish:
   buckets: "{{ __backup_store_reads_buckets | bool }}"
   authorize: "{{ 'backup_store_authorize' | kmsops.fortanix_dsm._option }}"
   name: "{{ inventory_hostname }}"
-  # The playbooks know those of all stores. They only matter if root lets a key in for SFTP.
+  # The playbooks know the sources of all stores. The sources only matter if root's authorized_keys allows SFTP for a key.
   deliveries: "{{ __dsm_known_sources | default(backup_store_sources) if __backup_store_here.keys_of_root.content | default('') else [] }}"
   accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
   second: "{{ 'backup_store_second' | kmsops.fortanix_dsm._option }}"
@@ -112,7 +113,7 @@ __backup_store_drop_keys: "{{ [backup_store_drop_keys] | select | flatten(levels
 __backup_store_drop_keys_text: "{{ __backup_store_drop_keys | join('\n') }}\n"
 
 # -- timers -----------------------------------------------------------------------------------------------------------
-# Those that may run: look_at_timers.yml takes out a pruning timer with unsafe settings.
+# The timers that may run. look_at_timers.yml removes a pruning timer whose settings are unsafe.
 __backup_store_checked: "{{ __backup_store_pruning | default({}) if backup_store_timers else {} }}"
 __backup_store_timers: "{{ __backup_store_checked.timers | default(backup_store_timers) }}"
 __backup_store_timer_inventory: "{{ backup_store_etc }}/timers.yml"
@@ -126,7 +127,8 @@ __backup_store_timer_variables: >-
      | combine({'dsm_backup_schedule': __backup_store_schedule} if __backup_store_schedule else {},
                __backup_store_timer_given, backup_store_timer_variables) }}
 __backup_store_schedule: "{{ ('dsm_backup' | kmsops.fortanix_dsm._setting).cron_schedule | default('', true) }}"
-# A job waits two hours for the others. Behind a limited transfer, which may take any time, it does not give up.
+# A job waits up to two hours for other jobs. With a bandwidth limit, a transfer can take any length of time, so the job waits
+# indefinitely.
 __backup_store_lock_options: >-
   {{ '' if __backup_store_timer_variables.dsm_bandwidth_limit | default('', true) | kmsops.fortanix_dsm._parse_bandwidth_limit
      else '--timeout 7200 --conflict-exit-code 75 ' }}

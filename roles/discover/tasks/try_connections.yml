@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Tries the settings that save SSH round trips, on the hosts in __discover_responding.
-- name: Try faster connections
+# Tests the settings that reduce SSH round trips on the hosts in __discover_responding.
+- name: Test faster connection settings
   run_once: true
   check_mode: false
   ignore_unreachable: true
@@ -10,9 +10,9 @@
   # Required with run_once. Otherwise an unreachable host ends the play.
   ignore_errors: true  # noqa: ignore-errors
   block:
-    # An upgrade of the host removes /usr/bin/python3.8, so the name without a version is preferred.
-    # The program of a virtual environment is its base Python, so that is told by the name with which it was called.
-    - name: Find the Python that runs modules
+    # Prefer the unversioned name, because upgrading the host removes /usr/bin/python3.8.
+    # A virtual environment's executable resolves to its base Python, so the environment is detected from the command line.
+    - name: Find the Python interpreter that runs modules
       ansible.builtin.command:
         argv:
           - sh
@@ -32,7 +32,7 @@
       failed_when: false
       register: __discover_pythons
 
-    - name: Try pipelining, which requiretty of sudo forbids
+    - name: Test pipelining, which sudo's requiretty option prevents
       ansible.builtin.command:
         argv: [id, -u]
         stdin: ''

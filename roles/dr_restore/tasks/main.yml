@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
-# site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
-# The copy is no step of the planner: it comes with the restore.
+# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) skips completed steps and adds any others that the
+# site requires. The carry_out role runs each step from its file in roles/carry_out/tasks/.
+# Copying the backup is part of the restore, not a separate planner step.
 #
 #   step        does                                  module          file
 #   (copy)      copy the backup to the node           backup_ship     copy_backup.yml
@@ -37,9 +37,9 @@
                and not 'dsm_rehearsal_allowed' | kmsops.fortanix_dsm._setting }}
           code: REHEARSAL_NOT_ALLOWED
           message: "dsm_rehearsal_allowed forbids a rehearsal on {{ inventory_hostname }}"
-          remedy: set it to true for this host, if rehearsals are approved there
+          remedy: if rehearsals are approved on this host, set the variable to true for it
 
-- name: Return the plan and the proof
+- name: Return the plan and the key check result
   ansible.builtin.set_fact:
     dr_restore_plan: "{{ carry_out_plan.done + carry_out_plan.steps | map(attribute='do') | list }}"
     dr_restore_candidates: "{{ [(carry_out_plan.restores.backup | default(carry_out_copy | default({}), true)).id | default('')] | select | list }}"

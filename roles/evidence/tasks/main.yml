@@ -4,7 +4,7 @@
 - name: Sign the event log and reports
   when: evidence_key | length > 0
   block:
-    - name: Read what there is to sign
+    - name: Prepare the statement to sign
       kmsops.fortanix_dsm.evidence:
         store: "{{ evidence_store_path }}"
         cluster_id: "{{ (evidence_cluster_id | length > 0) | ternary(evidence_cluster_id, omit) }}"
@@ -17,7 +17,7 @@
         __evidence_log: "{{ (hostvars.localhost | default({})).__dsm_event_log | default({}) | kmsops.fortanix_dsm._from_host }}"
       register: __evidence_found
 
-    - name: Sign it on the controller
+    - name: Sign the statement on the controller
       kmsops.fortanix_dsm.evidence:
         state: signed
         key: "{{ evidence_key }}"
@@ -39,7 +39,7 @@
       when: __evidence_signed.signature is defined
 
   rescue:
-    - name: Fail if the run has to be signed
+    - name: Fail if a signature is required
       ansible.builtin.fail:
         msg: "{{ ansible_failed_result.msg | default('') }} {{ ansible_failed_result.remedy | default('') }}"
       no_log: false

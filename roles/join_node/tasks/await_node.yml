@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Only a member sees the node appear, and only the node sees its command fail. So they are asked in turn.
+# Only a member can see the node appear, and only the node can see its join command fail, so the two are polled in turn.
 - name: Wait until the node appears in Kubernetes (at most {{ join_node_object_timeout | kmsops.fortanix_dsm._format_duration_setting }})
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: node_object
@@ -21,6 +21,6 @@
       ca_path: "{{ join_node_node_api_ca }}"
       api_host: "{{ join_node_service_name }}"
 
-- name: Look after the join
+- name: Check the progress of the join
   ansible.builtin.include_tasks: watch.yml
   when: __join_node_appeared.error_code is defined

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Changes nothing. Used by roles that take an irreversible step before the join, such as removing a broken node.
-- name: Read the DSM release of the node
+- name: Read the node's DSM version
   ansible.builtin.import_tasks: release.yml
 
 # Must have the same arguments as the task in main.yml. There is no token yet.

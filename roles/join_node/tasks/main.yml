@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Read the DSM release of the node
+- name: Read the node's DSM version
   ansible.builtin.import_tasks: release.yml
 
-- name: Forget an earlier join in this play
+- name: Clear the state of any earlier join in this play
   ansible.builtin.set_fact:
-    # Read here, so that an unclear duration is refused before the join begins.
+    # Read here, so that an ambiguous duration is refused before the join begins.
     __join_node_timeout: "{{ 'join_node_timeout' | kmsops.fortanix_dsm._seconds }}"
     __join_node_object_timeout: "{{ 'join_node_object_timeout' | kmsops.fortanix_dsm._seconds }}"
     __join_node_approval_interval: "{{ 'join_node_approval_interval' | kmsops.fortanix_dsm._seconds }}"
@@ -28,10 +28,10 @@
     - name: Start the join
       ansible.builtin.import_tasks: start.yml
 
-    - name: Wait for the node, and watch its join meanwhile
+    - name: Wait for the node while monitoring the join
       ansible.builtin.import_tasks: await_node.yml
 
-    - name: Set the data centre label of the node
+    - name: Set the node's data centre label
       kmsops.fortanix_dsm.datacenter_label:
         labels: "{{ join_node_labels | combine({join_node_name: join_node_datacenter}) }}"
         accept: "{{ join_node_accept }}"
@@ -102,6 +102,6 @@
       joined_at: "{{ __join_node_joined.joined_at }}"
       version: "{{ __join_node_joined.version }}"
       host: "{{ __join_node_joined.host }}"
-      # Unlike those of the host, these identify the node. A bridge such as docker0 has one address on all hosts.
+      # Unlike the host's addresses, these identify the node. A bridge such as docker0 has the same address on every host.
       addresses: "{{ (__join_node_joined.node | default({}, true)).addresses | default([]) }}"
       host_id: "{{ (__join_node_joined.node | default({}, true)).host_id | default('', true) }}"

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A node without a cluster has no API that reports its release.
-- name: Read the DSM release of the node
+# A node without a cluster has no API to report its DSM version.
+- name: Read the node's DSM version
   kmsops.fortanix_dsm.lenient_command:
     argv: "{{ __join_node_version_argv }}"
     stdin: ''

@@ -7,6 +7,6 @@ __join_node_pending:
   - awaiting_approval
 __join_node_version_argv: "{{ [join_node_version_argv] | select | flatten(levels=1) }}"
 __join_node_down: "{{ [join_node_down] | select | flatten(levels=1) }}"
-# Variables of the play count for its own host only.
-# Seconds until the join is looked after again. They grow, because each turn is another level of included files.
+# Play variables apply only to the play's own host.
+# Seconds until the next check of the join. The interval grows, because every check adds a level of included files.
 __join_node_turn: "{{ [5, __join_node_waited | int // 4] | max }}"

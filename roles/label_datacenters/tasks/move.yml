@@ -28,12 +28,12 @@
       # Any argument may be a secret.
       no_log: true
   rescue:
-    - name: Fail because a command did
+    - name: Fail because a relabel command failed
       ansible.builtin.fail:
         msg: >-
-          COMMAND_FAILED: a step of dsm_relabel_steps has failed for {{ __label_datacenters_move.node }}.
+          COMMAND_FAILED: a step in dsm_relabel_steps failed for {{ __label_datacenters_move.node }}.
           {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands(__label_datacenters_move.steps) }}
-          What to do: repair that, then run this again.
+          Fix: correct the cause, then rerun.
       no_log: false
 
 - name: Wait until all nodes are healthy after the move

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Has no steps: for the goal status, role carry_out only observes and plans.
-- name: Ask all hosts, and plan what each playbook would do with the node
+# This role has no steps. For the status goal, the carry_out role only observes and plans.
+- name: Query all hosts and determine what each playbook would do with the node
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
     rolespec_validate: false
@@ -19,7 +19,7 @@
     - "'node_state_must_respond' | kmsops.fortanix_dsm._option"
     - carry_out_plan.state.kind == 'unknown'
 
-- name: Repeat what the node has reported
+- name: Retrieve the node's reported state
   kmsops.fortanix_dsm.cluster_info:
   ignore_unreachable: true
   any_errors_fatal: false
@@ -34,7 +34,7 @@
     __dsm_reuse_seconds: 60
   register: node_state_own
 
-- name: Save the state of the node, and what the store has
+- name: Return the node's state and the store's contents
   ansible.builtin.set_fact:
     node_state_found: "{{ carry_out_plan.state }}"
     node_state_ledger: "{{ carry_out_ledger | default({}) }}"

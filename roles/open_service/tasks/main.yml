@@ -1,17 +1,17 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
-# site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
-# If playbook fail_over finds nothing restored, the steps of role dr_restore come first.
+# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) skips completed steps and adds any others that the
+# site requires. The carry_out role runs each step from its file in roles/carry_out/tasks/.
+# If fail_over finds no restored cluster, the dr_restore role's steps run first.
 #
 #   step            does                                module         file
 #   accept          record the cluster as production    ledger         steps/accept.yml
-#   lift_isolation  lift the isolation                  node_firewall  steps/lift_isolation.yml
+#   lift_isolation  remove network isolation            node_firewall  steps/lift_isolation.yml
 #   redirect        run dsm_open_service_steps          -              steps/redirect.yml
 #   enable_backups  enable backups, and take the first  backup_config  steps/enable_backups.yml, then role backup_config
 
-- name: Read what this command has chosen for the restore
+- name: Read the restore options for this run
   ansible.builtin.set_fact:
     __open_service_choices: >-
       {{ inventory_hostname | kmsops.fortanix_dsm._read_restore_choices
@@ -26,7 +26,7 @@
     __carry_out_earlier_options: "{{ __open_service_choices }}"
     carry_out_goal:
       goal: open
-      # Playbook fail_over may restore and open in one run.
+      # The fail_over playbook may restore the backup and redirect clients in a single run.
       keep: "{{ not __open_service_may_restore | default(false) }}"
       backup: "{{ __open_service_choices.dsm_backup_id | default('dsm_backup_id' | kmsops.fortanix_dsm._setting, true) | string }}"
       again: "{{ 'dsm_start_over' | kmsops.fortanix_dsm._setting }}"
@@ -36,7 +36,7 @@
     carry_out_run_id: "{{ open_service_run_id }}"
     carry_out_preflight: {confirm: true}
 
-- name: Return the plan and the proof
+- name: Return the plan and the key check result
   ansible.builtin.set_fact:
     open_service_plan: "{{ carry_out_plan.done + carry_out_plan.steps | map(attribute='do') | list }}"
     open_service_proof: "{{ carry_out_proof | default({}) }}"

@@ -7,7 +7,7 @@
   changed_when: false
   failed_when: false
   check_mode: false
-  # The reasons say better what to do about a silent host.
+  # If there are refusals, they give better advice about an unreachable host than the connection error does.
   ignore_unreachable: "{{ preflight_reasons | length > 0 }}"
   any_errors_fatal: false
   register: __preflight_python

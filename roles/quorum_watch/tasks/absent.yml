@@ -13,7 +13,7 @@
     state: stopped
   when: __quorum_watch_timer.stat.exists
 
-- name: Delete the files of the quorum watcher
+- name: Delete the quorum watcher's files
   ansible.builtin.file:
     path: "{{ __quorum_watch_path }}"
     state: absent

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Create the directories of the quorum watcher
+- name: Create the quorum watcher's directories
   ansible.builtin.file:
     path: "{{ quorum_watch_directory }}/kmsops_watch/{{ __quorum_watch_part }}"
     state: directory
@@ -12,7 +12,7 @@
   loop_control:
     loop_var: __quorum_watch_part
 
-- name: Copy the program of the quorum watcher
+- name: Copy the quorum watcher program
   ansible.builtin.copy:
     src: "{{ __quorum_watch_source }}/{{ __quorum_watch_file }}"
     dest: "{{ quorum_watch_directory }}/kmsops_watch/{{ __quorum_watch_file }}"
@@ -23,7 +23,7 @@
   loop_control:
     loop_var: __quorum_watch_file
 
-- name: Copy the CA file of the DSM API
+- name: Copy the CA file for the DSM API
   ansible.builtin.copy:
     src: "{{ quorum_watch_ca }}"
     dest: "{{ quorum_watch_directory }}/ca.pem"
@@ -33,7 +33,7 @@
   when: quorum_watch_ca | length > 0
 
 # The notification command may contain a token.
-- name: Write the configuration of the quorum watcher
+- name: Write the quorum watcher's configuration
   ansible.builtin.copy:
     content: "{{ __quorum_watch_config | to_nice_json }}\n"
     dest: "{{ quorum_watch_directory }}/config.json"
@@ -55,7 +55,7 @@
   register: __quorum_watch_units
 
 # The timer starts last, so that it does not send the test report as well.
-- name: Run the quorum watcher once, and then with its timer
+- name: Run the quorum watcher once, then start its timer
   block:
     - name: Run the quorum watcher once
       ansible.builtin.include_tasks:

@@ -4,15 +4,15 @@
 # Without this check, the timer could fail every minute without being noticed.
 - name: Check that the quorum watcher works
   block:
-    - name: Run the service of the quorum watcher
+    - name: Run the quorum watcher service
       ansible.builtin.systemd_service:
         name: kmsops-quorum-watch.service
         state: restarted
         daemon_reload: true
       changed_when: false
   rescue:
-    # Its last line says why it failed.
-    - name: Read the log of the quorum watcher
+    # The last log line gives the cause of the failure.
+    - name: Read the quorum watcher's log
       kmsops.fortanix_dsm.lenient_command:
         argv: [journalctl, --unit=kmsops-quorum-watch.service, --identifier=python3, --lines=1, --output=cat, --no-pager]
       changed_when: false
@@ -24,6 +24,5 @@
         msg: >-
           WATCHER_FAILED: the quorum watcher is installed, but its first run failed
           ({{ __quorum_watch_log.stdout | default('', true) | trim | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }}).
-          What to do: correct that, then run this playbook again. The whole log:
-          journalctl -u kmsops-quorum-watch on {{ inventory_hostname }}.
+          Fix: correct the cause, then rerun this playbook. To see the full log, run journalctl -u kmsops-quorum-watch on {{ inventory_hostname }}.
       no_log: false

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The one that Ansible uses, because /usr/bin/python3 stays too old on RHEL 8.
+# Use the same interpreter as Ansible, because /usr/bin/python3 is too old on RHEL 8.
 __quorum_watch_python: >-
   {{ (ansible_facts | default({})).discovered_interpreter_python | default(__quorum_watch_given if __quorum_watch_given.startswith('/')
      else '/usr/bin/python3', true) }}

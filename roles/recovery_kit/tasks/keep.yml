@@ -15,7 +15,7 @@
     mode: '0600'
   delegate_to: "{{ __recovery_kit_host }}"
 
-- name: Read the recovery kit again
+- name: Verify the checksum of the copied recovery kit
   ansible.builtin.stat:
     path: "{{ __recovery_kit_place }}/{{ __recovery_kit_built.name }}"
     checksum_algorithm: sha256
@@ -40,7 +40,7 @@
   delegate_to: "{{ __recovery_kit_host }}"
   register: __recovery_kit_there
 
-- name: Delete all but the last recovery kits
+- name: Delete all but the newest recovery kits
   ansible.builtin.file:
     path: "{{ __recovery_kit_old }}"
     state: absent

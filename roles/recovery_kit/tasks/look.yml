@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Saved here, because hostvars does not contain command line options such as --user.
-- name: Save the connection variables of the host
+- name: Save the host's connection variables
   ansible.builtin.set_fact:
     __recovery_kit_connection:
       ansible_user: "{{ ansible_user | default('', true) }}"

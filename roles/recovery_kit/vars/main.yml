@@ -24,7 +24,7 @@ __recovery_kit_wish:
     {{ __recovery_kit_looked.results | default([]) | selectattr('rc', 'defined') | selectattr('rc', 'in', [1, 126, 127])
        | map(attribute='__recovery_kit_program') | list }}
   sources: "{{ ansible_inventory_sources | default([], true) }}"
-  # What discover has written. A job in AWX is told where that is.
+  # The file that discover writes. An AWX job receives its location in a variable.
   known_hosts: >-
     {{ [__dsm_known_hosts | realpath] if __dsm_known_hosts is defined
        else ansible_inventory_sources | default([], true) | product(['group_vars/known_hosts']) | map('path_join') | list }}
@@ -35,7 +35,7 @@ __recovery_kit_wish:
     - "{{ role_path }}/../backup_store/files/timers.txt"
     - "{{ role_path }}/../backup_store/files/requirements.txt"
   bucket_requirements: "{{ role_path }}/../backup_store/files/buckets.txt"
-  # Of these, a kit only has what its ready task files import.
+  # A kit includes only the packages from these lists that its built-in task files import.
   package_requirements:
     - "{{ role_path }}/files/dnspython.txt"
     - "{{ role_path }}/../backup_store/files/buckets.txt"
@@ -45,7 +45,7 @@ __recovery_kit_wish:
   machines: "{{ [recovery_kit_machines] | select | flatten(levels=1) }}"
   wheelhouse: "{{ recovery_kit_wheelhouse }}"
 # The checksum is deleted before its archive, so that an interrupted run leaves no checksum without an archive.
-# The new kit stays, even if older ones have later times.
+# The new kit is always kept, even if older kits have later timestamps.
 __recovery_kit_obsolete: >-
   {{ (__recovery_kit_there.files | sort(attribute='mtime', reverse=true) | map(attribute='path') | list)['recovery_kit_keep' | kmsops.fortanix_dsm._option:]
      | reject('search', __recovery_kit_built.name | regex_escape) | product(['.sha256', '']) | map('join') | list }}

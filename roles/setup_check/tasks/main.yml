@@ -37,7 +37,7 @@
       when: __setup_check_is_node | bool
       register: __setup_check_config
 
-    - name: Look for the CA file of the DSM API
+    - name: Look for the CA file for the DSM API
       ansible.builtin.stat:
         path: "{{ __setup_check_known.dsm_node_api_ca }}"
         get_checksum: false
@@ -58,12 +58,12 @@
         ca_path: "{{ __setup_check_known.dsm_node_api_ca | default(omit, true) }}"
         appliance: "{{ __setup_check_known.dsm_appliance | default(omit, true) }}"
       failed_when: false
-      # Of the store, only the addresses are needed.
+      # On the store, only the addresses are needed.
       when: __setup_check_is_node | bool or 'dsm_store' in __setup_check_known.kinds
       register: __setup_check_cluster
 
-    # A node without a cluster has no API that reports its release.
-    - name: Read the DSM release of the node
+    # A node without a cluster has no API to report its DSM version.
+    - name: Read the node's DSM version
       kmsops.fortanix_dsm.lenient_command:
         argv: "{{ [__setup_check_known.dsm_version_argv] | flatten(levels=1) }}"
         stdin: ''
@@ -77,7 +77,7 @@
         - __setup_check_known.dsm_version_argv | default([], true) | length > 0
       register: __setup_check_version
 
-    - name: Check the free disk space of the store
+    - name: Check the store's free disk space
       kmsops.fortanix_dsm.lenient_command:
         argv:
           - sh
@@ -104,12 +104,12 @@
       failed_when: false
       register: __setup_check_directories
 
-    - name: Read which scp the node has
+    - name: Check the node's scp version
       ansible.builtin.import_tasks: read_ssh_release.yml
       when: __setup_check_is_node | bool
 
-    # Not the default of this variable: a failed login could lock the account of production.
-    - name: Deliver a file as a restored cluster would, and remove it
+    # Do not use this variable's default, because a failed login could lock production's account.
+    - name: Deliver a test file as a restored cluster would, then remove it
       kmsops.fortanix_dsm.delivery_trial:
         store: "{{ __setup_check_store_path }}"
         cluster_id: "{{ __setup_check_known.dsm_cluster_id | default(omit, true) }}"
@@ -128,7 +128,7 @@
         - not ansible_check_mode
       register: __setup_check_delivery
 
-    - name: Read the rule of sshd for that account
+    - name: Read the sshd rule for the recovery account
       kmsops.fortanix_dsm.recovery_account:
         state: restricted
         scp: "{{ __setup_check_account_options.scp }}"
@@ -180,7 +180,7 @@
       when: "'dsm_store' in __setup_check_known.kinds"
       register: __setup_check_backups
 
-    - name: Read the event log of the store
+    - name: Read the store's event log
       kmsops.fortanix_dsm.ledger:
         store: "{{ __setup_check_store_path }}"
         cluster_id: "{{ __setup_check_known.dsm_cluster_id | default(omit, true) }}"
@@ -223,7 +223,7 @@
     loop_var: __setup_check_program
   register: __setup_check_controller_programs
 
-- name: Resolve the service name where requests are sent, because a controller behind a jump host may not know it
+- name: Resolve the service name on dsm_api_host, because a controller behind a jump host may be unable to resolve it
   kmsops.fortanix_dsm.health_info:
     service_name: "{{ __setup_check_known.dsm_service_name }}"
     service_port: "{{ __setup_check_known.dsm_appliance | default({}, true) | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"

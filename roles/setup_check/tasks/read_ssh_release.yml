@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Read the release of OpenSSH, which decides the protocol of scp
+- name: Read the OpenSSH version, which determines the scp protocol
   kmsops.fortanix_dsm.lenient_command:
     argv: [sh, -c, ssh -V 2>&1]
     stdin: ''

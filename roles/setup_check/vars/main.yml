@@ -9,7 +9,7 @@ __setup_check_buckets: >-
   {{ ((groups[setup_check_groups.dsm_backup_sources | default('dsm_backup_sources', true)] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars)
        + __setup_check_known.dsm_recovery_sources | default([], true) | select('mapping') | list)
       | selectattr('bucket', 'defined') | selectattr('path', 'defined') | kmsops.fortanix_dsm.dsm_ship_sources([])).options }}
-# A recovery has the variables of its DR node.
+# A restored cluster uses its DR node's variables.
 __setup_check_dr_node: >-
   {{ hostvars[groups[setup_check_groups.dsm_dr_nodes | default('dsm_dr_nodes', true)] | default([]) | first | default(inventory_hostname)]
      | kmsops.fortanix_dsm.dsm_known(setup_check_groups) }}

@@ -20,11 +20,11 @@ __source_clean_checks:
       {{ (__source_clean_older_than | int == 0) | ternary('deleting backups from the delivery hosts is not enabled',
       'backups younger than an hour cannot be deleted (the configured minimum age is ' ~ __source_clean_older_than ~ ' seconds)') }}
     remedy: >-
-      set dsm_source_clean_older_than to 1h or more, for example 7d, if only the store should keep backups
+      if only the store should keep backups, set dsm_source_clean_older_than to at least 1h, for example 7d
   - refuse: "{{ 'source_clean_keep' | kmsops.fortanix_dsm._option < 1 }}"
     code: KEEP_NOTHING
     message: "dsm_source_clean_keep is {{ source_clean_keep }}, so all backups could be deleted"
-    remedy: set dsm_source_clean_keep to 1 or more, better 2
+    remedy: set dsm_source_clean_keep to at least 1 (2 is recommended)
   - refuse: "{{ source_clean_sources | length == 0 }}"
     code: SOURCE_MISSING
     message: no delivery host is configured
@@ -32,7 +32,7 @@ __source_clean_checks:
   - refuse: "{{ __source_clean_unmanaged | length > 0 }}"
     code: SOURCE_NOT_MANAGED
     message: >-
-      {{ __source_clean_unmanaged | join(', ') }} is not in the inventory, and the SSH key of the store can only read there
+      {{ __source_clean_unmanaged | join(', ') }} is not in the inventory, and the store's SSH key has read-only access to it
     remedy: add the host to the inventory and to dsm_backup_source, or remove it from the sources and delete backups there manually
 # Backups to delete on any delivery host. Their stored copies are fully verified first.
 __source_clean_going: "{{ __source_clean_planning.removed }}"

@@ -24,7 +24,7 @@
     __dsm_one_of: "{{ witnesses_one_is_enough | ternary(witnesses_members, []) }}"
   register: __witnesses_asked
 
-- name: Read the event log of the store
+- name: Read the store's event log
   kmsops.fortanix_dsm.ledger:
     store: "{{ witnesses_store_path }}"
     cluster_id: "{{ (witnesses_cluster_id | length > 0) | ternary(witnesses_cluster_id, omit) }}"
