@@ -21,22 +21,26 @@ from practice.terminal import say
 from practice.workspace import CHECKOUT, Refusal, Workspace
 
 WELCOME = """
-This site is SIMULATED: no DSM runs, and no host is contacted.
+This site is SIMULATED: no DSM is running and no host is contacted.
 Ansible, the playbooks and the modules are the real ones.
-Type the commands of the manual as they are printed, for example:
+Type the manual's commands exactly as printed, for example:
 
   ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
 
-`site` shows the truth, `site start` lists the exercises,
-`site --help` has the rest, and `exit` leaves.
+`site` shows the actual state, `site start` lists the exercises,
+`site --help` lists the other commands, and `exit` leaves the shell.
 """
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="simulator/practice", description=__doc__)
-    parser.add_argument("--directory", type=Path, default=CHECKOUT / "build" / "practice", help="where the site is")
-    parser.add_argument("--exercise", help="begin this exercise, instead of going on with the site as it was left")
-    parser.add_argument("command", nargs=argparse.REMAINDER, help="runs in that directory, in place of the shell")
+    parser.add_argument(
+        "--directory", type=Path, default=CHECKOUT / "build" / "practice", help=("directory that holds the site")
+    )
+    parser.add_argument("--exercise", help="start this exercise instead of resuming the existing site")
+    parser.add_argument(
+        "command", nargs=argparse.REMAINDER, help=("command to run in that directory instead of a shell")
+    )
     return parser.parse_args()
 
 
@@ -54,7 +58,7 @@ def hand_over(workspace: Workspace, command: list[str]) -> NoReturn:
     environment = workspace.environment()
     program = shutil.which(command[0], path=environment["PATH"])
     if program is None:
-        raise Refusal(f"There is no program {command[0]}. Give a command as separate words, or use sh -c '...'.")
+        raise Refusal(f"Program not found: {command[0]}. Pass the command as separate arguments, or use sh -c '...'.")
     # Python ignores this signal, and the command would inherit that.
     signal.signal(signal.SIGPIPE, signal.SIG_DFL)
     os.execve(program, command, environment)

@@ -97,8 +97,8 @@ class Run:
             is_list_of_hosts = "," in source and not os.path.exists(source)
             if not is_list_of_hosts and not Path(source).resolve().is_relative_to(top):
                 raise AnsibleError(
-                    f"The simulated site refuses the inventory {source}, because it is not its own. Nothing has run. "
-                    f"What to do: use -i {top / 'inventory'}, or leave this shell with exit to work on real hosts."
+                    f"The inventory {source} does not belong to the simulated site. Nothing was run. Fix: use -i "
+                    f"{top / 'inventory'}, or type exit to leave this shell and work on real hosts."
                 )
 
     def _confine_tasks(self) -> None:

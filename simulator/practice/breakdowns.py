@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets failures happen on a site for practice, and repairs them."""
+"""Injects and repairs failures on a practice site."""
 
 from __future__ import annotations
 
@@ -47,11 +47,11 @@ def list_failures() -> list[str]:
 
 def let_happen(site: PracticeSite, name: str) -> None:
     if name not in BY_NAME:
-        raise Refusal("\n".join([f"There is no failure '{name}'. Name a part and an event:", *list_failures()]))
+        raise Refusal("\n".join([f"There is no failure '{name}'. Specify a part and an event:", *list_failures()]))
     try:
         BY_NAME[name].happen(site)
     except (FileNotFoundError, ValueError):
-        raise Refusal(f"'{name}' cannot happen now: the site does not have that part.") from None
+        raise Refusal(f"Cannot simulate '{name}' now: the site does not have that part.") from None
     if name not in site.story.failures:
         site.story.failures.append(name)
 
@@ -83,7 +83,7 @@ def repair(site: PracticeSite, wanted: str) -> list[str]:
     if not names:
         broken = ", ".join(site.story.failures) or "nothing"
         raise Refusal(
-            f"There is nothing to repair{f' of {wanted}' if wanted else ''}. What can be repaired: {broken}. "
+            f"There is nothing to repair{f' for {wanted}' if wanted else ''}. Currently broken: {broken}. "
             "`site on HOST` starts a host."
         )
     told = []
@@ -92,7 +92,9 @@ def repair(site: PracticeSite, wanted: str) -> list[str]:
         if mend is not None:
             mend(site)
         site.story.failures.remove(name)
-        told.append(f"Repaired: {name}." if mend else f"Nobody can undo '{name}'. Ask check_setup what to do.")
+        told.append(
+            f"Repaired: {name}." if mend else (f"'{name}' cannot be undone. Run check_setup to find out what to do.")
+        )
     for name in site.story.destroyed:
         failures.switch_off(name, site)
     return told

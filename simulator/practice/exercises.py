@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The exercises: how each begins, what the pager says, what has to be reached, and one way to get there."""
+"""Defines the exercises: each has a starting state, a pager message, goals and a sample solution."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def _play(site: PracticeSite, playbook: str) -> None:
         site.point_clients_to(DR_NODE)
         played = site.paste(write_command(playbook))
     if played.code != 0:
-        raise Refusal(f"{played.output}\nThe site could not be built, because that playbook has failed.")
+        raise Refusal(f"{played.output}\nThe site could not be built because this playbook failed.")
 
 
 # -- situations -------------------------------------------------------------------------------------------------------
@@ -131,16 +131,16 @@ def _begin_first_day(workspace: Workspace) -> PracticeSite:
     site = _fill_in(workspace)
     site.undo_first_day()
     site.story.page = f"""\
-TICKET: DSM has no disaster recovery. Set it up, as far as a passed rehearsal.
+TICKET: DSM has no disaster recovery. Set it up and pass a rehearsal.
 
-Production is {MEMBERS}, and delivers its backups to {LANDING}.
-The other region has the empty node {DR_NODE}, and {STORE_HOST}.
+Production runs on {MEMBERS} and delivers its backups to {LANDING}.
+The other region has the empty node {DR_NODE} and the backup store {STORE_HOST}.
 Its spare nodes are {_SPARES}.
 The DSM administrator has created the canary app. Its API key is {API_KEY}
-The password of DSM's account on {LANDING} is {SCP_PASSWORD}
+The password for DSM's account on {LANDING} is {SCP_PASSWORD}
 For the new account on {STORE_HOST}, use the password {RECOVERY_PASSWORD}
-This shell knows the password of the vault, {VAULT_PASSWORD}
-Fortanix support has sent its commands:
+The vault password, already configured in this shell, is {VAULT_PASSWORD}
+Fortanix support has supplied these commands:
 
 {_write_variables(_SUPPORT_SAYS)}
 Follow docs/first-day.md."""
@@ -170,10 +170,10 @@ def _begin_lost_region(workspace: Workspace) -> PracticeSite:
     site.world.hosts[NEW_NODE].alive = False
     site.story.destroyed = frozenset([*NODES, LANDING, NEW_NODE])
     site.story.page = f"""\
-CRITICAL: DSM does not respond. No response from {MEMBERS} and {LANDING}.
+CRITICAL: DSM is down. No response from {MEMBERS} and {LANDING}.
 
-The provider reports that the region was lost at {write_time(site.world.now())}, and will not be back this week.
-Serve the clients again, safely. Follow docs/disaster-runbook.md."""
+The provider reports that the region was lost at {write_time(site.world.now())} and will not be back this week.
+Restore service to clients safely. Follow docs/disaster-runbook.md."""
     return site
 
 
@@ -197,10 +197,10 @@ def _begin_deleted_keys(workspace: Workspace) -> PracticeSite:
     site.deliver_backups()
     site.wait(10 * 60)
     story.page = f"""\
-CRITICAL: Applications cannot decrypt. DSM answers, but {OLD_KEY} and {SHIPPED_KEY} do not exist.
+CRITICAL: Applications cannot decrypt. DSM is responding, but {OLD_KEY} and {SHIPPED_KEY} do not exist.
 
 The audit log shows that a script deleted them at {write_time(story.last_good_time)}.
-Get them back, and lose as little else as possible. Follow docs/disaster-runbook.md."""
+Recover these keys with as little other data loss as possible. Follow docs/disaster-runbook.md."""
     return site
 
 
@@ -220,7 +220,7 @@ def _begin_lost_quorum(workspace: Workspace) -> PracticeSite:
     site.story.page = f"""\
 CRITICAL: DSM has lost its quorum, and clients cannot write. No response from {" and ".join(list(NODES)[1:])}.
 
-Both data centres report a power cut. They expect to have it repaired within half an hour (`site repair`).
+Both data centres report a power cut. They expect power to be restored within half an hour (`site repair`).
 Decide what to do. Follow docs/disaster-runbook.md."""
     return site
 
@@ -237,9 +237,9 @@ def _begin_false_alarm(workspace: Workspace) -> PracticeSite:
     site.wait(10 * 60)
     site.bring_production_back()
     site.story.page = f"""\
-CRITICAL: Two DSM clusters run. {MEMBERS} respond again, and clients do not find {NEW_KEY}.
+CRITICAL: Two DSM clusters are running. {MEMBERS} are responding again. Clients cannot find {NEW_KEY}.
 
-A colleague has failed over to {DR_NODE} ten minutes ago. Its audit log shows that no client has written there.
+A colleague failed over to {DR_NODE} ten minutes ago. Its audit log shows that no client has written there.
 See docs/failover.md, "It was a false alarm"."""
     return site
 
@@ -262,10 +262,10 @@ def _begin_way_home(workspace: Workspace) -> PracticeSite:
     site.bring_production_back()
     site.story.given_up = frozenset([NEW_KEY])
     site.story.page = f"""\
-TICKET: The region is repaired. Bring DSM home to {MEMBERS}.
+TICKET: The home region has been repaired. Fail back to {MEMBERS}.
 
-Since the failover, {RECOVERY.replace(",", ", ")} serve the clients, who have created {LATEST_KEY} there.
-The old nodes have power again. Only they have {NEW_KEY}: keep a backup of it.
+Since the failover, {RECOVERY.replace(",", ", ")} have been serving clients. A client created {LATEST_KEY} there.
+The old nodes have power again. {NEW_KEY} exists only on these nodes, so keep a backup of it.
 Follow docs/failover.md, "When the old site has power again"."""
     return site
 
@@ -288,10 +288,10 @@ def _begin_with_failure(workspace: Workspace, name: str = "") -> PracticeSite:
     site.let_time_pass(3 * HOUR)
     print("Building the site: the scheduled jobs ...", file=sys.stderr, flush=True)
     runs = [site.play(job) for job in ("ship_backups", "report_readiness")]
-    silence = "No job has failed, but a colleague thinks that something was changed today."
+    silence = "No job has failed, but a colleague suspects that something was changed today."
     alert = next((run.summary for run in runs if run.code != 0), silence)
     page = textwrap.shorten(f"WARNING: {alert}", width=200)
-    site.story.page = f"{page}\n\nFind the cause, and get ready for a disaster again."
+    site.story.page = f"{page}\n\nFind the cause and restore disaster readiness."
     return site
 
 
@@ -307,10 +307,10 @@ def _begin_demo(workspace: Workspace) -> PracticeSite:
     # Nobody is there to redirect clients by hand.
     site.variables.update({name: FILLED_IN[name] for name in BY_HAND})
     site.story.page = f"""\
-This site is SIMULATED: no DSM runs, and no host is contacted. Ansible, the playbooks and the modules are the real ones.
-Production has the nodes {MEMBERS}, and delivers its backups to {LANDING} beside them.
-Another region has the DR node {DR_NODE}, two spare nodes, and {STORE_HOST}.
-The inventory is what the playbook discover writes, filled in as docs/first-day.md says, with the secrets in a vault."""
+This site is SIMULATED: no DSM is running and no host is contacted. Ansible, the playbooks and the modules are real.
+Production runs on {MEMBERS} and delivers its backups to {LANDING} in the same region.
+Another region has the DR node {DR_NODE}, two spare nodes and the backup store {STORE_HOST}.
+The inventory was generated by discover and completed as described in docs/first-day.md. Its secrets are in a vault."""
     return site
 
 
@@ -321,12 +321,12 @@ def _solve_demo(_site: PracticeSite) -> Iterator[str]:
     yield f"site key {SHIPPED_KEY}"
     yield "site wait 1h"
     yield write_command("ship_backups")
-    yield "# 3 of 5: Rehearse the recovery while production runs."
+    yield "# 3 of 5: Rehearse the recovery while production stays online."
     yield from map(write_command, (f"rehearse {CONFIRM}", "report_readiness"))
-    yield "# 4 of 5: Lose production, and serve clients from the newest backup on the DR node."
+    yield "# 4 of 5: Lose production, restore the newest backup on the DR node and redirect clients."
     yield "site break production off"
     yield write_command(SERVE)
-    yield "# 5 of 5: Grow to three nodes while clients are served."
+    yield "# 5 of 5: Expand the cluster to three nodes while it serves clients."
     yield write_command("expand_cluster")
     yield "site"
 
@@ -336,30 +336,32 @@ _AS_BEFORE = (verdict.has_three_nodes, verdict.is_at_home, verdict.has_ready_dr_
 _ALL = (
     Exercise(
         "first-day",
-        "from host names to a passed rehearsal",
+        "set up disaster recovery and pass a rehearsal",
         _begin_first_day,
         (*_AS_BEFORE, verdict.has_recovery_account, verdict.has_rehearsed),
         _solve_first_day,
     ),
-    Exercise("lost-region", "production is gone for good", _begin_lost_region, _RECOVERED, _solve_lost_region),
+    Exercise("lost-region", "production is permanently lost", _begin_lost_region, _RECOVERED, _solve_lost_region),
     Exercise("deleted-keys", "a script has deleted keys", _begin_deleted_keys, _RECOVERED, _solve_deleted_keys),
     Exercise("lost-quorum", "two of three nodes are down", _begin_lost_quorum, _AS_BEFORE, _solve_lost_quorum),
     Exercise("false-alarm", "production is back after a failover", _begin_false_alarm, _AS_BEFORE, _solve_false_alarm),
     Exercise(
         "way-home",
-        "the old region is repaired",
+        "fail back after the home region is repaired",
         _begin_way_home,
         (*_AS_BEFORE, verdict.has_stored_former_keys),
         _solve_way_home,
     ),
     Exercise(
         "random",
-        "one part has failed, and you are not told which",
+        "find out which part has failed",
         _begin_with_failure,
         (*_AS_BEFORE, verdict.has_spare_nodes, verdict.has_stored_all_keys),
         _solve_failure,
     ),
-    Exercise("demo", "what make demo plays", _begin_demo, (*_RECOVERED, verdict.has_stored_all_keys), _solve_demo),
+    Exercise(
+        "demo", "the scenario that make demo runs", _begin_demo, (*_RECOVERED, verdict.has_stored_all_keys), _solve_demo
+    ),
 )
 EXERCISES = {exercise.name: exercise for exercise in _ALL}
 
@@ -371,9 +373,9 @@ def list_exercises() -> list[str]:
 def start(workspace: Workspace, name: str, failure: str = "") -> PracticeSite:
     """Replace the site by the beginning of an exercise. ``failure``: what the random one draws."""
     if name not in EXERCISES:
-        raise Refusal("\n".join([f"There is no exercise {name}. These exist:", *list_exercises()]))
+        raise Refusal("\n".join([f"There is no exercise {name}. Available exercises:", *list_exercises()]))
     if failure and (name != "random" or failure not in DRAWN):
-        raise Refusal(f"Only the exercise random takes a failure, and one of these: {', '.join(DRAWN)}.")
+        raise Refusal(f"Only the random exercise accepts a failure, which must be one of: {', '.join(DRAWN)}.")
     site = _begin_with_failure(workspace, failure) if failure else EXERCISES[name].begin(workspace)
     site.story.exercise = name
     site.story.sources = verdict.find_sources(site, can_wait=True)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The programs of the shell that would leave the site: each is adapted to it, or refuses."""
+"""Replaces the shell's programs that could reach outside the site. Each is either simulated or refused."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def run_molecule(workspace: Workspace, words: list[str]) -> NoReturn:
     others = [place for place in os.get_exec_path() if place != str(workspace.programs)]
     program = shutil.which("molecule", path=os.pathsep.join(others))
     if program is None:
-        raise Refusal(f"molecule is not installed. What to do, in this shell: {INSTALL_MOLECULE}")
+        raise Refusal(f"molecule is not installed. To install it, run in this shell: {INSTALL_MOLECULE}")
     settings = workspace.own / "molecule.yml"
     settings.write_text("{}\n")
     os.execv(program, [program, f"--base-config={settings}", *words])
@@ -44,7 +44,7 @@ def run_crontab(workspace: Workspace, words: list[str]) -> NoReturn:
         crontab.parent.mkdir(exist_ok=True)
         os.execvp("sh", ["sh", "-c", '${VISUAL:-${EDITOR:-vi}} "$0"', str(crontab)])
     if words not in (["-l"], ["-r"]):
-        raise Refusal("The simulated crontab only has the options -l, -e and -r.")
+        raise Refusal("The simulated crontab supports only -l, -e and -r.")
     if not crontab.exists():
         sys.exit("no crontab for the simulated site")
     if words == ["-l"]:
@@ -62,20 +62,25 @@ def main() -> None:
     program, *words = sys.argv
     workspace = Workspace.of_shell()
     if " ".join(sys.argv) in INSTALLED:
-        say("This shell has that already, so nothing was installed.")
+        say("This is already installed in the practice shell, so nothing was installed.")
         return
     try:
         if program == "ansible-galaxy":
             run_galaxy(words)
         if program in ("passwd", "useradd"):
-            raise Refusal("The playbook create_recovery_account creates the account on the store, with its password.")
+            raise Refusal(
+                "Run the create_recovery_account playbook instead. It creates the account on the store and sets "
+                "its password."
+            )
         if program == "crontab":
             run_crontab(workspace, words)
         if program == "molecule":
             run_molecule(workspace, words)
         if program == "ssh":
             run_ssh(workspace, words)
-        raise Refusal(f"{program} is not simulated, so it has not run. Leave this shell with exit to use the real one.")
+        raise Refusal(
+            f"{program} is not simulated, so it was not run. To use the real program, type exit to leave this shell."
+        )
     except Refusal as refusal:
         say(refusal, file=sys.stderr)
         sys.exit(Refusal.EXIT_CODE)

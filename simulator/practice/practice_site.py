@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The site of the first day in the hands of a person: it lasts between commands, and the inventory is theirs."""
+"""The first-day site as a user operates it. It persists between commands, and the user owns its inventory."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ class PracticeSite(GuideSite):
     def load(cls, workspace: Workspace) -> PracticeSite:
         """Return the site as the last command has left it."""
         if not workspace.has_site() or not (workspace.top / "world").exists():
-            raise Refusal("There is no site, or it was not built to the end. What to do: site reset")
+            raise Refusal("The site does not exist or was not built completely. Fix: site reset")
         site: PracticeSite = pickle.loads(workspace.state.read_bytes())
         with opened(site.top) as world:
             site.world = world
@@ -157,9 +157,9 @@ class PracticeSite(GuideSite):
     def create_key(self, name: str) -> None:
         """Let a client of the service name create a key."""
         if name in self.story.keys:
-            raise Refusal(f"A client has created a key {name} before. Choose another name.")
+            raise Refusal(f"A client has already created a key named {name}. Choose another name.")
         if not self.served_by():
-            raise Refusal(f"The client cannot create {name}: no cluster serves it.")
+            raise Refusal(f"The client cannot create {name}: no cluster is serving clients.")
         self.world.clusters[self.served_by()].keys[name] = {"kid": name}
         self.story.keys[name] = self.world.now()
 
@@ -186,15 +186,15 @@ class PracticeSite(GuideSite):
         """Return the host with this name or address."""
         host = self.world.host_at(name)
         if host is None or host.name == "localhost":
-            problem = f"The site has no host {name}" if name else "Name a host"
-            raise Refusal(f"{problem}. `site` lists them.")
+            problem = f"The site has no host {name}" if name else "Specify a host"
+            raise Refusal(f"{problem}. `site` lists the hosts.")
         return host
 
     def point_clients_to(self, name: str) -> None:
         """Let the service name lead to a node, as the network team would, whatever is on it."""
         node = self.find_host(name)
         if not node.has_dsm:
-            raise Refusal(f"{node.name} is no DSM node. `site` shows which hosts are.")
+            raise Refusal(f"{node.name} is not a DSM node. `site` lists the hosts.")
         if self.world.cluster_of(node):
             self.world.lead_to(node)
         else:

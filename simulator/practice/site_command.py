@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Shows and changes the SIMULATED site. Without a command, it shows the truth."""
+"""Shows and changes the SIMULATED site. Without a command, it shows the site's actual state."""
 
 from __future__ import annotations
 
@@ -29,8 +29,8 @@ from .terminal import say
 UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 LONGEST_WAIT = 3650 * UNITS["d"]
 NOTHING_DONE = (
-    "Nothing was done: it is so already, or this site cannot do it by hand. "
-    "Type playbooks yourself, and see `site --help` for what else you can change."
+    "Nothing was done: either no change is needed, or the site cannot simulate this manual step. Run playbooks "
+    "yourself. See `site --help` for other changes you can make."
 )
 #: Gets the words after the name of the command, and returns the exit code if that is not 0.
 Command = Callable[[Workspace, list[str]], "int | None"]
@@ -45,7 +45,7 @@ def _describe_host(site: PracticeSite, host: Host) -> str:
         "runs": True,
         "empty": host.has_dsm and not host.cluster,
         "serves clients": is_serving and host.database,
-        "node of a cluster that serves nobody": has_cluster and not is_serving,
+        "in a cluster that serves no clients": has_cluster and not is_serving,
         "no quorum": has_cluster and not site.world.works(host.cluster),
         "database down": has_cluster and not host.database,
         "isolated": host.isolated,
@@ -75,7 +75,7 @@ def _collect_truth(site: PracticeSite) -> dict[str, Any]:
 
 
 def show(workspace: Workspace, words: list[str]) -> None:
-    """which hosts run, who serves, and which keys exist"""
+    """show the state of the hosts, clients and keys"""
     site = PracticeSite.load(workspace)
     truth = _collect_truth(site)
     if words == ["--json"]:
@@ -95,25 +95,25 @@ def show(workspace: Workspace, words: list[str]) -> None:
 
 
 def start(workspace: Workspace, words: list[str]) -> None:
-    """begin an exercise, or list them"""
+    """start an exercise, or list the exercises"""
     if not words:
-        print("Begin an exercise with `site start NAME`:", *exercises.list_exercises(), sep="\n")
+        print("Start an exercise with `site start NAME`:", *exercises.list_exercises(), sep="\n")
         return
     site = exercises.start(workspace, words[0], " ".join(words[1:]))
     site.store()
     say(f"\n{site.story.page}\n")
     if site.story.exercise != "demo":
-        say("`site off HOST` cuts the power, and `site point HOST` changes DNS.")
-        say("This is SIMULATED. `site check` judges what you have reached, and `site solve` shows one way.")
+        say("`site off HOST` powers off a host. `site point HOST` changes DNS.")
+        say("This is SIMULATED. `site check` checks your progress. `site solve` shows one solution.")
 
 
 def pager(workspace: Workspace, _words: list[str]) -> None:
-    """repeat how the exercise began"""
+    """repeat the exercise's pager message"""
     say(PracticeSite.load(workspace).story.page or "The pager is silent. `site start` lists the exercises.")
 
 
 def check(workspace: Workspace, _words: list[str]) -> int:
-    """judge the site; exits with 1 if something is left"""
+    """check the goals; exit with 1 if any is not met"""
     site = PracticeSite.load(workspace)
     exercise = EXERCISES.get(site.story.exercise)
     judged = verdict.judge(site, exercise.goals if exercise else ())
@@ -121,16 +121,16 @@ def check(workspace: Workspace, _words: list[str]) -> int:
         print(f"  {'yes' if finding.is_met else 'NO':5}{finding.goal}")
     for key in judged.lost_keys:
         if key.source:
-            say(f"{key.name} is lost, but could have been kept: {key.source} had it.")
+            say(f"{key.name} is lost, but could have been recovered from {key.source}.")
         else:
-            say(f"{key.name} is lost through no fault of yours: no usable backup had it.")
+            say(f"{key.name} is lost through no fault of yours: no usable backup contained it.")
     outcome = ("Solved" if judged.is_solved else "Not solved") if exercise else "No exercise has begun"
     print(f"{outcome}, on the SIMULATED site.")
     return 0 if judged.is_solved else 1
 
 
 def solve(workspace: Workspace, _words: list[str]) -> int:
-    """begin the exercise again, and type one solution"""
+    """restart the exercise and run a sample solution"""
     site = PracticeSite.load(workspace)
     if not site.story.exercise:
         raise Refusal("No exercise has begun. `site start` lists them.")
@@ -148,18 +148,18 @@ def solve(workspace: Workspace, _words: list[str]) -> int:
 
 
 def wait(workspace: Workspace, words: list[str]) -> None:
-    """let time pass: DSM makes backups, nothing ships them"""
+    """advance the clock; backups are made but not shipped"""
     duration = re.fullmatch(r"([0-9]{1,9})([smhd])", "".join(words))
     if duration is None or int(duration[1]) * UNITS[duration[2]] > LONGEST_WAIT:
-        raise Refusal("Say how long, up to ten years: for example site wait 90m, 2h or 3d.")
+        raise Refusal("Specify a duration of up to ten years, for example: site wait 90m, 2h or 3d.")
     site = PracticeSite.load(workspace)
     arrived = site.let_time_pass(int(duration[1]) * UNITS[duration[2]])
     site.store()
-    print(f"It is {write_time(site.world.now())}. Backups that DSM has delivered meanwhile: {arrived}.")
+    print(f"The time is now {write_time(site.world.now())}. Backups delivered by DSM in the meantime: {arrived}.")
 
 
 def key(workspace: Workspace, words: list[str]) -> None:
-    """let a client create a key"""
+    """create a key as a client"""
     site = PracticeSite.load(workspace)
     name = " ".join(words) or f"key-{len(site.story.keys) + 1}"
     site.create_key(name)
@@ -168,12 +168,12 @@ def key(workspace: Workspace, words: list[str]) -> None:
 
 
 def switch_off(workspace: Workspace, words: list[str]) -> None:
-    """switch hosts off"""
+    """power off hosts"""
     _switch(workspace, words, is_on=False)
 
 
 def switch_on(workspace: Workspace, words: list[str]) -> None:
-    """switch hosts on"""
+    """power on hosts"""
     _switch(workspace, words, is_on=True)
 
 
@@ -182,7 +182,7 @@ def _switch(workspace: Workspace, words: list[str], is_on: bool) -> None:
     hosts = [site.find_host(name) for name in " ".join(words).replace(",", " ").split() or [""]]
     for host in hosts:
         if is_on and host.name in site.story.destroyed:
-            raise Refusal(f"{host.name} is destroyed in this exercise, so nobody can switch it on.")
+            raise Refusal(f"{host.name} is destroyed in this exercise and cannot be powered on.")
         host.alive = is_on
     breakdowns.forget_mended(site)
     site.store()
@@ -190,18 +190,18 @@ def _switch(workspace: Workspace, words: list[str], is_on: bool) -> None:
 
 
 def break_part(workspace: Workspace, words: list[str]) -> None:
-    """let a part fail, or list the failures"""
+    """simulate a failure, or list the failures"""
     if not words:
-        print("Let a part fail with `site break PART EVENT`:", *breakdowns.list_failures(), sep="\n")
+        print("Simulate a failure with `site break PART EVENT`:", *breakdowns.list_failures(), sep="\n")
         return
     site = PracticeSite.load(workspace)
     breakdowns.let_happen(site, " ".join(words))
     site.store()
-    print(f"It has happened: {' '.join(words)}.")
+    print(f"Simulated failure: {' '.join(words)}.")
 
 
 def repair(workspace: Workspace, words: list[str]) -> None:
-    """repair one part, or all"""
+    """repair one part, or all parts"""
     site = PracticeSite.load(workspace)
     told = breakdowns.repair(site, " ".join(words))
     site.store()
@@ -209,11 +209,13 @@ def repair(workspace: Workspace, words: list[str]) -> None:
 
 
 def do(workspace: Workspace, words: list[str]) -> int:
-    """do by hand what the last summary asks, or you say"""
+    """perform the last summary's manual steps, or WORDS"""
     site = PracticeSite.load(workspace)
     text = " ".join(words) or exercises.read_summary(workspace)
     if not text:
-        raise Refusal("The last playbook has printed no summary. Run one, or say what to do: site do start fra-dsm1")
+        raise Refusal(
+            "The last playbook did not print a summary. Run a playbook, or specify an action: site do start fra-dsm1"
+        )
     done = person.do_as_asked(site, text, lost=site.story.destroyed)
     done += _do_for_other_teams(site, " ".join(text.split()))
     breakdowns.forget_mended(site)
@@ -223,7 +225,7 @@ def do(workspace: Workspace, words: list[str]) -> int:
 
 
 def _do_for_other_teams(site: PracticeSite, text: str) -> Iterator[str]:
-    """Do what the sites of tests need no person for, and yield it in words."""
+    """Perform the manual steps that test sites automate, and yield a description of each."""
     if redirection := re.search(r"[Rr]edirect \S+ to (\d+(?:\.\d+){3})", text):
         site.point_clients_to(redirection[1])
         yield f"pointed the service name to {site.find_host(redirection[1]).name}"

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps the situations with which exercises begin, because playing their past takes many seconds."""
+"""Caches the exercises' starting states, because building them takes many seconds."""
 
 from __future__ import annotations
 

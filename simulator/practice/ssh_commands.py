@@ -16,13 +16,14 @@ def run_on_host(workspace: Workspace, words: list[str]) -> None:
     words = " ".join(dropwhile("-t".__eq__, words)).split()
     if words[1:] != ["sudo", "poweroff"]:
         raise Refusal(
-            "The simulated site has no SSH, and reaches no real host. It only takes `ssh HOST sudo poweroff`.\n"
-            f"The files of each host are in {workspace.top / 'hosts'}, and `site do` does what a summary asks for."
+            "The simulated site has no SSH and cannot reach real hosts. It supports only `ssh HOST sudo "
+            f"poweroff`.\nEach host's files are in {workspace.top / 'hosts'}. Use `site do` to perform a summary's "
+            "manual steps."
         )
     site = PracticeSite.load(workspace)
     host = site.find_host(words[0].rpartition("@")[2])
     if not host.alive:
-        raise Refusal(f"{host.name} is off, so it does not respond.")
+        raise Refusal(f"{host.name} is off and is not responding.")
     host.alive = False
     site.store()
     say(f"Done on the SIMULATED host {host.name}: poweroff.")

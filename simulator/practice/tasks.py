@@ -65,7 +65,8 @@ def _require_simulated_hosts(*hosts: str) -> None:
     for host in hosts:
         if not _find_name(host):
             raise AnsibleError(
-                f"The simulated site has no host {host}, and reaches no real one. Its hosts are {', '.join(addresses)}."
+                f"The simulated site has no host {host} and cannot reach real hosts. Its hosts are "
+                f"{', '.join(addresses)}."
             )
 
 
@@ -94,15 +95,14 @@ def _require_simulated_module(whole_name: str) -> None:
     is_ours = namespace in OUR_NAMESPACES and name in site_modules.OURS
     if not is_builtin and not is_ours:
         raise AnsibleError(
-            f"The module {whole_name} is not simulated, so it has not run. "
-            f"The site has the modules of kmsops.fortanix_dsm, and {', '.join(BUILTIN)}."
+            f"The module {whole_name} is not simulated, so it was not run. The site supports the kmsops.fortanix_dsm "
+            f"modules and {', '.join(BUILTIN)}."
         )
 
 
 def _refuse_program(program: str) -> AnsibleError:
     return AnsibleError(
-        f"The program {program} is not simulated, so it has not run. The hosts have {', '.join(PROGRAMS)}, "
-        "for the module command."
+        f"The program {program} is not simulated, so it was not run. The command module can run {', '.join(PROGRAMS)}."
     )
 
 
@@ -213,7 +213,9 @@ def _do_without_shell() -> None:
     def run_command(action: ActionBase, *given: Any, **options: Any) -> Any:
         if action._task.action == "ansible.builtin.raw" and _is_of_collection(action):
             return answer_raw(action, *given, **options)
-        raise AnsibleError(f"The module {action._task.action} is not simulated, so it has not run: it needs a shell.")
+        raise AnsibleError(
+            f"The module {action._task.action} is not simulated because it requires a shell. It was not run."
+        )
 
     ActionBase._low_level_execute_command = run_command
     ActionBase._make_tmp_path = _make_temporary_directory

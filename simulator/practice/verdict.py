@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Judges a site by its state alone: it does not matter which commands have led there."""
+"""Assesses a site by its state alone, regardless of which commands produced that state."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def judge(site: PracticeSite, goals: Sequence[Goal]) -> Verdict:
     is_served = bool(site.served_by())
     findings = [
         Finding(is_served, "Clients are served."),
-        Finding(is_served and not any(key.source for key in lost_keys), "They get each key that could be kept."),
+        Finding(is_served and not any(key.source for key in lost_keys), "Every recoverable key is available."),
         _has_one_cluster(site),
         *(goal(site) for goal in goals),
     ]
@@ -96,24 +96,24 @@ def _has_one_cluster(site: PracticeSite) -> Finding:
     world = site.world
     others = [cluster for cluster in world.clusters if world.works(cluster) and cluster != site.served_by()]
     is_exposed = any(not host.isolated for cluster in others for host in world.members(cluster))
-    return Finding(not is_exposed, "No other cluster runs where clients can reach it.")
+    return Finding(not is_exposed, "Clients cannot reach any other running cluster.")
 
 
 def has_three_nodes(site: PracticeSite) -> Finding:
     cluster = _find_serving(site)
     running = [name for name in cluster.nodes if site.world.runs(name, cluster)]
-    return Finding(len(running) == len(cluster.nodes) >= 3, "Their cluster has three nodes, and all of them work.")
+    return Finding(len(running) == len(cluster.nodes) >= 3, "The serving cluster has three nodes, all operational.")
 
 
 def is_at_home(site: PracticeSite) -> Finding:
-    return Finding(set(_find_serving(site).nodes) == set(NODES), f"Their cluster runs on {', '.join(NODES)}.")
+    return Finding(set(_find_serving(site).nodes) == set(NODES), f"The serving cluster runs on {', '.join(NODES)}.")
 
 
 def delivers_backups(site: PracticeSite) -> Finding:
     scp = _find_serving(site).backup.get("scp") or {}
     host = site.world.host_at(scp.get("server_ip", ""))
     is_accepted = host is not None and host.alive and scp.get("password") == host.scp_password
-    return Finding(is_accepted, "It has a destination that takes its backups.")
+    return Finding(is_accepted, "The serving cluster has a working backup destination.")
 
 
 def has_ready_dr_node(site: PracticeSite) -> Finding:
@@ -121,24 +121,26 @@ def has_ready_dr_node(site: PracticeSite) -> Finding:
     is_free = node.alive and not node.cluster and not node.isolated and node.free_bytes != 0
     has_release = all(site.world.hosts[name].release == node.release for name in cluster.nodes)
     is_ready = is_free and has_release and node.machine in cluster.sealed_for
-    return Finding(is_ready, f"{DR_NODE} is empty, and could restore their backups.")
+    return Finding(is_ready, f"{DR_NODE} is empty and could restore the serving cluster's backups.")
 
 
 def has_spare_nodes(site: PracticeSite) -> Finding:
     spares = [site.world.hosts[name] for name in SPARE_NODES]
-    return Finding(all(host.alive and not host.cluster for host in spares), "The spare nodes run, and are empty.")
+    return Finding(all(host.alive and not host.cluster for host in spares), "The spare nodes are running and empty.")
 
 
 def has_stored_all_keys(site: PracticeSite) -> Finding:
     keys = site.story.keys.keys() & _find_serving(site).keys.keys()
     is_stored = any(backup.is_in_store and backup.keys >= keys for backup in site.list_backups())
     is_readable = site.world.hosts[STORE_HOST].alive
-    return Finding(is_stored and is_readable, "The store has a backup with all their keys.")
+    return Finding(is_stored and is_readable, "The store holds a backup with all client keys.")
 
 
 def has_stored_former_keys(site: PracticeSite) -> Finding:
     is_stored = any(backup.is_in_store and backup.keys >= site.story.given_up for backup in site.list_backups())
-    return Finding(is_stored, "The store has a backup with the keys that only the former production had.")
+    return Finding(
+        is_stored, "The store holds a backup with the keys that existed only in the former production cluster."
+    )
 
 
 def has_recovery_account(site: PracticeSite) -> Finding:
@@ -148,4 +150,4 @@ def has_recovery_account(site: PracticeSite) -> Finding:
 
 def has_rehearsed(site: PracticeSite) -> Finding:
     has_log = any(site.file(STORE_HOST, STORE).glob("*/ledger.jsonl"))
-    return Finding(has_log and bool(site.events("proved")), "A backup was restored, and its keys have worked.")
+    return Finding(has_log and bool(site.events("proved")), "A backup was restored and passed the key check.")

@@ -80,11 +80,13 @@ class Workspace:
         os.umask(0o022)
         try:
             if not self.own.is_dir() and self.top.exists() and any(self.top.iterdir()):
-                raise Refusal(f"{self.top} has other files, and a site deletes some. Name a new or empty directory.")
+                raise Refusal(
+                    f"{self.top} contains other files, which the site might delete. Specify a new or empty directory."
+                )
             for directory in (self.programs, self.top / "tmp"):
                 directory.mkdir(parents=True, exist_ok=True)
         except OSError as error:
-            raise Refusal(f"There can be no site in {self.top}: {error.strerror}. Name another directory.") from None
+            raise Refusal(f"Cannot create a site in {self.top}: {error.strerror}. Specify another directory.") from None
         current = f"{_digest_code()} {self.top} {CHECKOUT} {sys.executable}"
         if not self._version.exists() or self._version.read_text() != current:
             self._install()
