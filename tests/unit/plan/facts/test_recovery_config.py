@@ -78,12 +78,12 @@ def test_backups_and_comments_do_not_outdate_the_file(production: str) -> None:
 @pytest.mark.parametrize(
     ("site", "said"),
     [
-        (site_with(production=TEXT.replace("mode: a", "mode: b")), "they differ in sdkms"),
-        (site_with(production=TEXT.replace("192.0.2.5", "192.0.2.6")), "they differ in global"),
-        (site_with(production=TEXT.replace("/24", "/25")), "they differ in global"),
-        (site_with(production=TEXT + "hsm:\n  kind: x\n"), "they differ in hsm"),
-        (site_with(address="203.0.113.61"), "lacks 203.0.113.61"),
-        (site_with(address=f"{NEW}/26"), "they differ in global"),
+        (site_with(production=TEXT.replace("mode: a", "mode: b")), "current file in sdkms"),
+        (site_with(production=TEXT.replace("192.0.2.5", "192.0.2.6")), "current file in global"),
+        (site_with(production=TEXT.replace("/24", "/25")), "current file in global"),
+        (site_with(production=TEXT + "hsm:\n  kind: x\n"), "current file in hsm"),
+        (site_with(address="203.0.113.61"), "does not contain 203.0.113.61"),
+        (site_with(address=f"{NEW}/26"), "current file in global"),
         (site_with(file=""), "CONFIG_MISSING"),
     ],
 )
@@ -104,8 +104,8 @@ def test_a_run_that_uses_the_node_derives_the_file_once_and_first(goal: Goal) ->
     ("changes", "said"),
     [
         ({"address": OLD}, "which production uses"),
-        ({"address_owner": "store1"}, "an address of store1"),
-        ({"virtual": frozenset({"192.0.2.99"})}, "cannot be found"),
+        ({"address_owner": "store1"}, "belongs to store1"),
+        ({"virtual": frozenset({"192.0.2.99"})}, "cannot find the virtual address"),
         ({"virtual": frozenset({OLD, "192.0.2.5"})}, "can replace only one"),
         ({"address": "2001:db8::60"}, "IPv6"),
     ],
@@ -124,7 +124,8 @@ def test_a_failover_takes_the_file_that_is_there() -> None:
     site = site_with(production=TEXT.replace("mode: a", "mode: b"), address="203.0.113.61")
     assert derivations(FAIL_OVER, site) == []
     planned = build_plan(FAIL_OVER, lost(site))
-    assert not planned.refusals and any("lacks 203.0.113.61" in note for note in planned.notes)
+    assert not planned.refusals
+    assert any("does not contain 203.0.113.61" in note for note in planned.notes)
 
 
 def test_a_failover_derives_a_missing_file_without_production() -> None:
@@ -137,7 +138,7 @@ def test_members_with_different_files_need_a_decision_and_a_guest_does_not_count
     site = site_with()
     other = site.nodes["p3"]._replace(configs=NodeConfigs(build_outline(TEXT.replace("mode: a", "mode: b"))))
     site = site._replace(nodes={**site.nodes, "p3": other})
-    assert "p1 and p3 differ in sdkms" in reported(site)
+    assert "between p1 and p3 in sdkms" in reported(site)
     assert [(one.code, one.is_hard) for one in build_plan(REHEARSE, site).refusals] == [("CONFIG_DIFFERS", False)]
     assert reported(site._replace(clusters={"c": site.clusters["c"]._replace(guests=frozenset({"p3"}))})) == ""
 
@@ -145,7 +146,7 @@ def test_members_with_different_files_need_a_decision_and_a_guest_does_not_count
 def test_a_file_made_by_hand_is_compared_and_never_replaced() -> None:
     assert reported(site_with(file=TEXT.replace(f"{OLD}/24", f"{NEW}/26"), address="")) == ""
     outdated = site_with(production=TEXT.replace("192.0.2.5", "192.0.2.6"), address="")
-    assert "they differ in global" in reported(outdated)
+    assert "current file in global" in reported(outdated)
     assert [derivations(goal, outdated) for goal in (PREPARE, REHEARSE, TEST, FAIL_OVER)] == [[]] * 4
 
 
