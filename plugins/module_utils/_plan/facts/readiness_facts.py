@@ -118,7 +118,6 @@ class ProductionSurroundings:
             "labels": labels,
             "datacenters": wanted,
             "stores": dict(inventory.stores),
-            "has_shipped_all": self._site.unshipped == (),
             "missing_backups": self.explain_missing_backups(),
             "delivers": self._production.makes_backups,
             "is_configured": self._is_configured(members),
