@@ -296,6 +296,9 @@ class Tasks:
         self._change_host(opened=OPENED)
         self._do_record_move()
 
+    def _do_note_clients(self) -> None:
+        self._change_host(opened=OPENED)
+
     def _do_check_service(self) -> None:
         self._written = self._canary(self._arguments["address"], wrote=True)
         if not self._written:
