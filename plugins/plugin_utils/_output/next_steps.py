@@ -76,7 +76,7 @@ def _list_steps_after_failure(run: RunNotes, has_own_rerun: bool) -> list[str]:
     steps: list[str] = []
     if run.has_started_over:
         steps.append(_STARTED_OVER)
-    elif run.is_in_a_step and not has_own_rerun and not run.last_plan.alarm:
+    elif run.is_in_a_step and not has_own_rerun and not _list_commands([run.last_plan.alarm]):
         # A rerun is better than the site's step for the same playbook, because it keeps choices and overrides.
         is_other_work = _find_first_playbook(run.outlook.next) not in ("", run.playbook)
         if is_other_work:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.output.command_lines import MASK
+from ...module_utils._base.output.command_lines import COMMAND, MASK
 from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, LABELS, SummaryFields
 from ...module_utils._base.output.tables import group_by_key
@@ -89,7 +89,7 @@ def format_interruption(run: RunNotes, task: str) -> list[str]:
         result=[f"INTERRUPTED. {run.playbook} stopped at: {task}"],
         clients=merge_reported_fields(run).clients,
         error=[alarm] if alarm else [],
-        next=[] if alarm else [choose_step_after_interruption(run)],
+        next=[] if COMMAND.search(alarm) else [choose_step_after_interruption(run)],
     )
     return list_lines(lay_out_fields(run, fields))
 
