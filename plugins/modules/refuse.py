@@ -47,6 +47,11 @@ msg:
   description: The notes and the reasons.
   returned: always
   type: str
+refusal:
+  description: The C(notes) and the C(reasons) as data, for the summary of the run.
+  returned: always
+  type: dict
+  version_added: 0.7.0
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
