@@ -208,7 +208,7 @@ class EventLog:
 
     @property
     def idle_backups(self) -> dict[str, str]:
-        """For each restored cluster that never served clients, maps its last backup to the backup it restored."""
+        """For each restored cluster that never served clients, maps its final backup to the backup it restored."""
         restored = [record for record in _read_table(self.folded.get("clusters")).values() if record.get("restored")]
         return {record["idle_backup"]: record["restored"] for record in restored if "idle_backup" in record}
 

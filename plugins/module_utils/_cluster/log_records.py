@@ -94,7 +94,7 @@ class ClusterRecord(t.TypedDict, total=False):
     begun_by: str
     restored: str
     before: str  # the last good time, if a person has chosen the backup by that
-    idle_backup: str  # its last backup, if it was seen never to have had clients
+    idle_backup: str  # its final backup, if the cluster is known never to have served clients
     proved: bool
 
 
@@ -150,7 +150,7 @@ class BackupRecord(EventRecord, total=False):
 class PruneRecord(EventRecord, total=False):
     verdict: str | None
     key: str | None
-    #: it was a cluster's last backup, and an operator had unpinned it
+    #: it was a cluster's final backup, and an operator had unpinned it
     unpinned: bool
 
 

@@ -50,7 +50,7 @@ class PlannedStep(t.NamedTuple):
     node: str = ""
     #: the fingerprint of the cluster that it is about
     cluster: str = ""
-    #: before a wipe: the ID of the last backup that this run has taken of that cluster
+    #: before a wipe: the ID of the final backup that this run took of that cluster
     last_backup: str = ""
     #: before a wipe: no client can have reached that cluster, and its data has not been lost elsewhere
     has_nothing_new: bool = False

@@ -107,7 +107,7 @@ class BackupTrigger:
         values = {"kubeconfig": self._params["kubeconfig"], "run_id": self._params["run_id"] or ""}
         article = self._params["article"]
         argv = fill_argv_template(
-            self._params["argv"], values, name=("argv (the command that starts a backup)"), article=article
+            self._params["argv"], values, name="argv (the command that starts a backup)", article=article
         )
         first = self._start(argv)
         if first.changed_reason is None:

@@ -145,7 +145,7 @@ class ClusterCreation:
         )
 
     def _argument_reasons(self) -> list[Reason]:
-        """Check the arguments against the commands' help text. Only a rehearsal is also refused over ``reset``."""
+        """Check the arguments against the commands' help text. For a rehearsal, also check ``reset``."""
         given = {OPERATION: self._context.appliance.create_args}
         if self._params["purpose"] == "drill":
             given["reset"] = self._context.appliance.reset_args

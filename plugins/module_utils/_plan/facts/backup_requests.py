@@ -41,7 +41,7 @@ class BackupChoice(t.NamedTuple):
         """Return whether a backup matches the operator's request."""
         if self.content:
             return backup.content == self.content
-        # A last backup that the plan has yet to take has no ID, and will be later than the requested time.
+        # A final backup that the plan has yet to take has no ID, and will be later than the requested time.
         is_only_planned = backup.is_last and not backup.name
         if self.before_time and is_only_planned:
             return False

@@ -87,6 +87,6 @@ def find_sign_of_use(cluster: Cluster, site: Site) -> str:
 
 def _find_sign_of_lifted_isolation(cluster: Cluster, site: Site) -> str:
     if cluster.was_opened:
-        return "an earlier run started redirecting clients to it"
+        return "a run has already started redirecting clients to it"
     connected = [host for host in site.hosts_with(cluster.name) if not site.nodes[host].is_cut_off]
     return f"cannot confirm that {connected[0]} is isolated" if connected else ""

@@ -65,7 +65,7 @@ def explain_wipe_token(goal: Goal, host: str, site: Site) -> str:
         may_have_data = bool(cluster.content) or cluster.has_failed
         return find_sign_of_use(cluster, site) if may_have_data else ""
     if cluster.has_failed and not cluster.restored_on and cluster.stage in RECOVERING:
-        return ""  # Cluster creation failed, so DSM never ran there.
+        return ""  # Cluster creation failed, so DSM is not operational there.
     return explain_client_reach(cluster, site) if _can_be_allowed(goal, host, cluster, site) else ""
 
 

@@ -140,7 +140,8 @@ def warn_of_newer_data(goal: Goal, site: Site) -> str:
     if not refusal.is_accepted(goal.accept):
         headline = _choose_headline(loss, site)
         return (
-            f"{headline}: {refusal.why}. Clients will not be redirected unless you override NEWER_BACKUP. Fix: {advice}"
+            f"{headline}: {refusal.why}. Clients will not be redirected to this data unless you override "
+            f"NEWER_BACKUP. Fix: {advice}"
         )
     # The summary already reports the accepted loss and who accepted it.
     can_lose_less = loss.newer and loss.newer.left_to_try
@@ -230,7 +231,7 @@ def offer_both_ways(chosen: str, to_newer_data: Remedy) -> Remedy:
 
     Only the operator knows whether the later data is corrupt.
     """
-    keep = build_offer("To keep that choice and lose all keys created since then, add", dsm_backup_id=chosen)
+    keep = build_offer("To keep that choice and lose all keys created after that backup, add", dsm_backup_id=chosen)
     first = (
         f"find out why that backup was chosen before you decide. {keep.text}. Alternatively, use newer data, which "
         "will bring back any damage that the choice was meant to undo: "
@@ -240,8 +241,8 @@ def offer_both_ways(chosen: str, to_newer_data: Remedy) -> Remedy:
 
 def _advise_looking_elsewhere(loss: UnapprovedLoss, site: Site) -> Remedy:
     advice = (
-        "no newer backup is left to try here. Check whether you can recover one from the old site, from a second "
-        "store or on another DR node"
+        "no newer backup is left to try here. Check whether the old site or a second store has one, or whether "
+        "another DR node can restore one"
     )
     # After a long outage, the newest backup is old although little data was lost. The disaster time shows that.
     is_measured_until_now = loss.age and loss.age.until is None

@@ -33,7 +33,7 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     rivals = _list_rival_nodes(cluster, site)
     responding = join_names(site.api_responds & rivals)
     if responding:
-        why = f"another production cluster is responding to the controller or the backup store on {responding}"
+        why = f"another production cluster (on {responding}) is responding to the controller or the backup store"
         first = (
             "if that cluster's other nodes will be back in time, wait for them: they rejoin automatically. Otherwise: "
         )
@@ -167,8 +167,9 @@ def _may_be_used(cluster: Cluster, site: Site) -> bool:
 
 
 def has_any_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A manually restored cluster must accept a canary write from production's app, because no run has checked its
-    keys.
+    """A manually restored cluster must accept a canary write from production's app.
+
+    No run has checked that cluster's keys.
     """
     cluster = site.cluster_on(step.host)
     if goal.kind != "open" or not cluster or cluster.stage not in NOT_RESTORED or site.took_canary & cluster.members:

@@ -43,8 +43,8 @@ def _refuse_setting(name: str, reason: Reason) -> Refusal:
     if unreadable_variables.has_vault_remedy(reason.remedy):
         remedy = build_remedy(reason.remedy)
     elif variable.default is None or variable.repeated is variables.DECISION:
-        remedy = build_remedy(f"{reason.remedy}, or give the value with -e {name}=VALUE")
+        remedy = build_remedy(f"{reason.remedy}, or specify the value with -e {name}=VALUE")
     else:
         default = {name: str(variables.find_variable_default(name))}
-        remedy = build_remedy(f"{reason.remedy}. ", build_offer("To go on with the default, add", **default))
+        remedy = build_remedy(f"{reason.remedy}. ", build_offer("To continue with the default, add", **default))
     return Refusal(reason.code, name, reason.message, remedy)

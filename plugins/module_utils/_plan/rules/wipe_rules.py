@@ -367,7 +367,7 @@ def _advise_saving_former(goal: Goal, former: Cluster, site: Site) -> Remedy:
     remedy = remedy._replace(action=RemedyAction.SAVE_FORMER_APART)
     if has_last_backup(former, site):
         return remedy._replace(
-            first=("if no client has used that cluster since its final backup, override this refusal. Otherwise, ")
+            first="if no client has used that cluster since its final backup, override this refusal. Otherwise, "
         )
     return remedy
 
@@ -381,7 +381,7 @@ def _describe_last_saved_time(former: Cluster, site: Site) -> str:
 
 
 def _find_last_saved_backup(former: Cluster, site: Site) -> Backup | None:
-    """Return a former production's last backup from an earlier run, or else the one that production was built from."""
+    """Return a former cluster's final backup from an earlier run, or else the backup that production restored."""
     last_backups = [backup for backup in site.backups if backup.is_last and backup.cluster == former.name]
     if last_backups:
         return last_backups[-1]

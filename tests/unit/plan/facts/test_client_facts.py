@@ -58,7 +58,7 @@ def test_only_what_was_seen_says_whether_clients_use_a_cluster(seen, use):
         "which shows nothing of another member": (isolated(recovery("d1 d2"), seen_isolated=names("d1")), UNSEEN),
         "a run has opened it": (
             isolated(recovery(was_opened=True), service="p1"),
-            "an earlier run started redirecting clients to it",
+            "a run has already started redirecting clients to it",
         ),
         "one of its hosts has no note": (
             isolated(recovery("d1 d3"), service="p1"),

@@ -272,7 +272,7 @@ def test_a_step_stops_only_for_its_own_settings_on_its_own_host():
     seen = with_host(site(empty="d1 d2"), "d1", unreadable=unreadable("dsm_keep_wiped_days dsm_prefix"))
     (refusal,) = setting_rules.step_can_read_settings(OPEN, step("reset"), seen)
     assert verdict([refusal]) == [Refused("VARIABLE_UNREADABLE", "dsm_keep_wiped_days", HARD, IN_WORDS)]
-    assert refusal.remedy.text == "define gone. To go on with the default, add -e dsm_keep_wiped_days=30"
+    assert refusal.remedy.text == "define gone. To continue with the default, add -e dsm_keep_wiped_days=30"
     for other in (step("restore"), step("accept"), step("reset")._replace(host="d2"), step("reset")._replace(host="")):
         assert not list(setting_rules.step_can_read_settings(OPEN, other, seen))
 

@@ -210,7 +210,7 @@ def test_a_choice_only_counts_in_a_command_that_repeats_it() -> None:
     assert refused(OPEN, site) == {"NEWER_BACKUP": True} and refused(FAIL_OVER, site) == {}
     for said in (told(OPEN, site), build_plan(FAIL_OVER, site).warning):
         assert "before:2026-01-01T02:00:00Z was chosen by Ada at noon" in said
-        assert "lose all keys created since then, add -e dsm_backup_id=before:2026-01-01T02:00:00Z" in said
+        assert "lose all keys created after that backup, add -e dsm_backup_id=before:2026-01-01T02:00:00Z" in said
         assert "bring back any damage" in said
     assert "-e dsm_backup_id=id3 -e dsm_start_over=true" in said
     assert refused(OPEN._replace(choice=BackupChoice(frozenset({3}), "2026-01-01T02:00:00Z")), site) == {}
