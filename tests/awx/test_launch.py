@@ -99,13 +99,13 @@ def test_a_workflow_takes_what_its_survey_asks_for(awx: awx_api.Awx, tmp_path: P
     ("words", "environment", "told"),
     [
         (["nothing"], {}, 'AWX has no template "nothing"'),
-        (["asks"], {"CONTROLLER_OAUTH_TOKEN": "wrong"}, "AWX refuses the token (HTTP 401)"),
+        (["asks"], {"CONTROLLER_OAUTH_TOKEN": "wrong"}, "AWX refused the token (HTTP 401)"),
         (["asks"], {"CONTROLLER_OAUTH_TOKEN": ""}, "the token is missing"),
         (["asks"], {"CONTROLLER_HOST": ""}, "the address of AWX is missing"),
-        (["asks"], {"CONTROLLER_HOST": "http://127.0.0.1:1"}, "does not respond as expected"),
+        (["asks"], {"CONTROLLER_HOST": "http://127.0.0.1:1"}, "did not respond as expected"),
         (["asks", "--token-file", "/nowhere"], {}, "the token cannot be read"),
-        (["asks", "-e", "dsm_confirm"], {}, "'dsm_confirm' is no variable"),
-        (["asks", "-e", "{dsm_confirm}"], {}, "is no JSON"),
+        (["asks", "-e", "dsm_confirm"], {}, "'dsm_confirm' is not a variable"),
+        (["asks", "-e", "{dsm_confirm}"], {}, "is not valid JSON"),
     ],
 )
 def test_what_went_wrong_and_what_to_do(
@@ -113,7 +113,7 @@ def test_what_went_wrong_and_what_to_do(
 ) -> None:
     done = launch(awx, *words, **environment)
     assert done.returncode == 1 and jobs(awx) == []
-    assert told in done.stderr and "What to do: " in done.stderr
+    assert told in done.stderr and "Fix: " in done.stderr
 
 
 @pytest.mark.parametrize(("status", "body"), [(403, b"<html>Forbidden</html>"), (401, b""), (407, b"who are you?")])
@@ -131,7 +131,7 @@ def test_the_refusal_of_a_firewall_is_not_blamed_on_the_token(awx: awx_api.Awx, 
         threading.Thread(target=firewall.handle_request, daemon=True).start()
         done = launch(awx, "asks", CONTROLLER_HOST=f"http://127.0.0.1:{firewall.server_port}")
     assert agents == ["kmsops.fortanix_dsm"]
-    assert "a firewall or a proxy" in done.stderr
+    assert "a firewall or proxy" in done.stderr
     assert "token" not in done.stderr
 
 

@@ -171,13 +171,13 @@ def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
 
 def test_a_kit_that_was_changed_or_whose_password_is_wrong_runs_nothing(kit: Kit) -> None:
     code, output = recover(kit, "cluster_status", passwords=("wrong",))
-    assert code == 1 and "What to do: ask one of the people" in output and "PLAY" not in output, output
+    assert code == 1 and "Fix: contact one of the password holders" in output and "PLAY" not in output, output
     code, output = recover(kit, "no_such_playbook")
-    assert code == 1 and "What to do: type ./recover.sh" in output
+    assert code == 1 and "Fix: run ./recover.sh" in output
     with (kit.path / "known_hosts").open("a") as file:
         file.write("\n")
     code, output = recover(kit, "cluster_status")
-    assert code == 1 and "known_hosts: FAILED" in output and "What to do: " in output, output
+    assert code == 1 and "known_hosts: FAILED" in output and "Fix: " in output, output
 
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
@@ -220,7 +220,7 @@ def test_a_kit_has_the_control_host_of_its_job_and_another_one_wins(prepared: Si
     site.world.controllers = ["localhost", "store1"]
     built = site.play("build_recovery_kit", dsm_control_host="store1", dsm_unisolate_argv=["/opt/missing", CANARY])
     assert built.code == 0, built.output
-    assert "store1 has no program /opt/missing" in built.summary
+    assert "/opt/missing was not found on store1" in built.summary
     unpack_tarball(*archives(site), site.top)
     path = site.top / "recovery-kit"
     assert "-e dsm_control_host=localhost" in (path / "START-HERE.html").read_text()
@@ -277,7 +277,7 @@ def test_a_fresh_host_isolates_with_the_tasks_and_the_collections_of_the_site(pr
     built = site.play("build_recovery_kit", "-vvv", dsm_recovery_kit_password_file="password")
     assert built.code == 0, built.output
     assert ("sh", "dr2") in built.ran("sh"), "its host keys are read"
-    assert "the kit does not have" not in built.summary
+    assert "the kit does not include" not in built.summary
     unpack_tarball(*archives(site), site.top / "fresh host")
     kit = Kit(site, built, site.top / "fresh host" / "recovery-kit")
     assert CANARY not in built.output

@@ -59,8 +59,8 @@ def own_imports() -> Iterator[None]:
         ('scp: {token: "{{ from_vault }}", password: " x"}', ["password"]),
         ("secretKey: /looks/like/a/path+", ["secretKey"]),
         ("secrets:\n  - hunter2", ["secrets"]),
-        ("argv: [fw, --token, hunter2]", ["a secret among the arguments of a command"]),
-        ("url: https://ada:hunter2@example.test/", ["a password in an address"]),
+        ("argv: [fw, --token, hunter2]", ["a secret in a command's arguments"]),
+        ("url: https://ada:hunter2@example.test/", ["a password in a URL"]),
         ("-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA", ["a private key"]),
         ("-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA", ["a private key"]),
         ("password: UNKNOWN4ever", ["password"]),
@@ -383,7 +383,7 @@ def test_the_kit_has_the_control_host_of_the_run_and_says_what_runs_there() -> N
     assert "**If jump is lost**, add `-e dsm_open_service_host=localhost`" in page
     assert "canary-5d" not in page
     missing = [program for program in site["programs"] if program["name"] == "lead"]
-    assert "jump has no program lead" in kit_site.program_notes(site["programs"], missing)[-1]
+    assert "lead was not found on jump" in kit_site.program_notes(site["programs"], missing)[-1]
 
 
 def test_a_host_that_does_not_respond_gets_the_key_that_the_team_keeps(tmp_path: Path) -> None:
@@ -524,7 +524,7 @@ def test_a_directory_that_ansible_misreads_is_refused_with_a_way_out(tmp_path: P
     environment = {"PATH": f"{Path(sys.executable).parent}:/usr/bin:/bin", "HOME": str(home)}
     argv = [str(unpacked_in(tmp_path / name)), "fail_over"]
     refused = subprocess.run(argv, env=environment, capture_output=True, text=True, check=False)
-    assert refused.returncode == 1 and f"that path has {cause}" in refused.stderr
+    assert refused.returncode == 1 and f"the path contains {cause}" in refused.stderr
     pasted = f"{refused.stderr.splitlines()[-1]} && ./recover.sh"
     done = subprocess.run(["sh", "-c", pasted], env=environment, capture_output=True, text=True, check=True)
-    assert f"More in {home}/recovery-kit-" in done.stdout
+    assert f"see {home}/recovery-kit-" in done.stdout

@@ -84,7 +84,7 @@ def test_no_file_with_a_password_is_packed(tmp_path: Path, of_run: tuple[bytes, 
 
 
 def test_a_password_in_what_the_kit_needs_is_refused(tmp_path: Path) -> None:
-    with pytest.raises(Refusal, match="dsm_recovery_kit_holders has a password"):
+    with pytest.raises(Refusal, match="dsm_recovery_kit_holders contains a password"):
         kit_of(tmp_path, {}, OF_KIT, holders=[f"Ada: {OF_KIT.decode()}"])
     with pytest.raises(Refusal, match=r"is in .*all\.yml"):
         kit_of(tmp_path, {"group_vars/all.yml": b"note: " + OF_KIT}, OF_KIT)
@@ -163,7 +163,7 @@ def test_a_program_runs_where_memory_allows_none(tmp_path: Path, monkeypatch: py
 def test_an_ansible_without_pip_uses_that_of_the_system(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "pip", None)
     monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(kit_wheels.Refusal, match="has no pip"):
+    with pytest.raises(kit_wheels.Refusal, match="pip is not installed"):
         kit_wheels.download(tmp_path, "3.11", "x86_64", "")
     (tmp_path / "pip3").write_text('#!/bin/sh\necho "$1" > "$0.called"\n')
     (tmp_path / "pip3").chmod(0o755)

@@ -301,7 +301,7 @@ def test_the_firewall_and_people_need_nothing_and_the_page_says_so(top: Path) ->
     assert not any(site["task_files"].values())
     assert (site["programs"], site["gaps"]) == ([], [])
     page = kit_pages.site_commands(site)
-    assert page.count("needs nothing") == 2
+    assert page.count("requires nothing") == 2
     assert "program" not in page
 
 

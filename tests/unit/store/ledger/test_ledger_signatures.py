@@ -134,7 +134,7 @@ def test_what_is_missing_or_exchanged_is_noticed(site: Site) -> None:
     shutil.copytree(site.directory, backup)
 
     first.unlink()
-    assert "the signature before it is missing" in site.audit()[1]
+    assert "the previous signature is missing" in site.audit()[1]
     shutil.copy(backup / "evidence" / first.name, first)
 
     site.log.write_bytes(cut)
@@ -180,7 +180,7 @@ def test_a_changed_report_is_told_from_one_that_nobody_signed(site: Site, kind: 
 def test_another_key_proves_nothing(site: Site) -> None:
     site.run("dr1")
     code, told = site.audit(keys=Path(f"{make_key(site.root / 'other')}.pub"))
-    assert code == 1 and "not signed with one of the keys" in told
+    assert code == 1 and "not signed with any of the given keys" in told
 
 
 def test_the_auditor_is_told_what_cannot_be_read(site: Site) -> None:
