@@ -6,7 +6,7 @@
   vars:
     dsm_if_outdated: follow
     dsm_needed_groups: "{{ [__dsm_backup_sources_group, __dsm_store_group] }}"
-    # The list of backups comes with the event log, which is then read once.
+    # Fetch the backup list together with the event log, so that the log is read only once.
     __dsm_needs_backups: true
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
@@ -36,7 +36,7 @@
         __carry_out_ask: {reuse: 60}
       when: backup_store_plan | intersect(['directories', 'python']) | length > 0 and not ansible_check_mode
 
-    - name: Plan the shipment, and find the next step of the site
+    - name: Plan the shipment and determine the operator's next step
       ansible.builtin.import_tasks: private/tasks/plan_shipment.yml
 
     - name: Ship new backups
@@ -54,14 +54,14 @@
             __backup_ship_missing: "{{ __dsm_planned.around.missing_backups }}"
             __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"
 
-        - name: Fail if a delivery host has another key than the store has pinned
+        - name: Fail if a delivery host's SSH host key differs from the pinned key
           ansible.builtin.fail:
             msg: "{{ __dsm_changed_host_keys | join('\n') }}"
           no_log: false
           when: __dsm_changed_host_keys | length > 0
       always:
-        # No refusal, because after a failover the backups come from elsewhere.
-        - name: Say why a shipment that has failed did not ask the delivery hosts
+        # This is not a refusal, because after a failover the backups come from a different source.
+        - name: Explain why a failed shipment did not query the delivery hosts
           kmsops.fortanix_dsm.show:
             warning: >-
               {{ groups | kmsops.fortanix_dsm.dsm_inventory_problems([], {'dsm_backup_source': [__dsm_backup_sources_group]}, hostvars)
@@ -69,7 +69,7 @@
           no_log: false
           when: backup_ship_backups is not defined and __dsm_deliveries | length == 0
 
-        - name: Look again if the shipment has failed, or may have been that step
+        - name: Update the next step if the shipment failed or may have completed that step
           when: backup_ship_backups is not defined or __dsm_outlook.awaits_backup
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.carry_out

@@ -8,7 +8,7 @@
   no_log: false
   when: __dsm_awaits_approval is not defined
 
-- name: Sign the events of this run
+- name: Sign this run's events
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.evidence
   vars:

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The steps, in order, with their files in this folder. This role runs them itself. Playbook ship_backups first asks the
-# planner (plugins/module_utils/_plan/goals/) what speaks against them. Its plan lacks those in brackets.
+# The steps, in order, with their files in this folder. This role runs them itself. The ship_backups playbook first checks with
+# the planner (plugins/module_utils/_plan/goals/) for refusals. The steps in brackets do not appear in the plan.
 #
 #   step            does                                     module            file
 #   record_members  label the nodes of production            generation_label  main.yml
@@ -11,7 +11,7 @@
 #   ship            pull new backups into the store          backup_ship       main.yml
 #   verify          verify every byte of them                backup_verify     main.yml, then role backup_verify
 
-- name: Fail if the limit on bandwidth is not clear
+- name: Fail if the bandwidth limit is invalid
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_ship_limit_problems }}"
   no_log: false
@@ -52,23 +52,23 @@
     - backup_ship_cluster_id | length == 0
   register: __backup_ship_only
 
-- name: Fail if the role was not told which cluster it ships for
+- name: Fail if no cluster was specified
   ansible.builtin.fail:
     msg: >-
-      CLUSTER_UNKNOWN: backup_ship_members is empty, so no member was asked. What to do: give the role backup_ship_members and
-      backup_ship_sources, or run the playbook ship_backups, which takes them from the groups of the inventory.
+      CLUSTER_UNKNOWN: backup_ship_members is empty, so no member was queried. Fix: pass backup_ship_members and backup_ship_sources to the role, or
+      run the ship_backups playbook, which takes them from the inventory groups.
   no_log: false
   when: __backup_ship_whose.cluster.fingerprint | length == 0 and __backup_ship_members | length == 0
 
-- name: Fail if the cluster of the backups is unknown
+- name: Fail if the cluster that made the backups is unknown
   ansible.builtin.fail:
     msg: >-
-      CLUSTER_UNKNOWN: none of {{ __backup_ship_members | join(', ') }} responds, and the event log of the store names no cluster.
-      What to do: start a cluster member, or set dsm_cluster_id.
+      CLUSTER_UNKNOWN: none of {{ __backup_ship_members | join(', ') }} is responding, and the store's event log does not list a cluster.
+      Fix: start a cluster member, or set dsm_cluster_id.
   no_log: false
   when: __backup_ship_whose.cluster.fingerprint | length == 0
 
-- name: Fail if only a former production delivers to the sources
+- name: Fail if only a former production cluster delivers to the sources
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_ship_from.reasons }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
@@ -83,7 +83,7 @@
   no_log: false
 
 # If the event log has no production yet, this cluster is recorded as the first one.
-- name: Label the nodes of production with its generation
+- name: Label the production nodes with the cluster generation
   kmsops.fortanix_dsm.generation_label:
     kubeconfig: "{{ backup_ship_kubeconfig }}"
     generations: >-
@@ -93,7 +93,7 @@
   delegate_to: "{{ witnesses_member | default(inventory_hostname, true) }}"
   when: witnesses_cluster.nodes | default([]) | selectattr('guest', 'none') | list | length > 0
 
-- name: Compare the clocks of the delivery hosts with that of the store
+- name: Compare the delivery hosts' clocks with the store's clock
   ansible.builtin.include_tasks:
     file: clocks.yml
   when: __backup_ship_from.managed | length > 0
@@ -143,7 +143,7 @@
       when: not (__backup_ship_ahead | bool)
       register: __backup_ship_result
   rescue:
-    - name: Fail with the reason of the failed transfer
+    - name: Report why the transfer failed
       ansible.builtin.fail:
         msg: "{{ __backup_ship_result | kmsops.fortanix_dsm._explain_shipment_failure(__backup_ship_missing | default(none)) }}"
       no_log: false
@@ -183,8 +183,8 @@
 - name: Fail if no golden backup arrived for the DR node
   ansible.builtin.fail:
     msg: >-
-      NOT_GOLDEN: none of {{ backup_ship_backups | map(attribute='id') | join(', ') }} was provably taken while
-      {{ backup_ship_golden_for }} was a member, as when DSM is upgraded meanwhile. What to do: run this playbook again.
+      NOT_GOLDEN: cannot confirm that any of {{ backup_ship_backups | map(attribute='id') | join(', ') }} was taken while {{ backup_ship_golden_for }}
+      was a member. This can happen if DSM is upgraded during the run. Fix: rerun this playbook.
   no_log: false
   when:
     - not ansible_check_mode

@@ -7,7 +7,7 @@ backup_verify_cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting(ba
 backup_verify_ids: []
 backup_verify_newest: false
 backup_verify_slice: "{{ 'dsm_verify_slice' | kmsops.fortanix_dsm._setting }}"
-# Without a schedule three days, see the README. Who names backups asks about those and not about the newest.
+# Three days if there is no schedule (see the README). If specific backups are requested, the newest backup's age is not checked.
 backup_verify_max_age: >-
   {{ 'dsm_backup_max_age' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_or(
          (backup_verify_cron_schedule | length + backup_verify_ids | length > 0) | ternary(0, 259200)) }}

@@ -228,7 +228,7 @@ _STEPS = {
     "firewall": "uses the node's own firewall and requires nothing on this host",
     "by_hand": "tells the operator what to change and requires nothing on this host",
     "ready": "runs the collection's `{name}` tasks on this host",
-    "own": "runs the kit's copy of `{name}` on this host",
+    "own": "runs the tasks in `{name}` from the kit, on this host",
 }
 
 

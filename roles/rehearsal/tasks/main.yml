@@ -12,9 +12,9 @@
 #   restore         restore the backup                    restore         steps/restore.yml
 #   check_keys      check that production's keys decrypt  canary          steps/check_keys.yml
 #   reset           wipe the node                         cluster_reset   steps/reset.yml
-#   lift_isolation  lift the isolation                    node_firewall   steps/lift_isolation.yml
+#   lift_isolation  remove network isolation              node_firewall   steps/lift_isolation.yml
 
-- name: Rehearse the recovery, and clean up
+- name: Rehearse the recovery and clean up
   block:
     - name: Restore on the isolated node, check the canary keys and wipe the node
       ansible.builtin.include_role: &rehearse
@@ -47,7 +47,7 @@
               message: the scenario is data corruption, so the newest backup would contain the corrupted data
               remedy: "add the time when the corruption began, in UTC: -e dsm_backup_id=before:{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:00Z') }}"
   rescue:
-    - name: Save why the rehearsal failed
+    - name: Record why the rehearsal failed
       ansible.builtin.set_fact:
         __rehearsal_problem: "{{ ansible_failed_result.msg | default(ansible_failed_task.name) }}"
         __rehearsal_has_begun: "{{ carry_out_plan.done | default([]) | length > 0 or carry_out_plan.next | default({}) | length > 0 }}"
@@ -71,7 +71,7 @@
           no_log: false
           when: __rehearsal_host_state == 'taken over'
 
-        - name: Save why the node could not be cleaned up
+        - name: Record why the node could not be cleaned up
           ansible.builtin.set_fact:
             __rehearsal_problem: >-
               {{ __rehearsal_problem }}
