@@ -43,7 +43,8 @@ class ActionModule(ActionBase):
             return {**result, "failed": True, "changed": bool(scheduler and scheduler.has_written), **refusal}
         if omitted := job_command.list_omitted_settings(run, command):
             result["cautions"].append(
-                f"Jobs run without {', '.join(omitted)}. Put any that they need into the inventory or ansible.cfg."
+                f"Jobs run without {', '.join(omitted)}. If they need any of these settings, add them to the "
+                "inventory or ansible.cfg."
             )
         if not self._task.diff:
             del result["diff"]

@@ -307,9 +307,9 @@ def _apply_config(context: module.ModuleContext, argv: list[str], hidden: list[s
     done = context.operations.start_or_attach(OPERATION, argv, timeout=timeout, secrets=hidden)
     if done.rc != 0:
         raise errors.CommandFailed(
-            f"The file is written, but applying it ended with exit code {done.rc}.",
+            f"The file was written, but the command that applies it failed with exit code {done.rc}.",
             "APPLY_FAILED",
-            "Fix the problem shown in the output, then run the task again. It applies the file again.",
+            "Fix the problem shown in the output, then rerun the task to apply the file again.",
             rc=done.rc,
             output_tail=done.output_tail,
         )
@@ -329,7 +329,7 @@ def _plan_config_edit(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Bloc
         raise errors.Refused(
             f"{params['path']} cannot be edited safely: {error}",
             "CONFIG_UNSAFE",
-            "Correct that line manually, then run this again. Nothing was changed.",
+            "Correct that line manually, then rerun. No changes were made.",
             line=error.line,
         ) from error
     return now, wanted, new, emptied

@@ -293,10 +293,12 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
     """Remove the backups that the retention policy does not keep."""
     params = context.params
     policy = RetentionPolicy(**{name: params[name] for name in RetentionPolicy._fields if name in params})
-    remedy = "Correct it. keep is the number of verified copies that are always kept: use 1 or more, preferably 3."
+    remedy = (
+        "Correct the value. keep is the number of verified copies that are always kept: use at least 1, preferably 3."
+    )
     wrong = convert_to_reasons(policy.problems(), remedy) + check_rotation_time(policy.rotated_at)
     if wrong:
-        raise Refused("This retention policy is refused; nothing was removed.", wrong[0].code, reasons=wrong)
+        raise Refused("The retention policy was refused. No backups were deleted.", wrong[0].code, reasons=wrong)
     metrics.require_metrics_path(params["metrics"])
     store = open_chosen_store(params)
     reasons_to_keep = functools.partial(list_reasons_to_keep, production=params["production"])
@@ -312,7 +314,7 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
     deleted = len(results["removed"])
     codes = {failure.code for failure in run.failures}
     if codes:
-        message = f"Pruning is not complete ({deleted} deleted, {len(run.failures)} failed)."
+        message = f"Pruning is incomplete ({deleted} deleted, {len(run.failures)} failed)."
         error = Refused(
             message, codes.pop() if len(codes) == 1 else "PRUNE_INCOMPLETE", reasons=run.failures, **results
         )
@@ -320,11 +322,16 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
         raise error
     summary = f"{'Would delete' if context.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
     if lost_history:
-        summary += f" The store is too small for the history, which loses {len(lost_history)} of them."
+        summary += (
+            f" The store is too small for the full history, so {len(lost_history)} of them will be missing from it."
+        )
     if run.postponed:
-        summary += f" Left for the next run, because another job is reading: {', '.join(run.postponed)}."
+        summary += f" Postponed until the next run because another job is reading them: {', '.join(run.postponed)}."
     if run.unheld_for_room:
-        summary += f" Of a large expiry, {run.unheld_for_room} cannot wait, because the store needs the room."
+        summary += (
+            f" Many backups expired at once, and deleting {run.unheld_for_room} of them cannot be delayed because "
+            "the store needs the space."
+        )
     doubts = retention_notes.check_age_against_interval(run.plan, policy) + retention_notes.explain_hold(run.expiry)
     results.update(
         summary=summary, cautions=retention_notes.format_warnings(doubts), cluster_id=store.identity.cluster_id

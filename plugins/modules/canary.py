@@ -300,11 +300,11 @@ def _check_options(params: dict[str, t.Any]) -> list[Reason]:
         except ValueError as error:
             reasons.add("TIME_INVALID", f"reference_time: {error}", "Write it as 2026-11-22T01:02:03Z.")
     if params["user"] and params["state"] != "present":
-        message = "users of DSM cannot encrypt, decrypt, sign or verify, only apps can"
-        reasons.add("APP_NEEDED", message, "Set api_key to the API key of an app, instead of user and password.")
+        message = "only DSM apps can encrypt, decrypt, sign or verify; users cannot"
+        reasons.add("APP_NEEDED", message, "Set api_key to an app's API key instead of setting user and password.")
     elif params["user"] and not params["account_id"]:
-        message = "a user needs an account, and account_id is not set"
-        reasons.add("ACCOUNT_NEEDED", message, "Give account_id.")
+        message = "a user login requires an account, but account_id is not set"
+        reasons.add("ACCOUNT_NEEDED", message, "Set account_id.")
     return reasons
 
 

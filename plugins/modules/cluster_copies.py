@@ -181,11 +181,11 @@ def build_repair_commands(
     pods = list_database_pods(cluster)
     missing = [member.name for member in cluster.members if not pods.get(member.name)]
     if missing or not keyspaces:
-        why = f"it is not up on {', '.join(missing)}" if missing else "it did not name its keyspaces"
+        why = f"it is not up on {', '.join(missing)}" if missing else "it did not list its keyspaces"
         raise errors.Refused(
             f"The database was not repaired: {cluster.ring_problem or why}.",
             "REPAIR_FAILED",
-            "Run the playbook cluster_status. When all nodes are healthy, run this again.",
+            "Run the cluster_status playbook. When all nodes are healthy, rerun.",
         )
     kubectl = ["kubectl", f"--kubeconfig={context.params['kubeconfig']}"]
     return [
@@ -215,16 +215,16 @@ def run_commands_in_order(
         # kubectl exec can end with 0 when its connection is closed, while the command still runs.
         is_cut_off = ended.rc == 0 and operation == "repair" and not nodetool.is_repair_complete(ended.output_tail)
         if ended.rc != 0 or is_cut_off:
-            how = "without saying that it is complete" if is_cut_off else f"with exit code {ended.rc}"
+            how = "without reporting completion" if is_cut_off else f"with exit code {ended.rc}"
             said = " ".join(line for line in ended.output_tail.splitlines() if not line.startswith("\tat "))
             quoted = context.quote_output(said[-300:]) or "no output"
             to_succeed = (
                 "that step succeeds" if operation == "replicate" else f"this command succeeds: {shlex.join(argv)}"
             )
             raise errors.CommandFailed(
-                f"{name} ended {how}, so copies may lack data: {quoted}",
+                f"{name} ended {how}, so some replicas may be missing data: {quoted}",
                 code,
-                f"Do not remove a node. Run this again when {to_succeed}",
+                f"Do not remove any nodes. Rerun when {to_succeed}",
                 rc=ended.rc,
                 output_tail=ended.output_tail,
             )
@@ -258,7 +258,7 @@ def update_and_read_replicas(context: module.ModuleContext) -> module.ModuleOutc
         )
         cluster, keyspaces, problem = read_cluster_and_keyspaces(context)
     if problem:
-        context.warn(f"It is not known which nodes have copies of the data: {problem}")
+        context.warn(f"Cannot determine which nodes hold replicas of the data: {problem}")
     datacenters = {member.name: member.ring.datacenter if member.ring else None for member in cluster.members}
     copies = {
         "cluster": read_cluster_fingerprint(kubeconfig),

@@ -104,9 +104,9 @@ def evaluate_condition(context: module.ModuleContext, former: list[frozenset[str
         return evaluate_cluster_condition(context, "ring_normal", former)
     if api is None:
         raise errors.Refused(
-            "The API cannot be queried without a CA to verify it.",
+            "Cannot query the API without a CA to verify its certificate.",
             "API_UNDECLARED",
-            "Set dsm_api_ca (ca_path or ca_pem of this module).",
+            "Set dsm_api_ca (module options: ca_path or ca_pem).",
         )
     answer = api.ask_health(API_HEALTH_CHECKS[condition])
     has_started_unverified = condition == "started" and answer.failure in health.NOT_VERIFIED
@@ -154,7 +154,7 @@ def warn_of_missing_copies(context: module.ModuleContext) -> None:
     except errors.DsmError:
         return  # The condition concerns the API only, and the host that checks it may have no access to Kubernetes.
     if found:
-        context.warn(f"{found[0]}: {found[1]} What to do: {replication.REMEDIES[found[0]]}.")
+        context.warn(f"{found[0]}: {found[1]} Fix: {replication.REMEDIES[found[0]]}.")
 
 
 def wait_for_condition(context: module.ModuleContext) -> module.ModuleOutcome:
@@ -172,7 +172,7 @@ def wait_for_condition(context: module.ModuleContext) -> module.ModuleOutcome:
         context.params["timeout"],
         context.params["interval"],
         what,
-        "See last_state for what is missing.",
+        "See last_state for the unmet conditions.",
     )
     if context.params["condition"] in ("health_all", "health_quorum"):
         warn_of_missing_copies(context)

@@ -91,8 +91,9 @@ def label_datacenters(context: module.ModuleContext) -> module.ModuleOutcome:
     late = topology.list_mislabelled_nodes(cluster)
     if late:
         context.warn(
-            f"LABELLED_LATE: the database of {', '.join(late)} had already started in another data centre. It does not "
-            f"start again unless {relabelling.IGNORE_DC} is set. Before the node restarts, see {relabelling.ARTICLE}"
+            f"LABELLED_LATE: the database on {', '.join(late)} had already started in another data centre. It will "
+            f"not start again unless {relabelling.IGNORE_DC} is set. Before the node restarts, see "
+            f"{relabelling.ARTICLE}"
         )
     return module.ModuleOutcome(
         bool(plan.change),

@@ -194,7 +194,9 @@ def run_delivery_trial(context: ModuleContext) -> ModuleOutcome:
     try:
         drill = record_tries(store, context.params["drill"], tries) if store else {}
     except (OSError, DsmError) as error:
-        context.warn(f"The try of dsm_recovery_backup is not recorded, so readiness does not know it: {error}")
+        context.warn(
+            f"Could not record the dsm_recovery_backup test, so the readiness report will not include it: {error}"
+        )
     return ModuleOutcome(
         False,
         reasons=[reason.as_dict() for reason in failed],

@@ -159,8 +159,8 @@ def read_or_sign_evidence(context: ModuleContext) -> ModuleOutcome:
     statement, log = ledger_signatures.draft_statement(store, params["began"], params["reports"], params["checksums"])
     if log["lost"]:
         context.warn(
-            f"The event log no longer has the events of {len(log['lost'])} signatures. If it was repaired, keep the "
-            "damaged log for the auditor. If not, it was exchanged."
+            f"The event log no longer contains the events for {len(log['lost'])} signatures. If the log was repaired, "
+            "keep the damaged copy for the auditor. Otherwise, the log has been replaced."
         )
     return ModuleOutcome(False, statement=statement, log=log)
 

@@ -131,7 +131,7 @@ def label_generation(context: module.ModuleContext) -> module.ModuleOutcome:
             if before[node.name] != after[node.name] and not context.check_mode:
                 relabel_node(reader, node, wanted[node.name].generation)
     except DsmError as error:
-        context.warn(f"The nodes were not labelled with the generation of production: {error.message} {error.remedy}")
+        context.warn(f"The nodes were not labelled with production's generation: {error.message} {error.remedy}")
         return module.ModuleOutcome(bool(context.runner.actions))
     return module.ModuleOutcome(before != after, before, after)
 

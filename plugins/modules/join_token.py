@@ -152,7 +152,7 @@ def find_or_create_token(context: module.ModuleContext) -> module.ModuleOutcome:
     made = next((token for token in list_tokens(context) if token.token == value), None)
     if made is None:
         raise errors.Unreadable(
-            "A token was created, but is not listed.", remedy="Check kubeadm token list on that member."
+            "A token was created, but kubeadm does not list it.", remedy="Check kubeadm token list on that member."
         )
     return build_token_outcome(True, before, {"token_ids": [made.token_id]}, made)
 

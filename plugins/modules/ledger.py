@@ -411,12 +411,12 @@ def _repair_event_log(context: ModuleContext) -> ModuleOutcome:
     repaired, damaged_file = repair_event_log(store, context.params["run_id"], write=not context.check_mode)
     if repaired.lost:
         context.warn(
-            f"{len(repaired.lost)} events of the event log are lost, {repaired.kept} are kept. Record lost events "
-            "again if they are still valid (see lost; state: appended)."
+            f"{len(repaired.lost)} events were lost from the event log, and {repaired.kept} were kept. If the lost "
+            "events are still valid, record them again (see lost; state: appended)."
         )
     if repaired.unverified:
         context.warn(
-            f"{len(repaired.unverified)} backups are not verified. Verify them, also before a failover: "
+            f"{len(repaired.unverified)} backups are not verified. Verify them, even if you are about to fail over: "
             f"{format_command('verify_backups')}"
         )
     return ModuleOutcome(

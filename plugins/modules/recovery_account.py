@@ -166,7 +166,7 @@ def restrict_account(context: ModuleContext) -> ModuleOutcome:
 def plan_restricted_account(context: ModuleContext) -> AccountPlan:
     plan = plan_account(context)
     if plan.missing_rule:
-        message = f"sshd does not confine {plan.wanted.user}, so it gets no password."
+        message = f"sshd does not confine {plan.wanted.user}, so no password was set for the account."
         raise Refused(message, "SSHD_REFUSES", f"Find out what else writes {plan.missing_rule.path}, then rerun.")
     return plan
 

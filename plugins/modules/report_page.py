@@ -97,9 +97,9 @@ def write_report_page(context: ModuleContext) -> ModuleOutcome:
     document = context.params["document"] if context.params["src"] is None else _read_report(context.params["src"])
     if document.get("kind") not in KINDS:
         raise Refused(
-            f"This is no report: its kind is {document.get('kind')!r}.",
+            f"The document is not a report: its kind is {document.get('kind')!r}.",
             "NOT_A_REPORT",
-            f"Pass a document of kind {' or '.join(KINDS)}, as the modules drill and report_readiness make it.",
+            f"Pass a document of kind {' or '.join(KINDS)}, as produced by the drill and report_readiness modules.",
         )
     log = document["log"] if isinstance(document.get("log"), dict) else {}
     data = render_report_page({**document, "log": {**log, **context.params["log"]}}).encode("utf-8")
@@ -113,9 +113,9 @@ def write_report_page(context: ModuleContext) -> ModuleOutcome:
             write_atomic(path, data, mode=0o644)
         except OSError as error:
             raise Refused(
-                f"The page {path} cannot be written: {error.strerror}. A page that was there is unchanged.",
+                f"Cannot write the page {path}: {error.strerror}. Any existing page is unchanged.",
                 "PAGE_NOT_WRITTEN",
-                "Create its directory, or choose a path that this user may write to and that has space.",
+                "Create its directory, or choose a location that has free space and is writable by this user.",
             ) from None
     checksums = {read_report_name(data, path): after}
     return ModuleOutcome(
@@ -132,10 +132,10 @@ def _read_report(path: str) -> dict[str, t.Any]:
     try:
         return json_documents.parse_json_object(disk.read_bytes(path), path)
     except FileNotFoundError:
-        why = f"there is no file {path}"
+        why = f"{path} does not exist"
     except json_documents.InvalidDocumentError as error:
         why = str(error)
-    raise Refused(f"The report cannot be read: {why}.", "NOT_A_REPORT", "Correct the option src.")
+    raise Refused(f"The report cannot be read: {why}.", "NOT_A_REPORT", "Correct the src option.")
 
 
 def main() -> None:

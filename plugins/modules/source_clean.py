@@ -129,7 +129,7 @@ def require_valid_root(params: dict[str, t.Any]) -> str:
     reasons = Reasons()
     root: str = os.path.realpath(params["root"])
     if root.count("/") < 2 or not os.path.isdir(root):
-        message = f"root is {params['root']!r}: it is not a directory, or too close to the root of the file system."
+        message = f"root is {params['root']!r}, which is not a directory or is too close to the file system root."
         reasons.add("BAD_ROOT", message, "Use the directory that DSM delivers to.")
     if not params["older_than"] >= 3600 or params["older_than"] == float("inf"):
         message = f"older_than is {params['older_than']:g} s."
@@ -139,7 +139,7 @@ def require_valid_root(params: dict[str, t.Any]) -> str:
     if params["keep"] < 1:
         reasons.add("KEEP_NOTHING", f"keep is {params['keep']}.", "Set it to 1 or more, preferably 2.")
     if reasons:
-        raise Refused("This clean-up is refused; nothing was removed.", reasons[0].code, reasons=reasons)
+        raise Refused("The clean-up was refused. No files were deleted.", reasons[0].code, reasons=reasons)
     return root
 
 
@@ -164,7 +164,10 @@ def compare_delivered_files(
 def delete_shipped_deliveries(context: ModuleContext) -> ModuleOutcome:
     """Remove the deliveries whose files are identical to verified backups in the store."""
     root = require_valid_root(context.params)
-    remedy = "Check whether its directory, an immutable flag or a mount protects it. The next run tries again."
+    remedy = (
+        "Check whether directory permissions, an immutable flag or a mount prevent the deletion. The next run "
+        "will try again."
+    )
     removed: list[str] = []
     stays: list[dict[str, t.Any]] = []
     going: list[SourceFile] = []
@@ -185,7 +188,7 @@ def delete_shipped_deliveries(context: ModuleContext) -> ModuleOutcome:
     left = [] if context.check_mode else [file for file in going if os.path.lexists(file.path)]
     freed = sum(file.size for file in set(going) - set(left))
     if failures:
-        message = f"This clean-up is not complete ({len(removed)} deleted, {len(failures)} failed)."
+        message = f"The clean-up is incomplete ({len(removed)} deleted, {len(failures)} failed)."
         raise Refused(message, "REMOVE_FAILED", remedy, failures, removed=removed, freed=freed, stays=stays)
     before = {"files": [file.path for file in going]}
     after = {"files": [file.path for file in left]}

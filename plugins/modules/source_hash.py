@@ -105,12 +105,12 @@ def hash_delivered_files(context: ModuleContext) -> ModuleOutcome:
     """Hash each file that still has the given size and modification time."""
     files = context.params["files"]
     reasons = [
-        Reason("BAD_PATH", f"{file['path']!r} is not absolute.", "Use the path that backup_ship returned.")
+        Reason("BAD_PATH", f"{file['path']!r} is not an absolute path.", "Use the path that backup_ship returned.")
         for file in files
         if not os.path.isabs(file["path"])
     ]
     if reasons:
-        raise Refused("Nothing was read.", reasons[0].code, reasons=reasons)
+        raise Refused("No files were read.", reasons[0].code, reasons=reasons)
     hashes = {}
     unhashed = []
     done = 0

@@ -100,7 +100,9 @@ def find_user(name: str) -> pwd.struct_passwd:
     try:
         return pwd.getpwnam(name)
     except KeyError:
-        raise Refused(f"This node has no user {name}.", "BAD_ARGUMENTS", "Name one that can log in here.") from None
+        raise Refused(
+            f"This node has no user {name}.", "BAD_ARGUMENTS", "Specify a user who can log in to this node."
+        ) from None
 
 
 def create_private_directory(path: str, user: pwd.struct_passwd) -> None:
@@ -160,8 +162,8 @@ def choose_forced_command(context: ModuleContext, server: str) -> str:
     directory = store or context.params["staging"]
     if not can_run_python(context, user):
         context.warn(
-            f"{user} cannot run {sys.executable}, so the key of the store is not confined to {directory}. It reaches "
-            "all files of that user over SFTP. Give the user a shell that can start this Python."
+            f"{user} cannot run {sys.executable}, so the store's key is not confined to {directory}. It can access "
+            "all of that user's files over SFTP. Give the user a shell that can start this Python interpreter."
         )
         return "internal-sftp -R" if store else "internal-sftp"
     return shlex.join([sys.executable, "-I", server, "read" if store else "write", directory]).replace('"', '\\"')
@@ -172,7 +174,9 @@ def build_authorized_key_line(context: ModuleContext, server: str) -> bytes:
     expiry = "" if context.params["readable"] else f'expiry-time="{compute_expiry(context)}",'
     line = f'restrict,{expiry}command="{choose_forced_command(context, server)}" {context.params["public_key"].strip()}'
     if len(line.splitlines()) > 1:
-        raise Refused("The directory or the public key has a line break.", "BAD_ARGUMENTS", "Remove it.")
+        raise Refused(
+            "The directory or the public key contains a line break.", "BAD_ARGUMENTS", "Remove the line break."
+        )
     return os.fsencode(line)
 
 

@@ -43,16 +43,16 @@ class AccessProblem(t.NamedTuple):
         return f"{host} {'does not respond' if self.is_silence else 'could not be asked'}: {self.why}"
 
 
-START = "start what is down, or check ansible_host, the network and SSH"
+START = "start any hosts that are down, or check ansible_host, the network and SSH"
 _CHECK_LOGIN = "check the user (-u) and the SSH key (--private-key)"
-_CHECK_HOST_KEY = "compare the fingerprint on the console of that host, and put its key into known_hosts"
-_LOG_IN = "log in there as Ansible's user, and check its password, sudo, Python and the free space"
+_CHECK_HOST_KEY = "verify the fingerprint on the host's console, then add its key to known_hosts"
+_LOG_IN = "log in to the host as the Ansible user, and check the user's password, sudo, Python and free disk space"
 #: The last words of SSH about a silent host, and their meaning
 _SILENCES = (
-    ("connection refused", "SSH refused"),
+    ("connection refused", "SSH connection refused"),
     ("timeout, server .* not responding", "the SSH connection was lost"),
     ("timed out", "SSH timed out"),
-    ("no route to host|network is unreachable", "no route"),
+    ("no route to host|network is unreachable", "no route to host"),
     ("could not resolve|name or service not known", "unknown host name"),
 )
 _DENIED = r"permission denied [(]|too many authentication failures|incorrect (username/)?password"
@@ -60,19 +60,19 @@ _DENIED = r"permission denied [(]|too many authentication failures|incorrect (us
 _REMEDIES = (
     (
         "(missing|incorrect) sudo password|sudo: a password is required",
-        "add -K and enter the password for sudo, or set ansible_become_password in a vault",
+        "add -K and enter the sudo password, or set ansible_become_password in a vault",
     ),
-    ("must have a tty", "sudo wants a terminal (requiretty), so set ansible_pipelining: false for that host"),
+    ("must have a tty", "sudo requires a terminal (requiretty), so set ansible_pipelining: false for this host"),
     (
         "(password|account) (has|is) expired|password change required",
-        "renew the password or the account of Ansible's user there (passwd, chage)",
+        "renew the Ansible user's password or account on the host (passwd, chage)",
     ),
     (
         "no space left|quota exceeded|no usable temporary directory",
-        "free space there, first in /tmp and the home directory",
+        "free some disk space on the host, starting with /tmp and the home directory",
     ),
-    ("not in the sudoers|is not allowed to (run sudo|execute)", "let Ansible's user run sudo there"),
-    ("waiting for privilege escalation", f"try again, because the host may only be slow. Otherwise {_LOG_IN}"),
+    ("not in the sudoers|is not allowed to (run sudo|execute)", "allow the Ansible user to run sudo on the host"),
+    ("waiting for privilege escalation", f"try again in case the host is just slow. Otherwise, {_LOG_IN}"),
     ("failed to create temporary directory", _LOG_IN),
 )
 _PREFIX = re.compile(r"^(Task failed: |Failed to connect to the host via ssh: |Data could not be sent .*? over ssh: )+")
@@ -101,14 +101,16 @@ def diagnose_connection(said: str) -> AccessProblem:
     is_behind_proxy = _BEHIND_PROXY in said
     if is_behind_proxy and (is_denied or last.startswith("ssh: ") or _FORWARDING_PROHIBITED in last):
         return AccessProblem(
-            "jump host", f"the jump host fails: {_quote(lines[-1:])}", "repair the jump host, or the login there"
+            "jump host",
+            f"the jump host connection failed: {_quote(lines[-1:])}",
+            "repair the jump host, or correct your login to it",
         )
     if is_denied:
         return AccessProblem("login", "SSH login denied", _CHECK_LOGIN)
     why = next((meaning for words, meaning in _SILENCES if re.search(words, last)), "")
     if not why and (complaint := recognise_complaint(said)):
         return complaint
-    why = why or _quote(lines[-2:]) or "no answer over SSH"
+    why = why or _quote(lines[-2:]) or "no SSH response"
     # With ControlPersist, SSH discards the messages of the jump host. A failing jump host and a dead host behind a
     # working one then give the same error, so the host still counts as silent.
     if is_behind_proxy and _FORWARDING_FAILED not in last:
@@ -121,7 +123,7 @@ def recognise_complaint(said: str) -> AccessProblem | None:
     last_lines = _list_telling_lines(said)[-2:]
     for words, remedy in _REMEDIES:
         if complaints := [line for line in last_lines if re.search(words, line.lower())]:
-            return AccessProblem("module", f"no module starts there: {_quote(complaints)}", remedy)
+            return AccessProblem("module", f"Ansible cannot run modules on the host: {_quote(complaints)}", remedy)
     return None
 
 
@@ -139,13 +141,13 @@ def diagnose_result(result: Result) -> AccessProblem | None:
     printed = f"{result['module_stderr']}\n{result.get('module_stdout') or ''}"
     last_words = _quote(_list_telling_lines(printed)[-1:] or _list_telling_lines(message)[:1])
     return recognise_complaint(printed) or AccessProblem(
-        "module", f"a module has ended without a result: {last_words}", _LOG_IN
+        "module", f"a module exited without returning a result: {last_words}", _LOG_IN
     )
 
 
 def describe_module_failure(result: Result) -> AccessProblem:
     """Return the problem of a host on which the module that reads it has failed."""
-    why = _quote(_list_telling_lines(str(result.get("msg") or "a module has failed"))[:1])
+    why = _quote(_list_telling_lines(str(result.get("msg") or "a module failed"))[:1])
     return AccessProblem("module", why, str(result.get("remedy") or _LOG_IN).rstrip("."))
 
 
@@ -154,7 +156,7 @@ def diagnose_missing_store(result: Result) -> AccessProblem | None:
     if result.get("error_code") != "STORE_MISSING":
         return None
     if is_new_store(result):
-        remedy = f"if it had backups, mount its disk. Otherwise set it up: {format_prepare_command()}"
+        remedy = f"if the store held backups, mount its disk. Otherwise, set it up: {format_prepare_command()}"
         return AccessProblem("new store", "has not been set up yet", remedy)
     return AccessProblem("lost store", "cannot list its directory", "mount its disk, or correct dsm_store_path")
 
@@ -174,7 +176,7 @@ def quote_program_failure(result: Result) -> str:
 
 
 def format_login_test(hosts: t.Sequence[str]) -> str:
-    return f"To test it: ansible -i inventory -m ping {shlex.quote(','.join(hosts))}"
+    return f"To test the connection: ansible -i inventory -m ping {shlex.quote(','.join(hosts))}"
 
 
 def _list_telling_lines(said: str) -> list[str]:

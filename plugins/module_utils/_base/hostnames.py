@@ -23,9 +23,11 @@ def check_hostname(host: str, node_name: str, hostname: str) -> list[Reason]:
         return []
     if wanted == normalise_name(host) and reported == wanted.partition(".")[0]:
         # These words fit each such host, so that a report has them once.
-        message = "the name in the inventory has a domain, and the hostname has none"
+        message = "the inventory name includes a domain, but the hostname does not"
         remedy = 'add the line dsm_node_name: "{{ inventory_hostname_short }}" to the variables of all nodes'
     else:
         message = f"its hostname is {hostname}, but the inventory calls it {expected}"
-        remedy = f"check that ansible_host leads to the right machine. If so, set dsm_node_name: {hostname} for {host}"
+        remedy = (
+            f"check that ansible_host points to the right machine. If it does, set dsm_node_name: {hostname} for {host}"
+        )
     return [Reason("CONFIRM_MISMATCH", message, remedy)]

@@ -181,9 +181,9 @@ class ModuleContext:
         reasons = self.check_confirmed_host(host)
         if reasons:
             raise Refused(
-                f"This host is not the one that was confirmed, so nothing was done on {host.name}.",
+                f"{host.name} is not the confirmed host, so no changes were made to it.",
                 "WRONG_HOST",
-                "Check the inventory alias, its ansible_host, delegate_to and the option confirm.",
+                "Check the inventory alias, its ansible_host, delegate_to and the confirm option.",
                 reasons=reasons,
                 host=host.as_dict(),
             )
@@ -211,31 +211,32 @@ def check_host_identity(
     if confirm not in (host.hostname, host.name):
         reasons.add(
             "CONFIRM_MISMATCH",
-            f"confirm is {confirm!r}, but the hostname here is {host.hostname!r}.",
-            "confirm must be the name of the host that this runs on. Check the inventory alias and delegate_to "
-            "before you change confirm, because this may be the wrong host.",
+            f"confirm is {confirm!r}, but this host's name is {host.hostname!r}.",
+            "confirm must be the name of the host that runs the task. This may be the wrong host, so check the "
+            "inventory alias and delegate_to before you change confirm.",
         )
     mine = names.normalise_names(host.addresses)
     missing = [address for address in expected_addresses if names.normalise_name(address) not in mine]
     if missing:
         reasons.add(
             "ADDRESS_MISMATCH",
-            f"this host lacks {', '.join(missing)}; it has {', '.join(host.addresses) or 'none readable'}.",
-            "Check whether ansible_host of this alias points to another machine, and correct the inventory.",
+            f"this host does not have {', '.join(missing)} (its addresses: "
+            f"{', '.join(host.addresses) or 'none readable'}).",
+            "Check whether this alias's ansible_host points to a different machine, and correct the inventory.",
         )
     expected_serial = names.parse_serial(expected_serial or "")
     if expected_serial and host.serial is None:
         reasons.add(
             "SERIAL_UNREADABLE",
-            f"serial {expected_serial!r} is expected, but none could be read.",
+            f"expected serial number {expected_serial!r}, but this host's serial number could not be read.",
             "Install dmidecode, or omit expected_serial.",
         )
     elif expected_serial and expected_serial != host.serial:
         reasons.add(
             "SERIAL_MISMATCH",
-            f"serial {expected_serial!r} is expected, but this host has {host.serial!r}.",
-            "This is another machine. Check the host; if its hardware was replaced, correct the inventory. Put "
-            "dsm_serial in quotes there: without them, YAML may read another number.",
+            f"expected serial number {expected_serial!r}, but this host has {host.serial!r}.",
+            "This is a different machine, so check the host. If its hardware was replaced, correct the inventory. "
+            "Quote the value of dsm_serial, or YAML may read it as a different number.",
         )
     return reasons
 
@@ -294,7 +295,7 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
             wrong = list(getattr(checked, "error_messages", ())) or [msg]
             reasons = [Reason("BAD_ARGUMENT", text, _choose_argument_remedy(text)) for text in wrong]
             refusal = Refused(
-                "Invalid module arguments, nothing was done.", "BAD_ARGUMENTS", reasons=reasons
+                "Invalid module arguments. No changes were made.", "BAD_ARGUMENTS", reasons=reasons
             ).as_result()
             msg = refusal.pop("msg")
             result.update(refusal, changed=False, actions=[])
@@ -304,8 +305,8 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
 
 def _choose_argument_remedy(text: str) -> str:
     if re.search(r"missing required arguments:.*\bconfirm\b", text):
-        return "Set confirm to the hostname of the machine to act on, exactly as 'hostname' prints it there."
-    return "See ansible-doc for the options of this module."
+        return "Set confirm to the target machine's hostname, exactly as 'hostname' prints it on that machine."
+    return "See ansible-doc for this module's options."
 
 
 def check_ansible_version(version: str | None) -> list[Reason]:
@@ -316,7 +317,7 @@ def check_ansible_version(version: str | None) -> list[Reason]:
     oldest = ".".join(map(str, OLDEST_ANSIBLE))
     return Reasons.of(
         "ANSIBLE_TOO_OLD",
-        f"ansible-core {version} is too old; this collection needs {oldest} or newer.",
+        f"ansible-core {version} is too old; this collection requires {oldest} or newer.",
         describe_ansible_upgrade(oldest),
     )
 
@@ -343,15 +344,15 @@ def run_module(
     try:
         unfit = check_ansible_version(getattr(module, "ansible_version", None))
         wrong = [reason for reason in appliance.check_appliance_keys(params.get("appliance")) if reason.hard]
-        refuse_unless_accepted([*unfit, *wrong], (), "Nothing was done.")
+        refuse_unless_accepted([*unfit, *wrong], (), "No changes were made.")
         result = build_module_result(body(context), context)
     except DsmError as error:
         failure = error
     except PermissionError as error:
         failure = Refused(
-            f"No permission for {error.filename or 'what this module reads'}.",
+            f"Permission denied for {error.filename or 'a resource that this module reads'}.",
             "NOT_PERMITTED",
-            "Run this as root, with ansible_become: true.",
+            "Run the task as root by setting ansible_become: true.",
             where=_format_error_location(error),
         )
     except Exception as error:  # a module must never end with a traceback

@@ -13,6 +13,6 @@ COLLECTION_VERSION = "0.6.0"
 def describe_ansible_upgrade(oldest: str) -> str:
     """Return the remedy for an old Ansible. pipx keeps the Python of an installation, so that has to go first."""
     return (
-        f"Use ansible-core {oldest} or newer. The controller needs at least Python 3.10 for that. With Python 3.11: "
-        f"pipx uninstall ansible-core; pipx install --python python3.11 'ansible-core>={oldest}'"
+        f"Use ansible-core {oldest} or newer, which requires at least Python 3.10 on the controller. With Python "
+        f"3.11: pipx uninstall ansible-core; pipx install --python python3.11 'ansible-core>={oldest}'"
     )

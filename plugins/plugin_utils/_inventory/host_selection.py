@@ -211,7 +211,8 @@ def _explain_ambiguous_selection(name: str, first_host_of: t.Mapping[str, str]) 
     offers = (build_offer("choose with", **{name: first}), *(build_offer("or with", **{name: one}) for one in rest))
     return Reason(
         "SELECTION_AMBIGUOUS",
-        f"{name} is {values}, so it is not clear which hosts this run is for",
-        f"give each cluster an inventory with one value for it, or {', '.join(offer.text for offer in offers)}",
+        f"{name} is {values}, so it is unclear which hosts to run on",
+        f"give each cluster its own inventory with a single value for {name}, or "
+        f"{', '.join(offer.text for offer in offers)}",
         offers=offers,
     )

@@ -62,12 +62,12 @@ def read_json(path: str) -> dict[str, Any] | None:
         return None
     except (OSError, ValueError) as error:
         raise Unreadable(
-            f"The record {path} cannot be read: {error}",
+            f"Cannot read the record {path}: {error}",
             "RECORD_UNREADABLE",
-            "Check the file. It records what an earlier run left unfinished.",
+            "Check the file, which records the unfinished work of an earlier run.",
         ) from error
     if not isinstance(value, dict):
-        raise Unreadable(f"The record {path} is not an object.", "RECORD_UNREADABLE", "Check the file.")
+        raise Unreadable(f"The record {path} is not a JSON object.", "RECORD_UNREADABLE", "Check the file.")
     return value
 
 

@@ -34,10 +34,10 @@ AHEAD = 32 << 20
 def build_store_full_error(path: str, error: BaseException) -> Refused:
     """Return the error for a store without space or quota (code STORE_FULL)."""
     return Refused(
-        f"The store is full: {path} cannot be written ({error}).",
+        f"The backup store is full: cannot write {path} ({error}).",
         "STORE_FULL",
-        "Free space (delete expired backups with playbook prune_backups, or enlarge the file system), then run this "
-        "again. Backups that were stored before are untouched.",
+        "Free some space by deleting expired backups with the prune_backups playbook, or enlarge the file system. "
+        "Then rerun. Existing backups are not affected.",
     )
 
 
@@ -45,27 +45,29 @@ def build_unwritable_error(path: str, error: OSError) -> Refused:
     """Return the error for a store that cannot be written although it has space (code STORE_UNWRITABLE)."""
     directory = shlex.quote(os.path.dirname(path))
     return Refused(
-        f"{path} cannot be written: {error.strerror or error}.",
+        f"Cannot write {path}: {error.strerror or error}.",
         "STORE_UNWRITABLE",
-        f"Check whether its file system is mounted read-only (findmnt -T {directory}; the kernel does "
-        "that when a disk fails, see 'dmesg'), who owns it ('ls -ld') and whether it is immutable ('lsattr -d'). Fix "
-        "this, then run this again. Backups that were stored before are untouched.",
+        f"Check whether the file system is mounted read-only (findmnt -T {directory}), which happens after a disk "
+        "failure (see 'dmesg'). Also check the owner ('ls -ld') and the immutable flag ('lsattr -d'). Correct the "
+        "problem and rerun. Existing backups are not affected.",
     )
 
 
 def build_file_system_error(path: str, operation: str, error: OSError) -> Refused:
     """Return the error for a file system that lacks an operation (code STORE_FILE_SYSTEM)."""
     return Refused(
-        f"The file system of {path} ({_read_file_system_type(path)}) cannot {operation}: {error.strerror or error}.",
+        f"The file system containing {path} ({_read_file_system_type(path)}) cannot {operation}: "
+        f"{error.strerror or error}.",
         "STORE_FILE_SYSTEM",
-        "Put the store on a local file system, or on NFS with locking. SMB and mounted buckets do not work.",
+        "Put the backup store on a local file system, or on NFS with locking. SMB and mounted buckets are not "
+        "supported.",
     )
 
 
 def _read_file_system_type(path: str) -> str:
     """Return the type of the file system of a path."""
     real = os.path.join(os.path.realpath(path), "")
-    found = ("", "of an unknown type")
+    found = ("", "unknown type")
     with contextlib.suppress(OSError), open("/proc/self/mounts", encoding="utf-8", errors="replace") as mounts:
         for _device, place, kind, *_options in map(str.split, mounts):
             top = os.path.join(place.replace("\\040", " "), "")
@@ -79,7 +81,7 @@ def explain_write_error(path: str, error: OSError) -> Exception:
     if error.errno in FULL:
         return build_store_full_error(path, error)
     if error.errno in UNSUPPORTED:
-        return build_file_system_error(path, "set the mode of a file, rename it, or flush its directory", error)
+        return build_file_system_error(path, "change a file's mode, rename it, or flush its directory", error)
     return build_unwritable_error(path, error) if error.errno in UNWRITABLE else error
 
 
@@ -107,7 +109,7 @@ def read_bytes(path: str) -> bytes:
         try:
             size = os.fstat(descriptor).st_size
             if size > LARGEST:
-                raise OSError(errno.EFBIG, f"it has {size} bytes, far more than such a file can have")
+                raise OSError(errno.EFBIG, f"it is implausibly large ({size} bytes)")
             pieces = [os.read(descriptor, size + 1)]
             while len(pieces[-1]) > 0 and sum(map(len, pieces)) != size:
                 pieces.append(os.read(descriptor, 1 << 20))
@@ -117,7 +119,7 @@ def read_bytes(path: str) -> bytes:
     except FileNotFoundError:
         raise
     except OSError as error:
-        raise Unreadable(f"{path} cannot be read: {error.strerror}.", "UNREADABLE", "Check the disk.") from None
+        raise Unreadable(f"Cannot read {path}: {error.strerror}.", "UNREADABLE", "Check the disk.") from None
 
 
 def read_in_chunks(path: str) -> t.Iterator[memoryview]:
@@ -201,7 +203,7 @@ def make_directory(path: str) -> None:
         raise Refused(
             f"{path} is not a directory, so nothing can be stored there.",
             "NOT_A_DIRECTORY",
-            "This collection does not create such a file: find out what did, move it away, then run this again.",
+            "This collection did not create the file. Find out what did, move the file elsewhere, and rerun.",
         ) from None
     except OSError as error:
         raise explain_write_error(path, error) from None
@@ -221,7 +223,7 @@ def remove_tree(path: str) -> None:
         return
     except OSError as error:
         raise DsmError(
-            f"{path} could not be removed: {error.strerror}.",
+            f"Cannot remove {path}: {error.strerror}.",
             "CLEANUP_FAILED",
             "Delete it manually while no backups are being transferred. It is not a stored backup.",
             errno=errno.errorcode.get(error.errno or 0, ""),

@@ -49,19 +49,19 @@ class Certificate(NamedTuple):
 def parse_der_element(data: bytes, start: int = 0) -> DerElement:
     """Return the DER element at ``start``. Raises :class:`ValueError` if it is truncated."""
     if start + 2 > len(data):
-        raise ValueError("the certificate is cut off")
+        raise ValueError("the certificate is truncated")
     tag = data[start]
     length = data[start + 1]
     body = start + 2
     if length & 0x80:
         size = length & 0x7F
         if not 1 <= size <= 4 or body + size > len(data):
-            raise ValueError("the certificate is cut off")
+            raise ValueError("the certificate is truncated")
         length = int.from_bytes(data[body : body + size], "big")
         body += size
     end = body + length
     if end > len(data):
-        raise ValueError("the certificate is cut off")
+        raise ValueError("the certificate is truncated")
     return DerElement(tag, data[body:end], end, data[start:end])
 
 
@@ -97,9 +97,12 @@ def check_untrusted_certificate(
     :param now: the time by the clock of this host
     """
     its = f"the certificate of {of}"
-    clock = f"the clock of this host shows {_format_time(now)}"
+    clock = f"this host's clock shows {_format_time(now)}"
     if found is None:
-        remedy = "If its CA has changed, set dsm_api_ca to the new one. To inspect it, use openssl s_client -connect."
+        remedy = (
+            "If the CA has changed, set dsm_api_ca to the new CA. To inspect the certificate, use openssl "
+            "s_client -connect."
+        )
         return Reasons.of("API_CERTIFICATE", f"{its} cannot be verified ({detail})", remedy)
     reasons = Reasons()
     if now > found.not_after:
@@ -111,28 +114,28 @@ def check_untrusted_certificate(
     if now < found.not_before:
         reasons.add(
             "API_CERTIFICATE",
-            f"{its} is not valid before {_format_time(found.not_before)}, and {clock}",
-            "Correct the clock of this host (NTP). If it is right, install a certificate that is valid now.",
+            f"{its} is not valid before {_format_time(found.not_before)}; {clock}",
+            "Correct this host's clock (NTP). If the clock is right, install a certificate that is currently valid.",
         )
     if code in _OTHER_NAME:
         reasons.add(
             "API_CERTIFICATE",
-            f"{its} is not for the name {wanted}, but for {_format_names(found.names)}",
-            "Check that this is the right host. If it is, ask for a name that the certificate has (host or api_host).",
+            f"{its} was issued for {_format_names(found.names)}, not for {wanted}",
+            "Check that this is the right host. If it is, set host or api_host to a name that the certificate lists.",
         )
     if code in _NO_AUTHORITY:
         reasons.add(
             "API_CERTIFICATE",
             f"{its} (for {_format_names(found.names)}) is signed by {found.issuer}, which is not trusted here",
-            "Check that this is the right host. If it is, set dsm_api_ca to a file with the certificate of that "
-            "authority (ca_path or ca_pem of a module).",
+            "Check that this is the right host. If it is, set dsm_api_ca to a file containing that CA's certificate "
+            "(ca_path or ca_pem of a module).",
         )
     if not reasons and code in (_EXPIRED, _NOT_YET_VALID):
         state = "has expired" if code == _EXPIRED else "is not valid yet"
         reasons.add(
             "API_CERTIFICATE",
-            f"{its} is valid, but that of its authority {found.issuer} {state}; {clock}",
-            "Renew the certificate of the authority, and set dsm_api_ca to it (ca_path or ca_pem of a module).",
+            f"{its} is valid, but the certificate of its CA, {found.issuer}, {state}; {clock}",
+            "Renew the CA certificate, and set dsm_api_ca to the new certificate (ca_path or ca_pem of a module).",
         )
     return reasons or check_untrusted_certificate(None, of, wanted, code, detail, now)
 

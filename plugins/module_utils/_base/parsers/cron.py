@@ -128,7 +128,8 @@ def parse_cron_schedule(text: str) -> CronSchedule:
     words = _NAMED.get(text, text).split()
     if len(words) != 5:
         raise CronError(
-            f"a schedule has five fields in UTC (minute hour day-of-month month day-of-week), this one has {len(words)}"
+            "a schedule must have five fields in UTC (minute hour day-of-month month day-of-week), but this one has "
+            f"{len(words)}"
         )
     fields = [_parse_field(word, *limits) for word, limits in zip(words, _FIELDS)]
     any_day = any(map(_OPEN.match, words[2].split(",")))

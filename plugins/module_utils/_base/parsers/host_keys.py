@@ -38,13 +38,13 @@ class HostKeyChange(t.NamedTuple):
 
     @property
     def message(self) -> str:
-        return f"{self.name} has the SSH host key {self.shown[0]}, and was known with {' and '.join(self.known)}"
+        return f"the SSH host key of {self.name} has changed from {' and '.join(self.known)} to {self.shown[0]}"
 
     @property
     def remedy(self) -> str:
         return (
-            "it was reinstalled, or another machine responds. Compare the new fingerprint with what ssh-keygen -lf "
-            "prints on its console for the files /etc/ssh/ssh_host_*_key.pub"
+            "either the host was reinstalled or a different machine is responding. On the host's console, run "
+            "ssh-keygen -lf on the files /etc/ssh/ssh_host_*_key.pub, and compare the output with the new fingerprint"
         )
 
 

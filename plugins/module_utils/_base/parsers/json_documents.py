@@ -77,7 +77,7 @@ def _require_unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
         result[_KEYS.setdefault(key, key)] = value
     if len(result) != len(pairs):
         twice = next(key for index, (key, _value) in enumerate(pairs) if key in dict(pairs[:index]))
-        raise ValueError(f"key {twice!r} is given twice")
+        raise ValueError(f"key {twice!r} appears twice")
     return result
 
 
@@ -90,7 +90,7 @@ def _parse_finite_float(text: str) -> float:
     hashed."""
     value = float(text)
     if not math.isfinite(value):
-        raise ValueError(f"{text} is too large a number")
+        raise ValueError(f"the number {text} is too large")
     return value
 
 

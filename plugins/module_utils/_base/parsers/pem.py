@@ -59,9 +59,7 @@ def parse_pem_blocks(text: str, kind: str) -> Iterator[PemBlock]:
             line = text.count("\n", 0, begin.start()) + 1
             end = _END.search(text, begin.end(), limit)
             if end is None:
-                raise DamagedPemError(
-                    f"it is cut off: the {kind.lower()} that begins in line {line} has no line with END"
-                )
+                raise DamagedPemError(f"it is truncated: the {kind.lower()} that starts at line {line} has no END line")
             body = text[begin.end() : end.start()]
             head = _ENCRYPTED.match(body)
             start = head.end() if head else 0
@@ -85,14 +83,14 @@ def normalise_certificates(data: bytes | str) -> str:
             certificate.parse_certificate_fields(block.content)
         except ValueError as error:
             raise DamagedPemError(
-                f"lines are missing or changed in the block that begins in line {block.line}: {error}"
+                f"lines are missing or altered in the block that starts at line {block.line}: {error}"
             ) from None
         # In a TRUSTED CERTIFICATE, data of OpenSSL follows the certificate.
         found.append(
             block._replace(label="CERTIFICATE", content=certificate.parse_der_element(block.content).whole).text
         )
     if not found:
-        raise DamagedPemError("there is no certificate in it")
+        raise DamagedPemError("it contains no certificate")
     return "".join(found)
 
 
@@ -102,10 +100,10 @@ def _describe_missing_block(text: str, kind: str, labels: list[str]) -> str:
     end = next((found for found in _END.finditer(text) if found[1].endswith(kind)), None)
     if end is not None:
         line = text.count("\n", 0, end.start()) + 1
-        return f"its beginning is missing: the {kind.lower()} that ends in line {line} has no line with BEGIN"
+        return f"its beginning is missing: the {kind.lower()} that ends at line {line} has no BEGIN line"
     if labels:
-        return f"there is no {kind.lower()} in it, but: {', '.join(dict.fromkeys(labels)).lower()}"
-    return f"there is no {kind.lower()} in it (no line with -----BEGIN)"
+        return f"it contains no {kind.lower()} (found: {', '.join(dict.fromkeys(labels)).lower()})"
+    return f"it contains no {kind.lower()} (no -----BEGIN line)"
 
 
 def _strip_invisible(row: str) -> str:
@@ -122,7 +120,7 @@ def _decode_body(body: str, line: int) -> bytes:
     for number, row in enumerate(rows, line):
         odd = re.search(r"[^A-Za-z0-9+/=]", row)
         if odd:
-            raise DamagedPemError(f"line {number} has the character {odd[0]!r}, which does not belong there")
+            raise DamagedPemError(f"line {number} contains the invalid character {odd[0]!r}")
     try:
         content = base64.b64decode("".join(rows), validate=True)
     except binascii.Error:

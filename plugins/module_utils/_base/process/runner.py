@@ -58,7 +58,7 @@ def require_valid_argv(argv: t.Sequence[str]) -> list[str]:
         raise Refused(
             "A command must be a list of strings that starts with the program.",
             "ARGV_INVALID",
-            "Write it as a list with one argument per entry, the program first.",
+            "Write the command as a list with one argument per entry, starting with the program.",
         )
     reasons = check_argv_characters(argv.typed if isinstance(argv, SiteCommand) else words)
     if reasons:
@@ -85,7 +85,7 @@ def fill_argv_template(
     """
     if not argv_template:
         raise TemplateMissing(
-            f"No command for {name} is configured. The vendor publishes this command to customers only.",
+            f"No command is configured for {name}. The vendor publishes this command to customers only.",
             remedy=f"Read the vendor article '{article}' and set {name} to a list of arguments.",
             article=article,
         )
@@ -94,7 +94,7 @@ def fill_argv_template(
     problems = [f"{what} {', '.join(sorted(found))}" for what, found in wrong.items() if found]
     if problems:
         raise Refused(
-            f"The command for {name} does not fit: {'; '.join(problems)}.",
+            f"The command for {name} is invalid: {'; '.join(problems)}.",
             "TEMPLATE_PLACEHOLDER",
             f"Known placeholders: {', '.join(sorted(values)) or 'none'}.",
         )
@@ -199,7 +199,7 @@ class Runner:
             raise TimedOut(
                 f"{shlex.join(shown)} did not finish within {timeout:g} s and was stopped.",
                 "COMMAND_TIMED_OUT",
-                "Check the current state before you run it again, because the command may have taken partial effect.",
+                "The command may have made some changes, so check the current state before you rerun it.",
                 argv=shown,
                 last_state={"stdout": stdout, "stderr": stderr},
             )
@@ -207,7 +207,7 @@ class Runner:
             is_secret = self.no_log and isinstance(argv, SiteCommand)
             said = site_commands.HIDDEN_OUTPUT if is_secret else _find_last_line(stderr or stdout)
             raise CommandFailed(
-                f"{shlex.join(shown)} ended with exit code {done.rc}: {said}",
+                f"{shlex.join(shown)} failed with exit code {done.rc}: {said}",
                 argv=shown,
                 rc=done.rc,
                 stdout=stdout,
@@ -383,9 +383,9 @@ class DetachedOperations:
     def _path(self, name: str, part: str = "") -> str:
         if not _NAME.match(name):
             raise Refused(
-                f"{name!r} is not a valid name for an operation.",
+                f"{name!r} is not a valid operation name.",
                 "OPERATION_NAME",
-                "Use small letters, digits, dashes, dots and underscores, at most 64 of them.",
+                "Use at most 64 lower-case letters, digits, hyphens, dots and underscores.",
             )
         return os.path.join(self.directory, name, part) if part else os.path.join(self.directory, name)
 
@@ -400,7 +400,7 @@ class DetachedOperations:
                     f"Another operation '{name}' has been running on this host since {record.get('started_at')}: "
                     f"{shlex.join(record.get('argv', []))}",
                     "OPERATION_CONFLICT",
-                    "Wait for it to finish, then check the state again. Two operations at once would interfere with "
+                    "Wait for it to finish, then check the state again. Concurrent operations would interfere with "
                     "each other.",
                     running=record.get("argv"),
                     wanted=site_commands.redact_command(argv, secrets),
@@ -418,7 +418,8 @@ class DetachedOperations:
         directory = self._surroundings.directory
         if not os.path.isdir(directory):
             raise CommandFailed(
-                f"{shlex.join(record['argv'])} could not be started: this host has no directory {directory}.",
+                f"{shlex.join(record['argv'])} could not be started: the directory {directory} does not exist on this "
+                "host.",
                 "COMMAND_NOT_STARTED",
                 "Correct dsm_appliance.directory.",
             )
@@ -464,10 +465,10 @@ class DetachedOperations:
                 return result
             if time.monotonic() >= deadline:
                 raise TimedOut(
-                    f"{shlex.join(shown)} is still running after {result.seconds:.0f} s. "
-                    "It continues in the background.",
+                    f"{shlex.join(shown)} is still running after {result.seconds:.0f} s. It will continue in the "
+                    "background.",
                     "OPERATION_RUNNING",
-                    "Run this again: it attaches to the running operation instead of starting another one.",
+                    "Rerun. The new run will attach to the running operation instead of starting another one.",
                     last_state={"started_at": result.started_at, "output_tail": result.output_tail},
                 )
             time.sleep(self._poll)
@@ -524,7 +525,7 @@ def _acquire_lock(descriptor: int, deadline: float, name: str) -> None:
         except OSError:
             if time.monotonic() >= deadline:
                 raise TimedOut(
-                    f"Another process is starting the operation '{name}' and has not finished.", "OPERATION_LOCKED"
+                    f"Another process is still starting the operation '{name}'.", "OPERATION_LOCKED"
                 ) from None
             time.sleep(0.05)
 

@@ -17,7 +17,7 @@ from ..reasons import Reason
 
 HIDDEN = "********"
 #: Stands in a message for what a program has printed
-HIDDEN_OUTPUT = "[no_log hides this; if ansible.cfg sets that, repeat the run with ANSIBLE_NO_LOG=false]"
+HIDDEN_OUTPUT = "[hidden by no_log; if ansible.cfg sets no_log, rerun with ANSIBLE_NO_LOG=false]"
 #: ``${name}`` belongs to a shell, and ``%{name}`` to a program such as curl.
 PLACEHOLDER = re.compile(r"(?<![$%])\{([a-z][a-z0-9_]*)\}")
 
@@ -102,12 +102,12 @@ def check_argv_characters(words: t.Sequence[str]) -> list[Reason]:
     reasons = []
     for number, word in enumerate(words):
         if word.endswith("\n"):
-            remedy = "Remove it. For a secret from a vault, add | trim to its template."
+            remedy = "Remove the line break. For a secret from a vault, add | trim to its template."
             reasons.append(Reason("ARGV_NOT_ASCII", f"argument {number} ends with a line break.", remedy))
         elif odd := re.search(r"[^\x01-\x09\x0b-\x7f]", word):
-            what = "a letter" if odd[0].isalpha() else ascii(odd[0])
-            message = f"argument {number} is not a single line of plain ASCII, because of {what}."
-            remedy = "Type it again manually: copied text often contains typographic dashes or quotes."
+            what = "a non-ASCII letter" if odd[0].isalpha() else ascii(odd[0])
+            message = f"argument {number} must be a single line of plain ASCII, but it contains {what}."
+            remedy = "Retype the argument: copied text often contains typographic dashes or quotes."
             reasons.append(Reason("ARGV_NOT_ASCII", message, remedy))
     return reasons
 

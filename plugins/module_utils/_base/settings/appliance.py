@@ -108,17 +108,17 @@ def check_appliance_keys(given: t.Any) -> list[Reason]:
     for key, value in given.items() if isinstance(given, t.Mapping) else ():
         if key not in appliance_guesses.KEYS:
             near = difflib.get_close_matches(str(key), appliance_guesses.KEYS, 1, 0.6)
-            remedy = f"Did you mean {near[0]}?" if near else "use the keys in docs/reference/appliance.md"
+            remedy = f"Did you mean {near[0]}?" if near else "use the keys listed in docs/reference/appliance.md"
             if str(key).startswith("dsm_") or key == "config_path":
                 variable = str(key) if str(key).startswith("dsm_") else f"dsm_{key}"
-                remedy = f"{variable} is a variable of its own: write it without indentation"
+                remedy = f"{variable} is a separate variable, so write it without indentation"
             found.append(Reason("VARIABLE_UNKNOWN", f"{VARIABLE} has no key {key}", remedy))
         elif value is not None and (mistake := _check_value(key, value)):
             found.append(
                 Reason(
                     "VARIABLE_TYPE",
                     f"{format_appliance_keys(key)} {mistake}",
-                    "correct it as docs/reference/appliance.md shows",
+                    "correct it as shown in docs/reference/appliance.md",
                 )
             )
         elif isinstance(value, t.Mapping):
@@ -153,13 +153,13 @@ def _check_value(key: str, value: t.Any) -> str:
     if guess.kind == appliance_guesses.PORT:
         is_number = bool(re.fullmatch(r"[0-9]{1,5}", str(value)))
         is_port = is_number and (0 < int(value) < 65536 or int(value) == guess.default)
-        return "" if is_port else "must be the number of a port"
+        return "" if is_port else "must be a port number"
     if guess.kind == appliance_guesses.MAPPING:
         return _check_environment(value)
     if guess.kind in (appliance_guesses.PATHS, appliance_guesses.WORDS):
         return _check_list(guess, value)
     if not isinstance(value, str):
-        return "must be a text: put it in quotes"
+        return "must be a string: put it in quotes"
     if guess.kind == appliance_guesses.PATH:
         return "" if _is_path(value) or value == guess.default else "must be an absolute path"
     if guess.kind == appliance_guesses.ADDRESS:
@@ -180,15 +180,15 @@ def _check_address(value: str) -> str:
     is_local = address.is_loopback or address.is_link_local or address.is_unspecified
     names_the_network = network.num_addresses > 2 and address in (network.network_address, network.broadcast_address)
     if is_local or address.is_multicast or address.is_reserved or names_the_network:
-        return "must be an address that a host can have, and that clients can reach"
+        return "must be a valid host address that clients can reach"
     return ""
 
 
 def _check_environment(value: t.Any) -> str:
     if not isinstance(value, t.Mapping) or not all(_ENVIRONMENT_NAME.fullmatch(str(name)) for name in value):
-        return "must be a dictionary with the names of variables"
+        return "must be a dictionary whose keys are environment variable names"
     if any(_SECRET_NAME.search(str(name)) or _LOGIN_IN_URL.search(str(text)) for name, text in value.items()):
-        return "has a secret, which would show in logs: let a script on the node read it from a file"
+        return "contains a secret, which would appear in logs: use a script on the node that reads it from a file"
     return "" if all(map(_is_word, value.values())) else "must have one line of plain ASCII for each variable"
 
 
@@ -202,25 +202,27 @@ def _check_list(guess: appliance_guesses.Guess, value: t.Any) -> str:
         return "" if all(map(_is_path, words)) else "must be a list of absolute paths"
     is_nodetool = guess.name.startswith("nodetool")
     if _TYPED_PASSWORD.search(" ".join(words)):
-        instead = "name its file with -pwf" if is_nodetool else "let a script on the node read it from a file"
-        return f"has a password, which would show in logs: {instead}"
+        instead = (
+            "specify a password file with -pwf" if is_nodetool else "use a script on the node that reads it from a file"
+        )
+        return f"contains a password, which would appear in logs: {instead}"
     if any(map(_TWO_ARGUMENTS.match, words)):
         return "has two arguments in one entry: separate them with a comma, as in [--self, '{address}']"
     if is_nodetool:
         return ""
     used = {name for word in words for name in PLACEHOLDER.findall(word)}
-    return "" if used <= set(PLACEHOLDERS) else "knows only the placeholders {address}, {prefix} and {node}"
+    return "" if used <= set(PLACEHOLDERS) else "supports only the placeholders {address}, {prefix} and {node}"
 
 
 def _check_text(key: str, value: str) -> str:
     if key == "umask":
-        return "" if re.fullmatch(r"0?[0-7]{3}", value) else 'must have octal digits, such as "0022"'
+        return "" if re.fullmatch(r"0?[0-7]{3}", value) else 'must be an octal number, such as "0022"'
     if key == "backend_label":
         return "" if _LABEL.fullmatch(value) else "must be written as key=value"
     if key == "pod_interfaces":
-        return "" if _INTERFACES.fullmatch(value) else "must have the beginnings of names, separated by blanks"
+        return "" if _INTERFACES.fullmatch(value) else "must list interface name prefixes, separated by spaces"
     if key != "database_pods":
-        return "" if _NAME.fullmatch(value) else "must be a name in Kubernetes"
+        return "" if _NAME.fullmatch(value) else "must be a valid Kubernetes name"
     try:
         re.compile(value)
     except re.error:

@@ -137,7 +137,7 @@ def describe_manual_redirect(step: Given) -> str:
     """Return what people have to change who redirect clients by hand, from ``dsm_step``."""
     settings, service_name, leaving = step["settings"], step["service_name"], step["leaving"]
     target = ", ".join(list_redirect_addresses(step)) or _format_nodes(step["nodes"])
-    away = f", and no longer to {_format_nodes(leaving)}" if leaving else ""
+    away = f", and remove {_format_nodes(leaving)} from DNS or the load balancer" if leaving else ""
     note = f" {str(settings['note']).strip().rstrip('.')}." if settings.get("note") else ""
     return f"redirect {service_name or 'clients'} to {target}{away}.{note}"
 
@@ -158,7 +158,7 @@ def merge_findings(by_step: t.Mapping[str, RedirectFindings]) -> RedirectFinding
 def read_task_error_line(result: Given) -> str:
     """Return the last line of what a task has said. After a traceback, that is the error."""
     said = (str(result.get(key) or "").strip() for key in ("stderr", "module_stderr", "msg"))
-    line = next(filter(None, said), "no reason is known").splitlines()[-1]
+    line = next(filter(None, said), "no reason was given").splitlines()[-1]
     return line.replace("Task failed: ", "").replace("Module failed: ", "").rstrip(".:")
 
 

@@ -29,7 +29,7 @@ def check_unquoted_values(place: str, values: t.Iterable[tuple[str, t.Any]]) -> 
     if not doubtful:
         return []
     is_mode = any(_TAKES_A_MODE.search(name) and value in range(0o1000) for name, value in doubtful)
-    message = f"{place} has a number or a truth value without quotes, which YAML may have changed: it reads 0022 as 18"
+    message = f"{place} contains an unquoted number or boolean, which YAML may have changed (it reads 0022 as 18)"
     return [Reason("VARIABLE_TYPE", message, 'put it in quotes, as in "0022"', hard=is_mode)]
 
 

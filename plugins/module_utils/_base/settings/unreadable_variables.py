@@ -14,7 +14,7 @@ CODE = "VARIABLE_UNREADABLE"
 #: The option that opens a vault
 OPTION = "--ask-vault-pass"
 #: The summary adds the option to the commands of a run that has failed with these words.
-OPEN_THE_VAULT = f"run this again with {OPTION}"
+OPEN_THE_VAULT = f"rerun with {OPTION}"
 #: The only secret that a recovery cannot do without. The store has a copy.
 SECRETS = "dsm_secrets_content"
 _FROM_THE_STORE = (
@@ -40,12 +40,14 @@ def has_vault_remedy(text: str) -> bool:
 def build_unreadable_reason(name: str, error: str) -> Reason:
     """Return why a variable cannot be read. ``error``: the message of Ansible."""
     if is_closed_vault(error):
-        message = f"{name} is in a vault, and this run lacks its password"
-        remedy = f"{OPEN_THE_VAULT} (in AWX, with the credential of the vault)"
+        message = f"{name} is in a vault, but this run does not have the vault password"
+        remedy = f"{OPEN_THE_VAULT} (in AWX, with the vault credential)"
         if name == SECRETS:
             remedy += f". If the password is lost, {_FROM_THE_STORE} instead"
         return Reason(CODE, message, remedy)
     undefined = _UNDEFINED.search(error)
     if undefined:
         return Reason(CODE, f"{name} refers to {undefined[1]}, which is not defined", f"define {undefined[1]}")
-    return Reason(CODE, f"{name} has a template that fails", "define the variables that it refers to")
+    return Reason(
+        CODE, f"{name} contains a template that cannot be evaluated", "define the variables that it refers to"
+    )
