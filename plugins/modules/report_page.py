@@ -99,7 +99,7 @@ def write_report_page(context: ModuleContext) -> ModuleOutcome:
         raise Refused(
             f"The document is not a report: its kind is {document.get('kind')!r}.",
             "NOT_A_REPORT",
-            f"Pass a document of kind {' or '.join(KINDS)}, as produced by the drill and report_readiness modules.",
+            f"Pass a document of kind {' or '.join(KINDS)}, as produced by the modules drill and report_readiness.",
         )
     log = document["log"] if isinstance(document.get("log"), dict) else {}
     data = render_report_page({**document, "log": {**log, **context.params["log"]}}).encode("utf-8")

@@ -172,7 +172,7 @@ def test_another_name_in_the_certificate_is_not_trusted(server: Scripted) -> Non
     told = caught.value.as_result()
     assert told["error_code"] == "API_TLS" and "right host" in told["remedy"]
     assert [one["code"] for one in told["reasons"]] == ["API_CERTIFICATE"]
-    assert f"not for the name other.example.test, but for {HOST}, localhost, 127.0.0.1" in told["msg"]
+    assert f"not for other.example.test, but for {HOST}, localhost, 127.0.0.1" in told["msg"]
     assert b"".join(server.seen) == b"", "something was sent to a host that is not trusted"
 
 
@@ -253,10 +253,10 @@ def test_what_is_wrong_with_the_file_of_the_authority_is_told(server: Scripted) 
     lines = text.splitlines(keepends=True)
     for damaged, why in (
         ("", "it is empty"),
-        (text[:200], "it is cut off: the certificate that begins in line 1 has no line with END"),
-        ("above\n" + "".join(lines[:3] + lines[4:]), "block that begins in line 2"),
-        (path.with_name("api.key").read_text(), "there is no certificate in it, but: private key"),
-        ("dsm.example.test", "there is no certificate in it"),
+        (text[:200], "starts at line 1 has no END line"),
+        ("above\n" + "".join(lines[:3] + lines[4:]), "block that starts at line 2"),
+        (path.with_name("api.key").read_text(), "no certificate (found: private key)"),
+        ("dsm.example.test", "contains no certificate"),
     ):
         path.write_text(damaged)
         with pytest.raises(DsmError) as caught:
@@ -268,11 +268,11 @@ def test_what_is_wrong_with_the_file_of_the_authority_is_told(server: Scripted) 
 @pytest.mark.parametrize(
     ("certificate", "host", "words"),
     [
-        ({"days": (-9, -2)}, HOST, ["expired on {-2}; the clock of this host shows {0}"]),
-        ({"days": (2, 9)}, HOST, ["is not valid before {2}, and the clock of this host shows {0}"]),
-        ({"days": (-9, -2)}, "other.example.test", ["expired on {-2}", "not for the name other.example.test"]),
-        ({"ca_days": (-9, -2)}, HOST, ["that of its authority Test CA has expired"]),
-        ({"ca_days": (2, 9)}, HOST, ["that of its authority Test CA is not valid yet"]),
+        ({"days": (-9, -2)}, HOST, ["expired on {-2}; this host's clock shows {0}"]),
+        ({"days": (2, 9)}, HOST, ["is not valid before {2}; this host's clock shows {0}"]),
+        ({"days": (-9, -2)}, "other.example.test", ["expired on {-2}", "not for other.example.test"]),
+        ({"ca_days": (-9, -2)}, HOST, ["its CA, Test CA, has expired"]),
+        ({"ca_days": (2, 9)}, HOST, ["its CA, Test CA, is not valid yet"]),
     ],
 )
 def test_everything_that_is_wrong_with_a_certificate_is_told(

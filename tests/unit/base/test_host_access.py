@@ -22,7 +22,7 @@ BEHIND_PROXY = (
 @pytest.mark.parametrize(
     ("said", "kind", "why"),
     [
-        ("ssh: connect to host dsm1 port 22: Connection refused", "silent", "SSH refused"),
+        ("ssh: connect to host dsm1 port 22: Connection refused", "silent", "SSH connection refused"),
         ("ssh: connect to host dsm1 port 22: Connection timed out", "silent", "SSH timed out"),
         ("ssh: Could not resolve hostname dsm1: Name or service not known", "silent", "unknown host name"),
         ("Timeout, server dsm1 not responding.", "silent", "connection was lost"),
@@ -100,9 +100,9 @@ def test_a_jump_host_that_is_known_to_work_is_not_blamed(situation, sharing, kin
 @pytest.mark.parametrize(
     ("said", "remedy"),
     [
-        ("WARNING: Your password has expired.\nPassword change required but no TTY available", "renew the password"),
+        ("WARNING: Your password has expired.\nPassword change required but no TTY available", "(passwd, chage)"),
         ("sudo: sorry, you must have a tty to run sudo", "ansible_pipelining: false"),
-        ("Traceback (most recent call last):\nOSError: [Errno 28] No space left on device", "free space"),
+        ("Traceback (most recent call last):\nOSError: [Errno 28] No space left on device", "disk space on the host"),
         ("/bin/sh: 1: /usr/bin/python3.8: not found", "Python"),
     ],
 )

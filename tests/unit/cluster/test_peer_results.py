@@ -299,7 +299,8 @@ def test_a_host_that_may_be_silent_is_skipped_only_by_a_task_that_asks_for_it(ac
     with pytest.raises(AnsibleConnectionFailure):
         action("cluster_info", task, silent, {})
     answer, _seen = action("cluster_info", task, silent, {module_action.SKIP_SILENT: True})
-    assert (answer["skipped"], answer["no_response"]) == (True, "n1") and answer["msg"] == "no response (SSH refused)"
+    assert (answer["skipped"], answer["no_response"]) == (True, "n1")
+    assert answer["msg"] == "no response (SSH connection refused)"
 
 
 def test_a_module_gets_no_setting_that_its_task_does_not_pass(action):

@@ -147,10 +147,10 @@ def test_damage_is_never_blamed_on_the_passphrase(form: str, phrase: str, tmp_pa
     for damaged, why in (
         ("", "it is empty"),
         (" \n", "it is empty"),
-        (text[: len(text) // 2], "it is cut off: the private key that begins in line 1 has no line with END"),
-        ("".join(lines[8:]), f"its beginning is missing: the private key that ends in line {len(lines) - 8}"),
+        (text[: len(text) // 2], "private key that starts at line 1 has no END line"),
+        ("".join(lines[8:]), f"its beginning is missing: the private key that ends at line {len(lines) - 8}"),
         ("".join([*lines[:8], *lines[9:]]), "a part is missing"),
-        ("".join([*lines[:8], "> " + lines[8], *lines[9:]]), "line 9 has the character '>'"),
+        ("".join([*lines[:8], "> " + lines[8], *lines[9:]]), "line 9 contains the invalid character '>'"),
     ):
         path.write_text(damaged)
         if (form, phrase, why) == ("PEM", PHRASE, "a part is missing"):

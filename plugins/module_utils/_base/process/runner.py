@@ -207,7 +207,7 @@ class Runner:
             is_secret = self.no_log and isinstance(argv, SiteCommand)
             said = site_commands.HIDDEN_OUTPUT if is_secret else _find_last_line(stderr or stdout)
             raise CommandFailed(
-                f"{shlex.join(shown)} failed with exit code {done.rc}: {said}",
+                f"{shlex.join(shown)} ended with exit code {done.rc}: {said}",
                 argv=shown,
                 rc=done.rc,
                 stdout=stdout,

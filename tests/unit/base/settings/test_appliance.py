@@ -94,15 +94,15 @@ def test_a_missing_directory_names_its_key(tmp_path: Path) -> None:
 @pytest.mark.parametrize("key", ["config_path", "dsm_config_path"])
 def test_a_variable_that_was_pasted_into_the_block_is_not_taken_for_a_similar_key(key: str) -> None:
     (reason,) = appliance.check_appliance_keys({key: "/home/administrator/config.yaml"})
-    assert reason.remedy.startswith("dsm_config_path is a variable of its own")
+    assert reason.remedy.startswith("dsm_config_path is a separate variable")
 
 
 @pytest.mark.parametrize(
     ("given", "said"),
     [
-        ({"nodetool": ["sh", "-c", 'exec nodetool -u admin -pw S3CR "$@"', "sh"]}, "has a password"),
-        ({"create_args": ["--admin-password", "S3CR"]}, "has a password"),
-        ({"join_args": ["--token=S3CR"]}, "has a password"),
+        ({"nodetool": ["sh", "-c", 'exec nodetool -u admin -pw S3CR "$@"', "sh"]}, "contains a password"),
+        ({"create_args": ["--admin-password", "S3CR"]}, "contains a password"),
+        ({"join_args": ["--token=S3CR"]}, "contains a password"),
         ({"join_args": ["--self {address}/{prefix}"]}, "two arguments in one entry"),
         ({"create_args": ["--accept-eula --yes"]}, "two arguments in one entry"),
     ],

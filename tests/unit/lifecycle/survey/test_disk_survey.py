@@ -56,7 +56,7 @@ def test_a_file_that_becomes_a_pipe_after_the_check_is_not_read(config: Path, mo
         os.mkfifo(config)
         return usual(*arguments)
 
-    with monkeypatch.context() as patch, pytest.raises(OSError, match="no regular file"):
+    with monkeypatch.context() as patch, pytest.raises(OSError, match="not a regular file"):
         patch.setattr(os, "open", swapping)
         small_files.read_file_beginning(str(config))
 

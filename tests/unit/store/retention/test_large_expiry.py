@@ -210,7 +210,7 @@ def test_a_full_store_takes_the_room_for_a_day(
         filler.publish(when=T0)
     disk(monkeypatch, 10 * len(filler.ids))
     pruned = prune_as_the_role(filler.close(), need=need)
-    assert pruned.removed == filler.ids[1 : 1 + deleted] and f"{deleted} cannot wait" in pruned.summary
+    assert pruned.removed == filler.ids[1 : 1 + deleted] and f"{deleted} of them cannot be delayed" in pruned.summary
     assert not prune_as_the_role(filler, need=need).removed
 
 
