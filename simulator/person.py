@@ -114,7 +114,7 @@ _REQUESTS: tuple[tuple[str, Action], ...] = (
     (r"give dsm_backup its value from before", _do(_deliver_at_home, "entered the destination at home")),
     (r"set dsm_api_ca", _do(failures.enter_authority, "entered the new CA")),
     (r"check the user \(-u\) and the SSH key", _do(failures.allow_logins, "put the SSH key back")),
-    (r"renew the Ansible user.s password", _do(partial(failures.allow_modules, "password-expired"), "renewed the password")),
+    (r"passwd, chage", _do(partial(failures.allow_modules, "password-expired"), "renewed the password")),
     (r"set ansible_pipelining: false", _do(partial(failures.allow_modules, "requiretty"), "switched pipelining off")),
     (r"starting with /tmp", _do(partial(failures.allow_modules, "tmp-full"), "freed space in /tmp")),
     (r"kubeadm certs check-expiration", _do(failures.renew_kubeadm_certificates, "renewed the certificates")),
