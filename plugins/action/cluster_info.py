@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The name under which meta/runtime.yml finds the shared action.
+"""The entry point through which meta/runtime.yml finds the shared action.
 
-``ansible-test sanity`` only accepts an action that has the name of a module. The code is in ``module_action.py``.
+``ansible-test sanity`` only accepts an action that is named after a module. The code is in ``module_action.py``.
 """
 
 from __future__ import annotations

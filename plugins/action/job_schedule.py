@@ -4,7 +4,7 @@
 
 # This action is PRIVATE to the collection. It can change at any time.
 
-"""Writes the scheduled jobs of a site into the crontab of the controller's account."""
+"""Writes a site's scheduled jobs to the controller account's crontab."""
 
 from __future__ import annotations
 

@@ -6,7 +6,7 @@
 
 """Runs ``ansible.builtin.command`` for a program whose output may not be UTF-8.
 
-Ansible refuses the whole result of such a program, with its exit code, after it has done its work.
+Otherwise, Ansible would reject the whole result, including the exit code, after the program has already run.
 """
 
 from __future__ import annotations
@@ -28,7 +28,10 @@ class ActionModule(CommandAction):
         return {**result, "inherits_no_log": True} if self._inherits_no_log() else result
 
     def _inherits_no_log(self) -> bool:
-        """The task's own ``no_log`` only guards its arguments. That of a play or block is meant for the output, too."""
+        """Return whether an enclosing play or block sets ``no_log``, which also hides the command's output.
+
+        The task's own ``no_log`` protects only its arguments.
+        """
         settings = [self._task.get_play().no_log]
         around = self._task._parent
         while around is not None:

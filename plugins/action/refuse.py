@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Fails with the reasons of the module refuse."""
+"""Implements the ``refuse`` module: fails the task if any reasons are given."""
 
 from __future__ import annotations
 

@@ -239,7 +239,7 @@ Blocks = t.Dict[str, t.Optional[t.Dict[str, t.Any]]]
 
 
 def configure_backups(context: module.ModuleContext) -> module.ModuleOutcome:
-    """Edit the file and apply it. A note that it must be applied is written first, so that the next run can resume."""
+    """Edit the file and apply it. The pending change is recorded first, so that the next run can resume."""
     params = context.params
     config = ConfigFile(params["path"], params["state_dir"])
     old = config.read()
@@ -286,7 +286,7 @@ def configure_backups(context: module.ModuleContext) -> module.ModuleOutcome:
 
 
 def _build_apply_command(params: dict[str, t.Any]) -> tuple[list[str], list[Reason]]:
-    """Return the command that applies the file, and the errors of its template."""
+    """Return the command that applies the file, and any errors in its template."""
     try:
         values = {"config": params["path"]}
         return runner.fill_argv_template(
@@ -297,7 +297,7 @@ def _build_apply_command(params: dict[str, t.Any]) -> tuple[list[str], list[Reas
 
 
 def _apply_config(context: module.ModuleContext, argv: list[str], hidden: list[str], since: str) -> None:
-    """Run the command. A run that started before the file was written is awaited first, and does not count."""
+    """Run the command. An operation that started before the file was written is awaited first and does not count."""
     timeout = context.params["timeout"]
     earlier = context.operations.status(OPERATION)
     if earlier is not None and earlier.started_at < since:
@@ -316,7 +316,7 @@ def _apply_config(context: module.ModuleContext, argv: list[str], hidden: list[s
 
 
 def _plan_config_edit(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, list[Reason]]:
-    """Return the current blocks, the wanted blocks, the new text, and a reason if all other settings are missing."""
+    """Return the current blocks, the desired blocks, the new text, and a reason if all other settings are missing."""
     try:
         now = {key: config_yaml.read_block(text, key) for key in backup_config_rules.BLOCKS.values()}
         wanted = {}

@@ -154,7 +154,7 @@ def annotate_backup(context: ModuleContext) -> ModuleOutcome:
 
 
 def _clear_suspect_backup(store: ClusterStore, backup_id: str, who: str, why: str, write: bool) -> list[str]:
-    """Clear a backup, and all that are like it. Returns the IDs of those that were suspect."""
+    """Clear the suspect status of a backup and all similar backups. Return the IDs of those that were suspect."""
     if is_name_placeholder(who):
         raise Refused(
             f"who is {who}, which is a placeholder.", "NAME_IS_PLACEHOLDER", f"Replace {YOUR_NAME} with your name."

@@ -755,7 +755,7 @@ def run_shipping(context: ModuleContext) -> ModuleOutcome:
 
 
 def _build_cluster_identifier(context: ModuleContext) -> t.Callable[[str], str] | None:
-    """Return a function that asks the operator's command which cluster a backup belongs to."""
+    """Return a function that runs the operator's command to determine which cluster a backup belongs to."""
     argv = context.params["identify_argv"]
     if not argv:
         return None

@@ -214,7 +214,7 @@ MODULE_RULES = {
 
 
 def run_canary_session(context: ModuleContext) -> ModuleOutcome:
-    """Log in, do what ``state`` says, and always log out."""
+    """Log in, perform the action that ``state`` specifies, and always log out."""
     params = context.params
     refuse_unless_accepted(_check_options(params), (), "The cluster was not queried.")
     api = ApiClient(ApiEndpoint(**params["endpoint"]), params["ca_path"], params["timeout"], params["ca_pem"])
@@ -265,7 +265,7 @@ def _apply_canary_state(context: ModuleContext, api: ApiClient) -> ModuleOutcome
 
 
 def _build_marker_results(marker: canary_rules.CanaryMarker | None, reference_time: str | None) -> dict[str, t.Any]:
-    """Return the results that describe what the canary holds. All are None if it was never written."""
+    """Return the results that describe the canary's content. All are None if it has never been written."""
     if marker is None:
         return dict.fromkeys(("written_at", "writing", "known_answers", "recovery_point_seconds"))
     age = canary_rules.compute_recovery_point(marker.written_at, reference_time) if reference_time else None
@@ -278,7 +278,7 @@ def _build_marker_results(marker: canary_rules.CanaryMarker | None, reference_ti
 
 
 def _list_missing_permissions(api: ApiClient, api_key: str | None) -> list[str]:
-    """Return the permissions that the app needs and does not have, as far as the API shows them."""
+    """Return the required permissions that the app lacks, as far as the API reveals them."""
     name = canary_app.parse_app_id(api_key or "")
     path = f"/sys/v1/apps/{name}?group_permissions=true"
     try:

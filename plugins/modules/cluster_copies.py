@@ -141,14 +141,14 @@ def list_database_pods(cluster: ClusterReading) -> dict[str, list[Pod]]:
 
 
 def read_keyspaces(reader: ClusterReader, cluster: ClusterReading) -> tuple[dict[str, t.Any] | None, list[str]]:
-    """Return replication and holders of each keyspace, or None if the database names none, and what went wrong."""
+    """Return each keyspace's replication and replica holders (None if no keyspaces are listed), and any errors."""
     pods = list_database_pods(cluster)
     anywhere = [pod for own in pods.values() for pod in own]
     ask = functools.partial(reader.ask_database, seconds=SECONDS)
     named, problem = ask(anywhere, ["describecluster"], lambda text: nodetool.parse_replication(text, LOGINS))
 
     def filled(node: str) -> tuple[dict[str, bool] | None, str | None]:
-        # All keyspaces are asked for, because the list of describecluster has no end that shows that it is whole.
+        # Query all keyspaces, because nothing in the describecluster output shows that its list is complete.
         return ask(pods[node], ["tablestats"], lambda text: nodetool.parse_keyspaces_with_data(text, LOGINS))
 
     with ThreadPoolExecutor() as pool:
@@ -161,7 +161,7 @@ def read_keyspaces(reader: ClusterReader, cluster: ClusterReading) -> tuple[dict
 
 
 def read_cluster_and_keyspaces(context: module.ModuleContext) -> tuple[ClusterReading, dict[str, t.Any] | None, str]:
-    """Return the cluster, its keyspaces, and why some are unknown. They are read again while an answer is missing."""
+    """Return the cluster, its keyspaces, and why any are unknown. Retry while a response is missing."""
     reader = build_cluster_reader(context)
     for _attempt in range(ATTEMPTS):
         try:
@@ -177,7 +177,7 @@ def read_cluster_and_keyspaces(context: module.ModuleContext) -> tuple[ClusterRe
 def build_repair_commands(
     context: module.ModuleContext, cluster: ClusterReading, keyspaces: t.Collection[str]
 ) -> list[list[str]]:
-    """Return the commands that repair all token ranges. Each node repairs its own, so none may be missing."""
+    """Return the commands that repair all token ranges. Each node repairs its own ranges, so all nodes are required."""
     pods = list_database_pods(cluster)
     missing = [member.name for member in cluster.members if not pods.get(member.name)]
     if missing or not keyspaces:
@@ -198,7 +198,10 @@ def build_repair_commands(
 def run_commands_in_order(
     context: module.ModuleContext, operation: str, steps: t.Sequence[tuple[str, list[str]]], code: str
 ) -> None:
-    """Run named commands in order, from the one that still runs. Ended runs do not count: copies may have changed."""
+    """Run named commands in order, resuming at any that is still running.
+
+    Commands that finished in an earlier run are repeated, because the replicas may have changed since.
+    """
     commands = [runner.hash_command(argv) for _name, argv in steps]
     earlier = context.operations.status(operation)
     note = (earlier.note if earlier is not None and earlier.running else None) or {}
@@ -212,7 +215,7 @@ def run_commands_in_order(
             excludes=("repair", "replicate"),
             note={"commands": commands, "done": done},
         )
-        # kubectl exec can end with 0 when its connection is closed, while the command still runs.
+        # kubectl exec can exit with 0 when its connection closes, even though the command is still running.
         is_cut_off = ended.rc == 0 and operation == "repair" and not nodetool.is_repair_complete(ended.output_tail)
         if ended.rc != 0 or is_cut_off:
             how = "without reporting completion" if is_cut_off else f"with exit code {ended.rc}"

@@ -142,12 +142,12 @@ def evaluate_cluster_condition(
 
 
 def read_ring_states(members: t.Iterable[cluster_model.Member | None]) -> dict[str, str | None]:
-    """Return the state of each member in the database ring, such as ``UN``, or None if it is not there."""
+    """Return each member's state in the database ring, such as ``UN``, or None if it is not in the ring."""
     return {member.name: member.ring.code if member.ring else None for member in members if member}
 
 
 def warn_of_missing_copies(context: module.ModuleContext) -> None:
-    """Warn if some nodes do not hold all data. After a restore or a join, all nodes may respond nevertheless."""
+    """Warn if some nodes do not hold all data, which can happen after a restore or join even if all nodes respond."""
     reader = _cluster.build_cluster_reader(context, timeout=20)
     try:
         found = replication.check_full_replication(reader.with_replication(reader.read()))

@@ -151,7 +151,7 @@ Params = t.Mapping[str, t.Any]
 
 
 def find_store(params: Params) -> ClusterStore | None:
-    """Return the part of the store for this cluster. On the first day, there is none."""
+    """Return this cluster's part of the store, which does not exist yet during initial setup."""
     try:
         return open_chosen_store(params)
     except DsmError:
@@ -161,7 +161,7 @@ def find_store(params: Params) -> ClusterStore | None:
 
 
 def record_tries(store: ClusterStore, drill_id: str | None, tries: t.Sequence[DeliveryTry]) -> dict[str, t.Any]:
-    """Add the tries to a record, and return it."""
+    """Add the test results to a record, and return the record."""
     records = drill_files.read_drills(store)
     if drill_id:
         candidates = [drill for drill in records if drill["id"] == drill_id]

@@ -298,7 +298,7 @@ def update_drill_record(context: ModuleContext) -> ModuleOutcome:
             targets=(params["target_data_loss"], params["target_recovery_time"]),
         )
         if params["step"]:
-            # A backup that cannot be read fails that step, and the record is needed to say so.
+            # An unreadable backup fails that step, and the record is needed to report the failure.
             with contextlib.suppress(DsmError):
                 found = _begin_step(store, found, params, now)
     elif earlier is None:

@@ -78,14 +78,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.rea
 
 
 class NodeLabels(t.NamedTuple):
-    """The labels of this collection on one node. None stands for unknown."""
+    """This collection's labels on one node. None means unknown."""
 
     generation: int | None
     guest: bool | None
 
 
 def is_among(node: cluster_model.Member, given: t.Iterable[str]) -> bool:
-    """Whether one of the names is that of the node."""
+    """Return whether any of the names matches this node."""
     return any(names.may_be_same_node(node.name, name) for name in given)
 
 
@@ -96,7 +96,7 @@ def plan_node_labels(
     recorded = [
         entry.get("generation") or 0 for entry in params["generations"] if entry.get("fingerprint") == fingerprint
     ]
-    # An old copy of the event log may know less than the nodes.
+    # An old copy of the event log may be behind the nodes' labels.
     labelled = [node.generation or 0 for node in nodes]
     number = max(recorded + labelled, default=0)
     of_a_member = NodeLabels(number, guest=False) if number else NodeLabels(None, None)
@@ -109,7 +109,7 @@ def plan_node_labels(
 
 
 def relabel_node(reader: ClusterReader, node: cluster_model.Member, generation: int | None) -> None:
-    """Label a node as a member of this generation, and no longer as a guest."""
+    """Label a node as a member of this generation, and remove its guest label."""
     if node.guest:
         reader.label(node.name, cluster_model.GUEST_LABEL, None)
     if generation and node.generation != generation:

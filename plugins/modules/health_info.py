@@ -270,7 +270,7 @@ def _list_service_endpoints(name: str, port: int) -> list[dict[str, t.Any]]:
 
 
 def _probe_endpoint(endpoint: dict[str, t.Any], params: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Return the state of one endpoint, with the answers to its health checks."""
+    """Return one endpoint's state, including its health check responses."""
     address = ApiEndpoint(endpoint["address"], endpoint["port"], endpoint["host"])
     api = ApiClient(address, params["ca_path"], params["timeout"], params["ca_pem"])
     verdict, answers, reading = api.state(params["api_key"], endpoint["service"])

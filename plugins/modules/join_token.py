@@ -107,7 +107,7 @@ MARK = "kmsops.fortanix_dsm"
 def run_kubeadm_token(
     context: module.ModuleContext, *words: str, reading: bool = False, check: bool = True
 ) -> CompletedCommand:
-    """Run ``kubeadm token`` with these words, and return how it ended."""
+    """Run ``kubeadm token`` with these arguments, and return the result."""
     environ = {"KUBECONFIG": context.params["kubeconfig"]}
     return context.runner.run(
         ["kubeadm", "token", *words],

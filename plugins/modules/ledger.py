@@ -366,7 +366,7 @@ def read_or_update_event_log(context: ModuleContext) -> ModuleOutcome:
     actions = {"appended": _append_event, "repaired": _repair_event_log}
     outcome = actions.get(context.params["state"], _read_event_log)(context)
     if context.params["next_phase"] and not context.check_mode:
-        # The event counts without the phase. Module drill then runs.
+        # The event is valid even if the phase is not recorded. The drill module then runs instead.
         with contextlib.suppress(Exception):
             store = open_chosen_store(context.params)
             outcome.returns["begun_phase"] = begin_next_phase(store, context.params["next_phase"])
@@ -447,14 +447,14 @@ def _read_event_log(context: ModuleContext) -> ModuleOutcome:
 
 
 def _list_backups(store: ClusterStore) -> dict[str, t.Any]:
-    """The log counts without the list. Module backup_info then runs, and says what is wrong."""
+    """The event log is usable without the backup list. If the list fails, ``backup_info`` runs and reports why."""
     with contextlib.suppress(Exception):
         return {"catalogue": pack_store_info([store])}
     return {}
 
 
 def _list_rehearsals(store: ClusterStore) -> dict[str, t.Any]:
-    """The log counts without them, so a damaged record stops no recovery."""
+    """The event log is usable without these records, so a damaged record never stops a recovery."""
     with contextlib.suppress(Exception):
         if running := find_running_rehearsals(read_drills(store), time.time()):
             return {"rehearsals": {node: rehearsal._asdict() for node, rehearsal in running.items()}}

@@ -130,7 +130,7 @@ _SECONDS_TO_CONNECT = 3
 
 
 def find_source_address(address: str) -> str:
-    """Return the address that the kernel chooses for packets to a host. None is sent."""
+    """Return the source address that the kernel would use for packets to a host. No packets are sent."""
     try:
         family, kind, protocol, _name, there = socket.getaddrinfo(address, 9, type=socket.SOCK_DGRAM)[0]
         with socket.socket(family, kind, protocol) as route:
@@ -141,7 +141,10 @@ def find_source_address(address: str) -> str:
 
 
 def reaches_only_ssh(address: str, ports: t.Mapping[str, t.Any]) -> bool:
-    """Return whether SSH answers and the API does not. Behind a jump host neither does, so both are tried at once."""
+    """Return whether SSH responds but the API does not.
+
+    Both are tried at once: behind a jump host, neither responds.
+    """
 
     def answers(service: str) -> bool:
         return try_connection(address, int(ports[service]), _SECONDS_TO_CONNECT).outcome in ("open", "refused")

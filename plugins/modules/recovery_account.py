@@ -181,7 +181,7 @@ def complete_account(context: ModuleContext) -> ModuleOutcome:
     sshd_config.confirm_rule()
     if not plan.account:
         local_account.create_account(runner, plan.wanted, plan.comment)
-        # Rules for its group only show now.
+        # Rules that match the account's group only become visible now.
         plan = plan_restricted_account(context)
     if plan.lacks_owner:
         local_account.set_comment(runner, user, plan.comment)

@@ -69,7 +69,7 @@ ARGUMENT_SPEC = {
 
 
 def build_refusal_outcome(context: ModuleContext) -> ModuleOutcome:
-    """Return the text. Only the action of this module fails with it."""
+    """Return the refusal text. Only this module's action plugin fails the task with it."""
     options = context.params
     return ModuleOutcome(False, **build_refusal_result(options["reasons"], options["accepted"], options["notes"]))
 

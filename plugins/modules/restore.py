@@ -366,7 +366,7 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     me = context.read_host_identity()
     reasons = context.check_confirmed_host(me)
     if not params["candidates"]:
-        # Role dr_restore learns from this what is wrong with the secrets before it changes the node.
+        # This lets the dr_restore role detect problems with the secrets before it changes the node.
         reasons += [restore_rules.NO_CANDIDATE, *restore_secrets.check_restore_secrets(params, None, me.name)]
         errors.refuse_unless_accepted(
             reasons, params["accept"], f"Nothing was restored onto {me.name}.", "NO_CANDIDATE"
@@ -390,7 +390,7 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     reasons += isolation_check.probe_isolation(params["isolation"], me.every_address, is_recovery)
     reasons += restore.check_restore_commands(params, candidates)
     reasons += restore_secrets.check_restore_secrets(params, entry, me.name)
-    # The command of a refusal repeats these. It must not have the doubts about backups that the roles waive.
+    # A refusal's command repeats these codes. It must not include the backup warnings that the roles waive.
     waived = [reason.token for reason in split_by_acceptance(reasons, params["accept"])[1]]
     accepted = errors.refuse_unless_accepted(reasons, waived, f"Nothing was restored onto {me.name}.")
     if entry is None:

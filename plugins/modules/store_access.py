@@ -106,7 +106,7 @@ def find_user(name: str) -> pwd.struct_passwd:
 
 
 def create_private_directory(path: str, user: pwd.struct_passwd) -> None:
-    """Make a directory private to a user, who also gets the parents that have to be created."""
+    """Make a directory private to a user. The user also owns any parent directories that must be created."""
     parent = os.path.dirname(os.path.abspath(path))
     if not os.path.exists(parent):
         create_private_directory(parent, user)
@@ -116,7 +116,7 @@ def create_private_directory(path: str, user: pwd.struct_passwd) -> None:
 
 
 def record_key_file(path: str) -> None:
-    """Note where the key is, so that the next run finds it if this one is killed."""
+    """Record the key's location, so that the next run can find it if this run is killed."""
     noted = read_lines(leftover_secrets.STORE_KEY_NOTE)
     if os.fsencode(path) not in noted:
         node_notes.write_note(leftover_secrets.STORE_KEY_NOTE, join_lines([*noted, os.fsencode(path)]))
@@ -131,7 +131,7 @@ def join_lines(lines: t.Iterable[bytes]) -> bytes:
 
 
 def compute_expiry(context: ModuleContext) -> str:
-    """Return the time in the zone of the node, in which sshd reads it. A connection that is open by then goes on."""
+    """Return the key's expiry in the node's time zone, which sshd uses. Open connections survive the expiry."""
     argv = ["env", "-u", "TZ", "date", "--date=+12 hours", "+%Y%m%d%H%M"]
     return context.runner.run(argv, timeout=60, reading=True).stdout.strip()
 
@@ -146,7 +146,7 @@ def read_host_keys(named: str) -> str:
 
 
 def can_run_python(context: ModuleContext, user: str) -> bool:
-    """Return False if the shell of a user is seen not to start Python. sshd runs a forced command with that shell."""
+    """Return False if a user's shell is found unable to start Python. sshd runs forced commands with that shell."""
     if os.geteuid() != 0:
         return True
     argv = ["/sbin/runuser", user, "-c", shlex.join([sys.executable, "-I", "-c", "print('STARTED'.lower())"])]
@@ -157,7 +157,7 @@ def can_run_python(context: ModuleContext, user: str) -> bool:
 
 
 def choose_forced_command(context: ModuleContext, server: str) -> str:
-    """Return the forced command of the key, escaped for ``authorized_keys``."""
+    """Return the key's forced command, escaped for ``authorized_keys``."""
     user, store = context.params["user"], context.params["readable"]
     directory = store or context.params["staging"]
     if not can_run_python(context, user):
@@ -170,7 +170,7 @@ def choose_forced_command(context: ModuleContext, server: str) -> str:
 
 
 def build_authorized_key_line(context: ModuleContext, server: str) -> bytes:
-    """Return the line that lets the store in."""
+    """Return the ``authorized_keys`` line that grants the store access."""
     expiry = "" if context.params["readable"] else f'expiry-time="{compute_expiry(context)}",'
     line = f'restrict,{expiry}command="{choose_forced_command(context, server)}" {context.params["public_key"].strip()}'
     if len(line.splitlines()) > 1:
@@ -181,13 +181,16 @@ def build_authorized_key_line(context: ModuleContext, server: str) -> bytes:
 
 
 def keep_limits(line: bytes, replaced: t.Iterable[bytes]) -> bytes:
-    """Return a line with the addresses and the expiry that people have given to the first one that it replaces."""
+    """Return the new line with any addresses and expiry that an operator added to the first line it replaces."""
     limits = next(filter(None, map(_LIMITS.findall, replaced)), [])
     return b",".join([*limits, line])
 
 
 def is_replaced(line: bytes, context: ModuleContext) -> bool:
-    """Return whether a line is an earlier form of this access. A temporary key leaves other uses of that key alone."""
+    """Return whether a line is an earlier form of this access.
+
+    A temporary grant does not match the key's other uses.
+    """
     has_key = set(context.params["public_key"].encode().split()[:2]) <= set(line.split())
     is_temporary = line.startswith((b"restrict,expiry-time=", b'restrict,command="internal-sftp" '))
     is_comment = line.lstrip().startswith(b"#")
@@ -195,7 +198,7 @@ def is_replaced(line: bytes, context: ModuleContext) -> bool:
 
 
 def revise_authorized_keys(lines: list[bytes], context: ModuleContext, server: str) -> list[bytes]:
-    """Return the lines of ``authorized_keys`` with or without that of the store. All others stay."""
+    """Return the ``authorized_keys`` lines with the store's line added or removed. Other lines are kept."""
     if context.params["state"] == "absent":
         return [line for line in lines if not is_replaced(line, context)]
     wanted = build_authorized_key_line(context, server)
@@ -206,7 +209,7 @@ def revise_authorized_keys(lines: list[bytes], context: ModuleContext, server: s
 
 
 def update_store_key(context: ModuleContext) -> bool:
-    """Add or remove the line of the store and its server, and return whether that changes anything."""
+    """Add or remove the store's line and its server, and return whether anything changed."""
     user = find_user(context.params["user"])
     directory = os.path.join(user.pw_dir, ".ssh")
     path, server = os.path.join(directory, "authorized_keys"), os.path.join(directory, SERVER)
@@ -223,7 +226,7 @@ def update_store_key(context: ModuleContext) -> bool:
         if context.params["staging"]:
             create_private_directory(context.params["staging"], user)
             record_key_file(path)
-    # The server is there for as long as a line names it.
+    # The server is kept for as long as any line refers to it.
     if source and not is_server_right:
         atomic_write.write_atomic(server, source, owner=user.pw_uid)
     if after != before:

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells why a host could not be asked, from what SSH, sudo or Ansible have said. Pure.
+"""Diagnoses why a host could not be queried, from the errors of SSH, sudo or Ansible. No side effects.
 
-Only a silent host may be down. A module that runs, and whose tool fails, says that itself.
+Only an unreachable ("silent") host may be down. If a module runs but a tool that it calls fails, the module reports the
+failure itself.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ AccessKind = t.Literal["silent", "jump host", "host key", "login", "module", "ne
 
 
 class AccessProblem(t.NamedTuple):
-    """Why a run has no answer from a host."""
+    """The reason why a run could not query a host, and how to fix it."""
 
     kind: AccessKind
     why: str
@@ -36,7 +37,7 @@ class AccessProblem(t.NamedTuple):
 
     @property
     def host_is_up(self) -> bool:
-        """Whether the host itself has answered. With another host key, that may have been another machine."""
+        """Whether the host itself responded. With an unknown or changed host key, it may have been another machine."""
         return self.kind in ("login", "module")
 
     def describe(self, host: str) -> str:
@@ -47,7 +48,7 @@ START = "start any hosts that are down, or check ansible_host, the network and S
 _CHECK_LOGIN = "check the user (-u) and the SSH key (--private-key)"
 _CHECK_HOST_KEY = "verify the fingerprint on the host's console, then add its key to known_hosts"
 _LOG_IN = "log in to the host as the Ansible user, and check the user's password, sudo, Python and free disk space"
-#: The last words of SSH about a silent host, and their meaning
+#: SSH's final error lines for an unreachable host, and their meanings
 _SILENCES = (
     ("connection refused", "SSH connection refused"),
     ("timeout, server .* not responding", "the SSH connection was lost"),
@@ -56,7 +57,7 @@ _SILENCES = (
     ("could not resolve|name or service not known", "unknown host name"),
 )
 _DENIED = r"permission denied [(]|too many authentication failures|incorrect (username/)?password"
-#: The last words of a host that has let Ansible in, and what helps
+#: Final error lines from a host that accepted the login, and their fixes
 _REMEDIES = (
     (
         "(missing|incorrect) sudo password|sudo: a password is required",
@@ -76,7 +77,7 @@ _REMEDIES = (
     ("failed to create temporary directory", _LOG_IN),
 )
 _PREFIX = re.compile(r"^(Task failed: |Failed to connect to the host via ssh: |Data could not be sent .*? over ssh: )+")
-#: Lines that name no cause. Those with JSON are the beginning of a result, which may have secrets.
+#: Lines that do not indicate a cause. JSON lines are the start of a result, which may contain secrets.
 _NOISE = re.compile(
     r"debug\d:|\[notice]|[{]|(Shared c|C)onnection to \S+ closed[.]|Disconnected from |stdio forwarding failed"
     r"|kex_exchange_identification|Connection closed by UNKNOWN|Traceback|File \"|[.^~]+$"
@@ -90,7 +91,7 @@ _LONGEST_QUOTE = 300
 
 
 def diagnose_connection(said: str) -> AccessProblem:
-    """Return what an error of the connection means. Only its end counts, because a login banner may say anything."""
+    """Diagnose a connection error from its last lines. Earlier lines may be an arbitrary login banner."""
     lines = _list_telling_lines(said)
     last = lines[-1].lower() if lines else ""
     if "host key verification failed" in last:
@@ -119,7 +120,7 @@ def diagnose_connection(said: str) -> AccessProblem:
 
 
 def recognise_complaint(said: str) -> AccessProblem | None:
-    """Return the problem if a text ends with a known complaint of a login, of sudo or of a full disk."""
+    """Return the problem if the output ends with a known login, sudo or disk space error."""
     last_lines = _list_telling_lines(said)[-2:]
     for words, remedy in _REMEDIES:
         if complaints := [line for line in last_lines if re.search(words, line.lower())]:
@@ -128,7 +129,7 @@ def recognise_complaint(said: str) -> AccessProblem | None:
 
 
 def diagnose_result(result: Result) -> AccessProblem | None:
-    """Return why a task has no answer from its host, or None if its module has answered."""
+    """Return why a task got no result from its host, or None if the module returned a result."""
     if result.get("access"):
         return AccessProblem.from_result(result["access"])
     message = str(result.get("msg") or "")
@@ -146,13 +147,13 @@ def diagnose_result(result: Result) -> AccessProblem | None:
 
 
 def describe_module_failure(result: Result) -> AccessProblem:
-    """Return the problem of a host on which the module that reads it has failed."""
+    """Return the problem for a host on which the querying module ran but failed."""
     why = _quote(_list_telling_lines(str(result.get("msg") or "a module failed"))[:1])
     return AccessProblem("module", why, str(result.get("remedy") or _LOG_IN).rstrip("."))
 
 
 def diagnose_missing_store(result: Result) -> AccessProblem | None:
-    """Return the problem if a module has run on the store's host, and could not list the store's directory."""
+    """Return the problem if a module ran on the store host but could not list the store directory."""
     if result.get("error_code") != "STORE_MISSING":
         return None
     if is_new_store(result):
@@ -162,12 +163,12 @@ def diagnose_missing_store(result: Result) -> AccessProblem | None:
 
 
 def is_new_store(result: Result) -> bool:
-    """Return whether a module has failed because the store was never set up on its host."""
+    """Return whether a module failed because the backup store has never been set up on its host."""
     return result.get("error_code") == "STORE_MISSING" and bool((result.get("details") or {}).get("is_new"))
 
 
 def quote_program_failure(result: Result) -> str:
-    """Return the last words of a program that has failed or has not started. Without an answer, it is empty."""
+    """Return the last output line of a program that failed or did not start. Empty if the host was unreachable."""
     result = next((item for item in result.get("results") or () if item.get("failed")), result)
     if result.get("rc") == 0 or result.get("skipped") or result.get("unreachable"):
         return ""
@@ -185,6 +186,6 @@ def _list_telling_lines(said: str) -> list[str]:
 
 
 def _quote(lines: t.Sequence[str]) -> str:
-    """Return the words of a host on one line, in which nothing steers a terminal or looks like one of our commands."""
+    """Return a host's output on one line, neutralising control characters and text that resembles our commands."""
     printable = "".join(letter if letter.isprintable() else " " for letter in " ".join(lines))
     return escape_command_lookalikes(printable[:_LONGEST_QUOTE].rstrip(". "))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Common parts of all modules: groups of options, error handling, and the format of results."""
+"""Provides the parts that all modules share: option groups, error handling and the result format."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from . import zip_import
 
-# Before most of our files are imported. The sanity tests of ansible-core 2.16 allow no code in an __init__.py.
+# This must run before most imports. The ansible-core 2.16 sanity tests do not allow code in an __init__.py.
 zip_import.install_source_importer()
 
 from . import names
@@ -34,14 +34,14 @@ from .releases import describe_ansible_upgrade
 from .settings import appliance
 
 DEFAULT_KUBECONFIG = "/etc/kubernetes/admin.conf"
-#: Same as ``requires_ansible`` in meta/runtime.yml, about which Ansible itself only warns.
+#: Same as ``requires_ansible`` in meta/runtime.yml, which Ansible only warns about.
 OLDEST_ANSIBLE = (2, 16)
-#: A line of ``ip -o addr show`` about an interface of a container network
+#: Matches a line of ``ip -o addr show`` for a container network interface
 _OF_CONTAINERS = re.compile(r"\d+: (docker|cni|flannel|cali|tunl|vxlan\.calico|weave|cilium|kube-|virbr)")
 
 
 def build_kubeconfig_spec(timeout: float = 120.0) -> dict[str, t.Any]:
-    """Return the options of the doc fragment ``kubeconfig``."""
+    """Return the options of the ``kubeconfig`` doc fragment."""
     return {
         "kubeconfig": {"type": "path", "default": DEFAULT_KUBECONFIG},
         "timeout": {"type": "float", "default": timeout},
@@ -49,17 +49,17 @@ def build_kubeconfig_spec(timeout: float = 120.0) -> dict[str, t.Any]:
 
 
 def build_appliance_spec() -> dict[str, t.Any]:
-    """Return the options of the doc fragment ``appliance``."""
+    """Return the options of the ``appliance`` doc fragment."""
     return {"appliance": {"type": "dict", "default": {}}}
 
 
 def build_accept_spec() -> dict[str, t.Any]:
-    """Return the options of the doc fragment ``accept``."""
+    """Return the options of the ``accept`` doc fragment."""
     return {"accept": {"type": "list", "elements": "str", "default": []}}
 
 
 def build_confirm_spec() -> dict[str, t.Any]:
-    """Return the options of the doc fragment ``confirmed``."""
+    """Return the options of the ``confirmed`` doc fragment."""
     return {
         "confirm": {"type": "str", "required": True},
         "expected_addresses": {"type": "list", "elements": "str", "default": []},
@@ -69,16 +69,16 @@ def build_confirm_spec() -> dict[str, t.Any]:
 
 
 def build_confirm_role_spec() -> dict[str, t.Any]:
-    """Return the options of the doc fragment ``confirmed`` with its variation ``role``."""
+    """Return the options of the ``confirmed`` doc fragment and its ``role`` variant."""
     role = {"type": "str", "choices": ["production", "dr", "spare", "rollback", "retired"], "required": True}
     return {**build_confirm_spec(), "host_role": role, "testimony": {"type": "dict"}}
 
 
 @dataclass(frozen=True)
 class LocalHostIdentity:
-    """Name, addresses and serial number of this host.
+    """This host's name, addresses and serial number.
 
-    ``on_loopback`` has the addresses of the loopback interface. They may belong to a shared service, so they do not
+    ``on_loopback`` lists the loopback interface's addresses. They may belong to a shared service, so they do not
     identify the host.
     """
 
@@ -90,7 +90,7 @@ class LocalHostIdentity:
 
     @property
     def name(self) -> str:
-        """The name of this host as a node. Kubernetes lists the hostname in lower case."""
+        """This host's node name. Kubernetes lists the hostname in lower case."""
         return names.normalise_name(self.hostname)
 
     @property
@@ -153,11 +153,14 @@ class ModuleContext:
             self._warn(text)
 
     def quote_output(self, printed: str) -> str:
-        """Return what a command has printed for a message. Playbooks show and record messages despite ``no_log``."""
+        """Return a command's output for use in a message, or a placeholder if ``no_log`` is set.
+
+        Playbooks show and record messages even with ``no_log``.
+        """
         return HIDDEN_OUTPUT if printed and self.runner.no_log else printed
 
     def read_host_identity(self) -> LocalHostIdentity:
-        """Return name, addresses and serial of this host, as they are now."""
+        """Return this host's current name, addresses and serial number."""
         addresses, on_loopback = _read_addresses(self.runner)
         return LocalHostIdentity(
             hostname=socket.gethostname(),
@@ -191,7 +194,7 @@ class ModuleContext:
 
 
 def _apply_appliance_defaults(params: dict[str, t.Any], settings: appliance.Appliance) -> None:
-    """Give options that have their defaults the values of the keys of ``appliance`` that mean the same."""
+    """Replace options that are still at their defaults with the values of the equivalent ``appliance`` keys."""
     if params.get("state_paths") == appliance.ASSUMED.cluster_paths:
         params["state_paths"] = settings.cluster_paths
     if params.get("api_port") == appliance.ASSUMED.api_port:
@@ -201,11 +204,11 @@ def _apply_appliance_defaults(params: dict[str, t.Any], settings: appliance.Appl
 def check_host_identity(
     host: LocalHostIdentity, confirm: str | None, expected_addresses: t.Sequence[str], expected_serial: str | None
 ) -> list[Reason]:
-    """Return why this may be the wrong host. Pure.
+    """Return why this may be the wrong host. No side effects.
 
-    :param confirm: must equal the hostname or the node's name in Kubernetes, letter by letter
-    :param expected_addresses: all must be on this host (an address may carry a prefix length)
-    :param expected_serial: must equal the serial number from ``dmidecode``; not compared if None
+    :param confirm: must exactly match the hostname or the Kubernetes node name
+    :param expected_addresses: must all be present on this host (an address may include a prefix length)
+    :param expected_serial: must match the serial number from ``dmidecode``; not compared if None
     """
     reasons = Reasons()
     if confirm not in (host.hostname, host.name):
@@ -244,7 +247,7 @@ def check_host_identity(
 def check_reported_identity(
     host: t.Mapping[str, t.Any], name: str = "", address: str = "", serial: t.Any = None
 ) -> list[Reason]:
-    """Return why a host may be the wrong one, from the value ``host`` that ``cluster_info`` returned."""
+    """Return why a host may be the wrong one, given the ``host`` result of ``cluster_info``."""
     identity = LocalHostIdentity(
         hostname=host.get("name") or "",
         addresses=list(host.get("addresses") or ()),
@@ -255,12 +258,12 @@ def check_reported_identity(
 
 
 class RefusingModule(AnsibleModule):  # type: ignore[misc]
-    """An ``AnsibleModule`` that also refuses invalid arguments with a code, all reasons and a remedy."""
+    """An ``AnsibleModule`` that refuses invalid arguments with an error code, all reasons and a fix."""
 
     params: dict[str, t.Any]
 
     def _log_invocation(self) -> None:
-        """Also mask secrets that end with a line break. Ansible logs that as an escape, and then misses them."""
+        """Also mask secrets that end with a line break. Ansible escapes the line break and then fails to match them."""
         self.no_log_values.update(
             filter(None, [secret_trimming.trim_line_break(value) for value in self.no_log_values])
         )
@@ -269,9 +272,9 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
 
     @contextlib.contextmanager
     def _logging_arguments(self) -> t.Iterator[None]:
-        """Keep lists and mappings out of the system log and of ``invocation``, except for the accepted reasons.
+        """Keep lists and mappings, except for ``accept``, out of the system log and ``invocation``.
 
-        They have the commands, addresses and settings of the site, in which a secret can be anywhere.
+        They hold the site's commands, addresses and settings, any of which may contain a secret.
         """
         given = self.params
         structures = [name for name, value in given.items() if value and isinstance(value, (list, dict))]
@@ -282,7 +285,10 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
             self.params = given
 
     def _hide_secrets(self, returned: t.Any) -> t.Any:
-        """Since 2.22, Ansible only masks what it prints. Later tasks write results to records and reports."""
+        """Redact secrets from a result, which later tasks may write to records and reports.
+
+        Since 2.22, Ansible masks only its own output.
+        """
         return redact_texts(returned, self.no_log_values) if self.no_log_values else returned
 
     def exit_json(self, **result: t.Any) -> None:
@@ -310,7 +316,7 @@ def _choose_argument_remedy(text: str) -> str:
 
 
 def check_ansible_version(version: str | None) -> list[Reason]:
-    """Return why a version of ansible-core is not supported. Pure. An unknown version (0.0) is accepted."""
+    """Return why an ansible-core version is unsupported. An unknown version (0.0) is accepted. No side effects."""
     match = re.match(r"(?!0\.0\b)(\d+)\.(\d+)", version or "")
     if match is None or (int(match.group(1)), int(match.group(2))) >= OLDEST_ANSIBLE:
         return []
@@ -325,10 +331,10 @@ def check_ansible_version(version: str | None) -> list[Reason]:
 def run_module(
     argument_spec: dict[str, t.Any], body: t.Callable[[ModuleContext], ModuleOutcome], **ansible_module_kwargs: t.Any
 ) -> None:
-    """Run a module body, and end the process with its result or error.
+    """Run a module body, and exit the process with its result or error.
 
-    A :class:`DsmError` fails with its code, reasons and remedy. Exceptions other than missing permissions are bugs of
-    this collection and fail with code ``INTERNAL``, without a traceback in the message.
+    A :class:`DsmError` fails the module with its code, reasons and fix. Any other exception, except a permission error,
+    is a bug in this collection and fails with code ``INTERNAL``, without a traceback in the message.
     """
     # Collect garbage rarely: with 10,000 backups in memory, searching them for cycles takes a fifth of the time.
     gc.set_threshold(200_000)
@@ -371,7 +377,7 @@ def run_module(
 
 
 def build_module_result(outcome: ModuleOutcome, context: ModuleContext) -> dict[str, t.Any]:
-    """Return the result of a module. ``diff`` has the same objects as ``before`` and ``after``."""
+    """Build a module's result. ``diff`` contains the same objects as ``before`` and ``after``."""
     result = dict(outcome.returns)
     result["changed"] = outcome.changed
     result["actions"] = context.runner.actions
@@ -386,20 +392,20 @@ def build_module_result(outcome: ModuleOutcome, context: ModuleContext) -> dict[
 
 
 def _format_error_location(error: BaseException) -> str:
-    """Return file and line of the innermost frame, without any values, which might be secrets."""
+    """Return the innermost frame's file and line. Values are omitted because they might be secrets."""
     frame = traceback.extract_tb(error.__traceback__)[-1]
     return f"{frame.filename.rpartition('/')[2]}:{frame.lineno}"
 
 
 def _read_addresses(runner: Runner) -> tuple[list[str], list[str]]:
-    """Return the addresses of all other interfaces, and the additional addresses of the loopback interface.
+    """Return two lists: the addresses of non-loopback interfaces, and the loopback interface's extra addresses.
 
     The output of ``ip -o addr show`` is the same in every version.
     """
     text = runner.run(["ip", "-o", "addr", "show"], timeout=10, reading=True).stdout
     addresses: list[str] = []
     on_loopback: list[str] = []
-    # The first address stands for the host where nothing names one, so those of container networks come last.
+    # The first address is the host's default address, so container network addresses are sorted last.
     for line in sorted(text.splitlines(), key=lambda line: bool(_OF_CONTAINERS.match(line))):
         words = line.split()
         if len(words) < 4 or words[2] not in ("inet", "inet6"):
@@ -413,7 +419,7 @@ def _read_addresses(runner: Runner) -> tuple[list[str], list[str]]:
 
 
 def read_prefix_length(runner: Runner, address: str) -> int | None:
-    """Return the prefix length of an address of this host, or None if no interface has it."""
+    """Return the prefix length of one of this host's addresses, or None if no interface has the address."""
     text = runner.run(["ip", "-o", "addr", "show"], timeout=10, reading=True).stdout
     found = (ipaddress.ip_interface(word) for word in text.split() if re.fullmatch(r"[0-9a-fA-F.:]+/\d+", word))
     return next(
@@ -422,7 +428,7 @@ def read_prefix_length(runner: Runner, address: str) -> int | None:
 
 
 def _read_serial(runner: Runner) -> str | None:
-    """Return the serial number from ``dmidecode``, else the UUID; None if dmidecode is missing or shows neither."""
+    """Return the serial number from ``dmidecode``, falling back to the UUID. Return None if neither is available."""
     for keyword in ("system-serial-number", "system-uuid"):
         try:
             done = runner.run(["dmidecode", "-s", keyword], timeout=10, check=False, reading=True)

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lets Python compile each file of a module once instead of twice.
+"""Lets Python compile each of a module's files once instead of twice.
 
-Ansible sends the files in a ZIP archive, and ``zipimport`` compiles a file merely to learn its name.
+Ansible sends the files in a ZIP archive, and ``zipimport`` compiles a file just to determine its name.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import zipimport
 
 
 class SourceImporter(zipimport.zipimporter):
-    """Imports from an archive that has only sources, so that the name of each file is known."""
+    """Imports from an archive that contains only source files, so that each file's name is known in advance."""
 
     def get_filename(self, fullname: str) -> str:
         path = os.path.join(self.archive, self.prefix, fullname.rpartition(".")[2])
@@ -23,7 +23,7 @@ class SourceImporter(zipimport.zipimporter):
 
 
 def install_source_importer() -> None:
-    """Use it for the archive that this file came in. On the controller there is none, and nothing changes."""
+    """Use :class:`SourceImporter` for the archive that contains this file. Has no effect on the controller."""
     loader = getattr(__spec__, "loader", None)
     if not isinstance(loader, zipimport.zipimporter):
         return

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Combines what hosts reported in this run with the variables that plans need."""
+"""Builds the planner's input from this run's host reports and the variables that plans need."""
 
 from __future__ import annotations
 
@@ -45,17 +45,17 @@ from .observation_cache import WHOLE_RUN, ObservationCache, ObservationWindow
 from .unread_places import list_unread_places
 
 Variables = t.Mapping[str, t.Any]
-#: Task variable: the plan directly follows an observation, so all results of that observation count.
+#: Task variable: the plan directly follows an observation, so all of that observation's results are valid.
 _JUST_OBSERVED = "__dsm_just_observed"
 _ROTATED = "dsm_master_key_rotated_at"
 _MAX_AGE = "dsm_backup_max_age"
 _LOSS = "dsm_target_data_loss"
 _DISASTER = "dsm_disaster_at"
-#: Commands that may name the host that they act on
+#: Commands that may specify the host that they act on
 _COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", AWAY_STEPS)
 _OF_STEPS = {name for kind in STEP_KINDS.values() for name in kind.needs if name in variables.BY_NAME}
 _NEEDED = [CANARY, *sorted({*_OF_STEPS, *BACKUP_VARIABLES})]
-#: The variables of each host that count as not set if they cannot be read. ``Settings.value_for`` needs no entry here.
+#: Host variables that are treated as unset if unreadable. ``Settings.value_for`` needs no entry here.
 _READ = (
     *host_variables.SOURCES,
     "dsm_node_name",
@@ -78,10 +78,10 @@ def read_utc_date() -> datetime.date:
 
 
 def choose_observation_window(params: Variables, task_vars: Variables) -> ObservationWindow:
-    """Return which results count for a plan with these options of module ``plan``."""
+    """Return the window of results that are valid for a plan, given the ``plan`` module's options."""
     if params["after"]:
         return ObservationWindow(*params["after"].get("window", WHOLE_RUN))
-    # A move takes long to make its first observation.
+    # A move's first observation takes a long time.
     return ObservationCache().window(expires=not params["move"], just_observed=bool(task_vars.get(_JUST_OBSERVED)))
 
 
@@ -94,7 +94,7 @@ def collect_planner_input(
     places: Variables,
     typed: t.Container[str] = (),
 ) -> PlannerInput:
-    """Return the input of the planner, without hosts if none was asked.
+    """Return the planner's input. It contains no hosts if none were queried.
 
     :param places: see :func:`list_unread_places`
     :param typed: the names of the variables that were given with ``-e``
@@ -108,16 +108,16 @@ def collect_planner_input(
 
     log = EventLog(reports["ledger"].get(store, {}).get("folded"))
     at_home = _is_at_home(params, settings.list_hosts("dsm_home_nodes_group"), log)
-    # The option of a role is about this very run.
+    # A role option applies specifically to this run, so it takes precedence.
     leads_home = at_home and not settings.has_option(AWAY_STEPS)
     command_problems = {host: _check_host_commands(host, known, leads_home) for host in hosts}
     if leads_home:
         known = {host: _substitute_home_steps(given) for host, given in known.items()}
-    # Reading them takes time, and the first plan refuses the whole run.
+    # Reading task files is slow, and the first plan would already have refused the whole run.
     if not params["after"].get("done"):
         _add_problems_of_task_files(command_problems, known, task_vars.get("ansible_inventory_sources") or ())
 
-    # A move takes the commands for all hosts from the one that it runs on.
+    # A move uses the commands of the host that it runs on for all hosts.
     command_sources = [known.get(task_vars["inventory_hostname"], {})] if is_move else list(known.values())
     unset = [name for name in _NEEDED if not _is_set(name, command_sources)]
     recovery = backup_destinations.check_recovery_backups(
@@ -168,10 +168,10 @@ def collect_planner_input(
 
 
 def expect_new_store(planner_input: PlannerInput, goal: str, task_vars: Variables) -> None:
-    """Let a missing store count as empty, but only in plans that are not carried out.
+    """Treat a missing store as empty, but only in plans that are not executed.
 
-    These are the status of a site whose store was never set up, and check mode if a real run would have created the
-    store by now. For all other plans, the contents of a missing store are unknown.
+    This applies to the status of a site whose store has never been set up, and to check mode if a real run would
+    already have created the store. For all other plans, a missing store's contents are unknown.
     """
     store = planner_input.given.store
     problem = read_store_problem(planner_input.reports, store)
@@ -185,7 +185,7 @@ def expect_new_store(planner_input: PlannerInput, goal: str, task_vars: Variable
 
 
 def _choose_command_hosts(settings: Settings, hosts: t.Collection[Variables]) -> dict[str, str]:
-    """Return the variables that name hosts for commands and requests. Task files and the firewall need no such host."""
+    """Return the variables that select hosts for commands and requests. Task files and the firewall need no host."""
     runners = {name: str(host) for name, host in settings.read_for_play([*RUNS, CONTROL_HOST]).items()}
     if not any(given.get(name) for given in hosts for name in RUNS["dsm_isolate_host"]):
         runners["dsm_isolate_host"] = "localhost"
@@ -195,7 +195,7 @@ def _choose_command_hosts(settings: Settings, hosts: t.Collection[Variables]) ->
 
 
 def _check_unreadable_variables(unset: list[str], hosts: t.Iterable[str], settings: Settings) -> list[VariableProblem]:
-    """Return why variables that count as not set cannot be read, if a host has them."""
+    """Return a problem for each variable that counts as unset because a host's value cannot be read."""
     errors: dict[str, str] = {}
     for host in hosts:
         errors.update(settings.failures(host, [name for name in unset if name not in errors]))
@@ -203,7 +203,7 @@ def _check_unreadable_variables(unset: list[str], hosts: t.Iterable[str], settin
 
 
 def _find_closed_secrets(host: str, settings: Settings) -> list[VariableProblem]:
-    """Return a problem if the Kubernetes secrets are in a closed vault. They replace the file that a restore needs."""
+    """Return a problem if the Kubernetes secrets, which replace a restore's secrets file, are in a locked vault."""
     errors = settings.failures(host, [unreadable_variables.SECRETS]).values()
     closed = filter(unreadable_variables.is_closed_vault, errors)
     return [
@@ -213,14 +213,14 @@ def _find_closed_secrets(host: str, settings: Settings) -> list[VariableProblem]
 
 
 def _read_reports(window: ObservationWindow) -> ModuleReports:
-    """Return the results of this run by module and host, with the catalogue of the store unpacked."""
+    """Return this run's results by module and host, with the store's catalogue unpacked."""
     reports = ObservationCache().collect_reports(window)
     reports["backup_info"] = {host: unpack_backups(result) for host, result in reports["backup_info"].items()}
     return reports
 
 
 def _record_initial_clusters(reports: t.Mapping[str, NodeReport]) -> RunIdentity:
-    """Return what names this process, and the cluster that each host had when a plan first saw it."""
+    """Return this process's identifier, and the cluster that each host belonged to when a plan first observed it."""
     cache = ObservationCache()
     for host, report in reports.items():
         if not cache.last("found", host):
@@ -240,7 +240,7 @@ def _read_time_settings(
     max_age = _LOSS if is_move else _MAX_AGE
     given = {_LOSS: settings.value_of_play(_LOSS), _MAX_AGE: None if is_move else _find_first_value(_MAX_AGE, known)}
     if params["goal"] == "status":
-        # Readiness names an unclear one, and needs the state of the site all the same.
+        # Readiness reports an invalid duration itself, and still needs the site's state.
         given = {name: parse_duration(value) for name, value in given.items()}
     seconds = duration_settings.parse_durations(given, task_vars)
     given_time = settings.read_for_play([_DISASTER]).get(_DISASTER) or _find_first_value(_DISASTER, known)
@@ -262,7 +262,7 @@ def _read_time_settings(
 
 
 def _list_inventory_choices(host: str, known: t.Mapping[str, Variables], task_vars: Variables) -> list[InventoryChoice]:
-    """Return the inventory's choices for a failover to a host. A disaster time counts on any node."""
+    """Return the inventory's choices for a failover to a host. A disaster time set on any node applies."""
     if not host:
         return []
     hostvars = task_vars["hostvars"]
@@ -275,7 +275,7 @@ def _list_inventory_choices(host: str, known: t.Mapping[str, Variables], task_va
 
 
 def _format_disaster_time(text: str) -> str:
-    """Return a time in UTC, or "" if it is none. Playbooks have refused that before."""
+    """Format a time in UTC, or return "" if it is invalid. Playbooks refuse invalid times earlier."""
     try:
         return f"{parse_iso_time(text):%Y-%m-%dT%H:%M:%SZ}"
     except ValueError:
@@ -308,7 +308,7 @@ def _read_inventory_host(
 
 
 def _find_recovery_address_owner(report: NodeReport, settings: Settings) -> str:
-    """Return the store or delivery host that has the address for a recovery on a node. Plans only know the nodes."""
+    """Return the store or delivery host that already uses a node's recovery address. Plans know only the nodes."""
     if not observed_appliance.read_recovery_address(report):
         return ""
 
@@ -321,7 +321,7 @@ def _find_recovery_address_owner(report: NodeReport, settings: Settings) -> str:
 
 
 def _is_at_home(params: Variables, home_nodes: list[str], log: EventLog) -> bool:
-    """Return whether the run is about the nodes at home. A move says so itself."""
+    """Return whether the run concerns the home site's nodes. A move specifies this explicitly."""
     if "home" in params["move"]:
         return bool(params["move"]["home"])
     named = filter(None, (params["host"], params["broken"]))
@@ -329,12 +329,12 @@ def _is_at_home(params: Variables, home_nodes: list[str], log: EventLog) -> bool
 
 
 def _substitute_home_steps(given: Variables) -> GatheredVariables:
-    """Return the variables of a host, in which the commands that lead clients home replace those that lead away."""
+    """Return a host's variables with the failback redirection steps in place of the failover steps."""
     return GatheredVariables(_READ, {**given, AWAY_STEPS: given.get(HOME_STEPS) or given.get(AWAY_STEPS)})
 
 
 def _check_host_commands(host: str, known: t.Mapping[str, Variables], leads_home: bool) -> list[VariableProblem]:
-    """Return why commands of a host would act on another one.
+    """Return a problem for each of a host's commands that would act on a different host.
 
     :param known: the variables of all observed hosts
     """
@@ -358,7 +358,7 @@ def _check_host_commands(host: str, known: t.Mapping[str, Variables], leads_home
 def _add_problems_of_task_files(
     problems: dict[str, list[VariableProblem]], known: t.Mapping[str, Variables], inventories: t.Sequence[str]
 ) -> None:
-    """Add why the task files or the firewall of each host could not work, under the names that steps need."""
+    """Add each host's task file and firewall problems, under the variable names that steps require."""
     for host, given in known.items():
         of_isolation = task_files.check_task_files(
             site_task_files.ISOLATION, given.get(site_task_files.ISOLATION), inventories
@@ -404,14 +404,14 @@ def _read_inventory_facts(
 
 
 def _find_second_store_group(task_vars: Variables, settings: Settings) -> str:
-    """Return the name of the group of the second store. It is empty if nobody has named or filled that group."""
+    """Return the second store's group name, or an empty string if the default group applies and has no hosts."""
     group = str(settings.value_of_play("dsm_second_store_group"))
     is_named = group != variables.find_variable_default("dsm_second_store_group")
     return group if is_named or task_vars["groups"].get(group) else ""
 
 
 def _check_host_identity(report: NodeReport, given: Variables) -> list[Reason]:
-    """Return why the host that responds may be another one than the inventory describes."""
+    """Return why the responding host may not be the host that the inventory describes."""
     if not report.get("host"):
         return []
     address = str(given.get("dsm_address") or "")
@@ -420,17 +420,20 @@ def _check_host_identity(report: NodeReport, given: Variables) -> list[Reason]:
 
 
 def list_codes_accepted_by_name(settings: Settings) -> list[str]:
-    """Return the codes of reasons that people accept with their name, such as dsm_accepted_by."""
+    """Return the codes that an operator overrides by giving a name in a variable such as dsm_accepted_by."""
     named = settings.read_for_play(ACCEPTED_BY_NAME)
     found = [code for name, codes in ACCEPTED_BY_NAME.items() if named.get(name) for code in codes]
-    # Without a name, production counts as stopped if it responds to none of two hosts.
+    # Without an operator's name, production counts as stopped only if two hosts get no response from it.
     opens = settings.value_of_play("dsm_open_service")
     silent = opens and len(ObservationCache().collect_reports(WHOLE_RUN)["health_info"]) > 1
     return [*found, "IS_IT_OFF"] if silent else found
 
 
 def select_unexpired_acceptances(given: t.Iterable[str], today: datetime.date) -> list[str]:
-    """Return what people accept, without the reasons that they accepted on another day, or on none if they need one."""
+    """Return the overrides that are valid today.
+
+    A dated override must be from today or yesterday. An undated override is dropped if its code requires a date.
+    """
     days = {str(today), str(today - datetime.timedelta(days=1))}
     accepted = []
     for token, day in map(split_token_date, given):
@@ -441,7 +444,7 @@ def select_unexpired_acceptances(given: t.Iterable[str], today: datetime.date) -
 
 
 def _is_set(name: str, hosts: t.Collection[Variables]) -> bool:
-    """Return whether a host has a value for a variable, or the variable has a default that is set."""
+    """Return whether any host sets a variable, or the variable has a default value."""
     default = variables.BY_NAME[name].default
     if any(given.get(name) or site_task_files.is_replaced_by_isolation(name, given) for given in hosts):
         return True

@@ -4,10 +4,10 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Finds the variables of the inventory that select hosts, because ``hosts`` of a play does not see them.
+"""Collects the inventory variables that select hosts, because a play's ``hosts`` keyword cannot see them.
 
-An inventory whose hosts disagree about the name of a group has several clusters. ``--limit`` chooses one of them, and
-so does ``-e dsm_nodes_group``. The hosts of the others then count for nothing, and are not asked.
+If hosts disagree about a group's name, the inventory contains several clusters. Either ``--limit`` or ``-e
+dsm_nodes_group`` selects one cluster. The hosts of the other clusters are then ignored and are not queried.
 """
 
 from __future__ import annotations
@@ -23,22 +23,22 @@ from ...module_utils._base.settings.unreadable_variables import build_unreadable
 from .._settings import host_variables
 from .._settings.setting_lookup import SELECTION
 
-#: Variables that have one value in a run
+#: Variables that must have a single value throughout a run
 _OF_RUN = variables.list_with_check(Check.SAME_ON_ALL_HOSTS)
 _GROUPS_OF_SITE = [variable.name for variable in variables.VARIABLES if variable.if_unreadable.stops_host_selection]
-#: Variables that may differ between hosts. They select hosts only if they do not.
+#: Variables that may differ between hosts. They select hosts only if all values agree.
 _OF_HOST = [name for name in variables.list_used_by(UsedBy.HOST_SELECTION) if name not in _OF_RUN]
 _NODES = "dsm_nodes_group"
 
 Variables = t.Mapping[str, t.Any]
 Groups = t.Mapping[str, t.Sequence[str]]
-#: For each variable its value on the hosts that have one
+#: Each variable's value, for every host that sets it
 Values = t.Dict[str, t.Dict[str, t.Any]]
 
 
 class _Selection(t.NamedTuple):
     values: dict[str, t.Any]
-    #: for each variable with several values, a host that has each
+    #: for each variable with conflicting values, one example host per value
     ambiguous: dict[str, dict[str, str]]
     of_other_clusters: set[str]
 
@@ -46,14 +46,14 @@ class _Selection(t.NamedTuple):
 def read_host_selection(
     hostvars: t.Mapping[str, Variables], groups: Groups, in_limit: t.Iterable[str], limit: str = ""
 ) -> dict[str, t.Any]:
-    """Return the variables that select hosts, wherever the inventory sets them, and these keys:
+    """Return the variables that select hosts, wherever the inventory sets them, plus these keys:
 
     - ``problems``: the reasons to refuse the run
-    - ``of_other_clusters``: the hosts that the run must leave alone
-    - ``cluster_limit``: the ``--limit`` that another command needs for the same cluster, empty if it needs none
-    - ``outside_limit``: the hosts of the cluster that ``limit`` excludes
+    - ``of_other_clusters``: the hosts that the run must not touch
+    - ``cluster_limit``: the ``--limit`` that another command needs to select the same cluster, if any
+    - ``outside_limit``: the cluster's hosts that ``limit`` excludes
 
-    :param in_limit: the hosts that ``limit`` leaves. Their values count first.
+    :param in_limit: the hosts that ``limit`` includes. Their values take precedence.
     """
     # Ansible collects all variables of a host each time it is looked up.
     of_hosts = {host: hostvars[host] for host in groups["all"]}
@@ -61,7 +61,7 @@ def read_host_selection(
     values = _read_values(of_hosts, groups)
     found = _select_cluster(values, groups, left)
 
-    # Whoever chooses the nodes chooses their other groups, too.
+    # Selecting the nodes also selects their other groups.
     to_choose = [_NODES] if _NODES in found.ambiguous else list(found.ambiguous)
     problems = [_explain_ambiguous_selection(name, found.ambiguous[name]) for name in to_choose]
     own = [given for host, given in of_hosts.items() if host in left and host not in found.of_other_clusters]
@@ -82,14 +82,17 @@ def read_host_selection(
 
 
 def list_own_hosts(hostvars: t.Mapping[str, Variables], groups: Groups) -> list[str]:
-    """Return the hosts of the inventory without those of other clusters."""
+    """Return the inventory's hosts, excluding the hosts of other clusters."""
     selection = hostvars["localhost"].get(SELECTION) if "localhost" in hostvars else None
     excluded = set((selection or {}).get("of_other_clusters") or ())
     return [host for host in groups["all"] if host not in excluded]
 
 
 def _read_values(of_hosts: t.Mapping[str, Variables], groups: Groups) -> Values:
-    """Return what each host says. One that is left in the usual group, while others rename it, says the usual name."""
+    """Return each variable's value by host.
+
+    A host that remains in a default group while other hosts rename it counts as using the default name.
+    """
     values: Values = {name: {} for name in (*_OF_RUN, *_OF_HOST)}
     for host, given in of_hosts.items():
         for name, value in host_variables.evaluate_variables(given, list(values)).items():
@@ -118,15 +121,15 @@ def _select_cluster(values: Values, groups: Groups, in_limit: set[str]) -> _Sele
 
 
 def _choose_disputed_groups(values: Values, groups: Groups, in_limit: set[str]) -> dict[str, str]:
-    """Return the group for each variable about which hosts disagree, if the limit or the named nodes settle that."""
-    # That is how -e looks from here.
+    """Choose a group for each variable that hosts disagree on, if the limit or the specified nodes determine it."""
+    # A value that was given with -e appears here as the same value on every host.
     all_name_the_same_nodes = len(values[_NODES]) == len(groups["all"]) and len(_invert(values[_NODES])) == 1
     nodes = _collect_hosts(_invert(values[_NODES]), groups) if all_name_the_same_nodes else set()
     chosen = {}
     for name in _GROUPS_OF_SITE:
         if len(_invert(values[name])) < 2:
             continue
-        # Only the usual nodes belong with the usual groups without saying so.
+        # Only the default node group is implicitly associated with the other default groups.
         implied = variables.find_variable_default(name) if "dsm_nodes" in _invert(values[_NODES]) else ""
         of_nodes = {str(values[name].get(host, implied)) for host in nodes}
         of_limit = {str(value) for host, value in values[name].items() if host in in_limit}
@@ -139,7 +142,7 @@ def _choose_disputed_groups(values: Values, groups: Groups, in_limit: set[str]) 
 
 
 def _find_hosts_of_other_clusters(values: Values, groups: Groups, chosen: t.Mapping[str, str]) -> set[str]:
-    """Return the hosts that name other groups than the chosen ones, and the hosts of their groups, unless shared."""
+    """Return the hosts that specify groups other than the chosen ones, and those groups' hosts, unless shared."""
     dissenting = {host for name in chosen for host, group in values[name].items() if str(group) != chosen[name]}
     theirs: set[str] = set()
     ours: set[str] = set()
@@ -147,16 +150,17 @@ def _find_hosts_of_other_clusters(values: Values, groups: Groups, chosen: t.Mapp
         theirs.update(str(group) for host, group in values[name].items() if host in dissenting)
         named = {str(group) for host, group in values[name].items() if host not in dissenting}
         ours.update(named or [variables.find_variable_default(name)])
-    # A run with the second store still has to ask the first one for newer backups.
+    # A run that uses the second store must still query the first store for newer backups.
     if chosen.get("dsm_store_group") in {"dsm_second_store", *_invert(values["dsm_second_store_group"])}:
         ours.add("dsm_store")
     return (dissenting | _collect_hosts(theirs, groups)) - _collect_hosts(ours, groups)
 
 
 def _find_namesakes(of_hosts: t.Mapping[str, Variables], members: t.Container[str]) -> set[str]:
-    """Return the nodes outside of the cluster's groups that have the name of one within them, at another address.
+    """Return the nodes outside the cluster's groups that share a member's name but have a different address.
 
-    They would be taken for that node. If ``-e`` names all groups, nothing else shows that they are another cluster.
+    They would be mistaken for that member. If ``-e`` specifies all groups, this is the only sign that they belong to
+    another cluster.
     """
     nodes = {}
     for host, known in of_hosts.items():
@@ -170,14 +174,14 @@ def _find_namesakes(of_hosts: t.Mapping[str, Variables], members: t.Container[st
 
 
 def _needs_limit(with_limit: _Selection, without: _Selection) -> bool:
-    """Whether the groups would be others without the limit, or unclear."""
+    """Return whether the groups would be different or ambiguous without the limit."""
     return any(
         name in without.ambiguous or with_limit.values.get(name) != without.values.get(name) for name in _GROUPS_OF_SITE
     )
 
 
 def _list_own_groups(selected: Variables, groups: Groups) -> list[str]:
-    """Return the groups of the cluster that have hosts."""
+    """Return the cluster's non-empty groups."""
     named = [selected.get(name) or variables.find_variable_default(name) for name in _GROUPS_OF_SITE]
     named.append(selected.get("dsm_watch_group", ""))
     return [group for group in dict.fromkeys(map(str, named)) if groups.get(group)]
@@ -193,7 +197,7 @@ def _invert(of_hosts: dict[str, t.Any]) -> dict[str, str]:
 
 
 def _check_unreadable_groups(names: t.Collection[str], hosts: t.Iterable[t.Mapping[str, t.Any]]) -> list[Reason]:
-    """Return the names of groups that cannot be read. The usual group may have the hosts of another cluster."""
+    """Return a reason for each unreadable group name. The default group may contain another cluster's hosts."""
     errors: dict[str, str] = {}
     for given in hosts:
         errors.update(host_variables.find_unreadable_variables(names, given.get))

@@ -4,9 +4,10 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""What a recovery kit needs for the task files that isolate nodes and redirect clients, and what it cannot have.
+"""Collects what a recovery kit needs for isolation and redirection task files, and reports what it cannot include.
 
-The variables stay as they are, with their vaults. A run from the kit finds the copies through ``task_files.py``.
+The variables are not changed, and remain encrypted if they use a vault. A run from the kit finds the copies through
+``task_files.py``.
 """
 
 from __future__ import annotations
@@ -34,15 +35,15 @@ _READ_FILES = {"template": "src", "copy": "src", "unarchive": "src", "script": "
 _LOOKUP_OF_FILE = re.compile(
     r"""\b(?:lookup|query|q)\(\s*["'](?:ansible\.builtin\.)?(?:file|template|unvault)["']\s*,\s*([^,)]+)"""
 )
-#: Templates that give another path on another host
+#: Templates that evaluate to a different path on another controller
 _OF_THIS_CONTROLLER = re.compile(r"\b(lookup|query|q)\(|playbook_dir|ansible_config_file")
 
 
 class _TaskFileStep(t.NamedTuple):
-    """A step without a command, as one host has it."""
+    """A task file step, as configured for one host."""
 
     variable: str
-    #: a ready step, ``firewall``, or the path of a file
+    #: a built-in step, ``firewall``, or a file path
     name: str
     settings: t.Mapping[str, t.Any]
 
@@ -56,21 +57,21 @@ class _TaskFileStep(t.NamedTuple):
 
 
 class TaskFileNeeds:
-    """What the steps of a site need. All of it is shown on pages that are not encrypted, so it has no settings."""
+    """The requirements of a site's steps. They appear on unencrypted pages, so they do not include step settings."""
 
     def __init__(self, hostvars: Hostvars, inventories: t.Sequence[str]) -> None:
         #: the hosts of the inventory that tasks are delegated to
         self.hosts: list[str] = []
-        #: a warning for each thing that the kit cannot have
+        #: a warning for each item that the kit cannot include
         self.gaps: list[str] = []
         #: the steps that the kit can run
         self.steps: list[dict[str, str]] = []
         self._hostvars = hostvars
         self._inventories = inventories
         self._seen: list[_TaskFileStep] = []
-        #: the real path of each own file, by its name in a variable
+        #: the real path of each custom task file, keyed by its name in a variable
         self._names: dict[str, str] = {}
-        #: those files and what they include, each with the full paths by which it includes others
+        #: the task files and their includes, each with the absolute paths that it includes
         self._files: dict[str, list[str]] = {}
         self._collections: dict[str, str] = {}
         self._packages: set[str] = set()
@@ -84,7 +85,7 @@ class TaskFileNeeds:
         }
 
     def add(self, variable: str, hosts: t.Iterable[str]) -> None:
-        """Add what a variable of these hosts needs."""
+        """Add the requirements of a variable on these hosts."""
         written = {host: read_variable_as_written(self._hostvars, host, variable) for host in hosts}
         values = {host: host_variables.evaluate_variables(self._hostvars[host], (variable,)) for host in written}
         # A setting may have a variable that only DR nodes define, or only a recovery.
@@ -109,7 +110,7 @@ class TaskFileNeeds:
                 )
 
     def _add_unevaluated(self, variable: str, written: t.Any) -> None:
-        """Add the steps that have a fixed name. Of a variable with a closed vault, not even these are known."""
+        """Add the steps that have a literal name. If the variable is in a locked vault, even these are unknown."""
         if written is None or any("{{" in step.name for step in _list_steps(variable, written)):
             self._warn(
                 f"the kit cannot determine which task files {variable} refers to, so they are not included; supply "
@@ -158,7 +159,7 @@ class TaskFileNeeds:
         return any(file.startswith(f"{normalize_path(source)}/") for source in self._inventories)
 
     def _add_file(self, file: str) -> None:
-        """Add one file of the site's own tasks."""
+        """Add one of the site's custom task files."""
         self._files[file] = []
         shown, document = os.path.basename(file), task_files.load_task_file(file)
         for module, arguments in task_files.list_task_actions(file):
@@ -173,7 +174,7 @@ class TaskFileNeeds:
         self._add_plugins(shown, _list_plugins_in_file(file), is_own=True)
 
     def _add_action(self, file: str, module: str, arguments: t.Any) -> None:
-        """Add the file that a task reads on the controller, or say that the kit lacks it."""
+        """Add the controller file that a task reads, or warn that the kit does not include it."""
         shown = os.path.basename(file)
         if module in ("include_tasks", "import_tasks"):
             name = _read_argument(arguments, "file")
@@ -205,7 +206,7 @@ class TaskFileNeeds:
             self._files[file].append(name)
 
     def _add_host(self, user: str, host: str) -> None:
-        # The nodes in dsm_step are hosts of the kit anyway.
+        # The nodes in dsm_step are already in the kit.
         if host in (*_CONTROLLER, *self.hosts) or re.search(r"dsm_step\.(nodes|leaving)|inventory_hostname", host):
             return
         if "{{" in host or host not in self._hostvars:
@@ -217,7 +218,7 @@ class TaskFileNeeds:
         self._add_plugins(f"the host {host}", kit_collections.list_used_plugins((), plugins), is_own=True)
 
     def _add_plugins(self, user: str, plugins: t.Sequence[str], is_own: bool) -> None:
-        """Add the collections of plugins. The kit has pinned Python libraries only for the ready files."""
+        """Add the collections that provide these plugins. The kit pins Python libraries only for built-in steps."""
         collections = kit_collections.locate_needed_collections(map(kit_collections.parse_collection_name, plugins))
         for collection, directory in collections.items():
             if directory:
@@ -249,7 +250,7 @@ class TaskFileNeeds:
 def collect_task_file_needs(
     hostvars: Hostvars, hosts: t.Collection[str], inventories: t.Sequence[str]
 ) -> TaskFileNeeds:
-    """Return what the task files of these hosts need."""
+    """Return the requirements of these hosts' task files."""
     found = TaskFileNeeds(hostvars, inventories)
     for variable in (site_task_files.ISOLATION, *_STEPS):
         found.add(variable, hosts)
@@ -259,7 +260,7 @@ def collect_task_file_needs(
 def list_delegate_hosts(
     hostvars: Hostvars, groups: t.Mapping[str, t.Sequence[str]], wanted: t.Sequence[str], inventories: t.Sequence[str]
 ) -> list[str]:
-    """Return the hosts that the task files of the hosts in the ``wanted`` groups delegate to."""
+    """Return the delegation targets of the task files used by hosts in the ``wanted`` groups."""
     hosts = dict.fromkeys(host for group in wanted for host in groups.get(group, ()) if host in hostvars)
     return collect_task_file_needs(hostvars, hosts, inventories).hosts
 
@@ -274,7 +275,7 @@ def _list_steps(variable: str, value: t.Any) -> list[_TaskFileStep]:
 
 
 def _list_plugins_in_file(file: str) -> list[str]:
-    """Return the modules, roles, lookups and filters of other collections that one file names."""
+    """Return the modules, roles, lookups and filters from other collections that a file refers to."""
     document = task_files.load_task_file(file)
     modules = [module for module, _arguments in task_files.list_task_actions(file)]
     loops = [key for key, _value in _walk_entries(document) if key.startswith("with_")]
@@ -297,7 +298,7 @@ def _list_keyword_values(keyword: str, document: t.Any) -> list[t.Any]:
 
 
 def _read_argument(arguments: t.Any, name: str) -> str:
-    """Return an argument of a module, also from ``name=value``, or the text that stands in place of its arguments."""
+    """Return a module argument from a dictionary or ``name=value`` syntax, or the module's free-form argument."""
     if isinstance(arguments, dict):
         return str(arguments.get(name) or "")
     given = re.search(rf"\b{name}=((?:\{{\{{.*?\}}\}}|\S)+)", str(arguments))
@@ -305,7 +306,7 @@ def _read_argument(arguments: t.Any, name: str) -> str:
 
 
 def _find_input_file(module: str, arguments: t.Any) -> str:
-    """Return the file on the controller that a task reads, or an empty text."""
+    """Return the controller file that a task reads, or an empty string."""
     if module not in _READ_FILES or _read_argument(arguments, "remote_src").lower() in ("true", "yes"):
         return ""
     name = _read_argument(arguments, _READ_FILES[module])

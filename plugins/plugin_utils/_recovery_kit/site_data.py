@@ -35,7 +35,7 @@ COMMANDS = (
 )
 #: Variables with the host that a command runs on, if that is not ``dsm_isolate_host``
 _ELSEWHERE = dict.fromkeys(("dsm_open_service_steps", "dsm_home_service_steps"), "dsm_open_service_host")
-#: Variables that name a host which works for the controller. The jobs of AWX have them, and its inventory does not.
+#: Variables that specify a host acting for the controller. AWX sets them in its jobs, not in its inventory.
 _HELPERS = ("dsm_control_host", "dsm_isolate_host", "dsm_open_service_host", "dsm_api_host", "dsm_client_host")
 #: The usual name of a program
 _PROGRAM = re.compile(r"[\w./~+-]+")
@@ -53,11 +53,11 @@ _CONNECTION = (
 
 
 class _KitFiles:
-    """The files on the controller that go into the kit."""
+    """The controller files to include in the kit."""
 
     def __init__(self) -> None:
         self.paths: set[str] = set()
-        #: the real path for each path as a variable has it
+        #: the real path for each path as written in a variable
         self.written: dict[str, str] = {}
 
     def add(self, paths: t.Mapping[str, str]) -> None:
@@ -67,13 +67,13 @@ class _KitFiles:
 
 
 class _CommandVariable(t.NamedTuple):
-    """A variable of a host with a command, or with steps."""
+    """A host variable that contains a command or a list of steps."""
 
     variable: str
     runs_on: str
-    #: its value in this run, which may have secrets. None if it cannot be evaluated.
+    #: its value in this run, which may contain secrets. None if it cannot be evaluated.
     value: t.Any
-    #: its value for the kit: the paths of files are spelled out, other templates stay. None if it has a vault.
+    #: its value for the kit, with file paths expanded and other templates kept. None if it uses a vault.
     for_kit: t.Any
 
     @property
@@ -86,14 +86,14 @@ class _CommandVariable(t.NamedTuple):
 
     @property
     def movable(self) -> dict[str, str]:
-        """The files whose paths the kit replaces by those of its copies, by their paths as written."""
+        """The files whose paths the kit can redirect to its copies, keyed by path as written."""
         if self.runs_on != "localhost":
             return {}
         return find_named_files([_TEMPLATE.sub(_mask_template, text) for text in list_strings(self._written)])
 
     @property
     def immovable(self) -> list[str]:
-        """The files that a recovery still looks for where the controller has them."""
+        """The files that a recovery will still look for at their original controller paths."""
         if self.runs_on != "localhost":
             return []
         templates = [template for text in list_strings(self._written) for template in _TEMPLATE.findall(text)]
@@ -102,7 +102,7 @@ class _CommandVariable(t.NamedTuple):
 
     @property
     def programs(self) -> list[tuple[str, bool]]:
-        """Each program, and whether it runs from the kit. Its name is "" if that is unknown, or may be a secret."""
+        """Each program, and whether it runs from the kit. The name is "" if it is unknown or may be a secret."""
         if not self.variable.startswith("dsm_"):
             return []
         for_kit = _list_first_words(self._written)
@@ -114,7 +114,7 @@ class _CommandVariable(t.NamedTuple):
 
 
 def _drop_task_file_steps(value: t.Any) -> t.Any:
-    """Return a command as it is, and of steps only the commands."""
+    """Remove the task file steps from a list of steps. A command is returned unchanged."""
     with_tasks = site_task_files.select_task_file_steps(value)
     return [step for step in value if step not in with_tasks] if with_tasks else value
 
@@ -122,7 +122,7 @@ def _drop_task_file_steps(value: t.Any) -> t.Any:
 def encode_site_data(
     hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequence[str] = (), name: str = ""
 ) -> str:
-    """Return the site as JSON in Base64, so that Ansible does not evaluate templates that are for the recovery.
+    """Return the site data as Base64-encoded JSON, so that Ansible does not evaluate templates meant for recovery.
 
     :param used_as: the hosts by purpose
     """
@@ -163,9 +163,9 @@ def encode_site_data(
 
 
 def read_vault_passwords(hostvars: t.Any) -> list[str]:
-    """Return the vault passwords of this run in Base64, however it has got them.
+    """Return this run's vault passwords in Base64, regardless of how they were supplied.
 
-    Ansible has no public interface for that. Where this finds none, the kit needs a password of its own.
+    Ansible has no public interface for this. If no password is found, the kit needs its own password.
     """
     vault = getattr(getattr(hostvars, "_loader", None), "_vault", None)
     secrets = getattr(vault, "secrets", None) or ()
@@ -173,7 +173,7 @@ def read_vault_passwords(hostvars: t.Any) -> list[str]:
 
 
 def _has_a_bucket(known: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a source in the variables of a host is a bucket, for which the store needs more wheels."""
+    """Return whether any of a host's backup sources is a bucket, for which the store needs additional wheels."""
     given = host_variables.evaluate_variables(
         known, ("dsm_backup_source", "dsm_recovery_sources", "dsm_former_sources")
     ).values()
@@ -182,7 +182,7 @@ def _has_a_bucket(known: t.Mapping[str, t.Any]) -> bool:
 
 
 def _find_helper_hosts(hostvars: Hostvars, hosts: t.Sequence[str]) -> dict[str, list[str]]:
-    """Return the hosts that work for the controller, each with the variables that name it."""
+    """Return the hosts that act on behalf of the controller, each with the variables that refer to it."""
     found: dict[str, set[str]] = {}
     for host in hosts:
         for variable, helper in host_variables.evaluate_variables(hostvars[host], _HELPERS).items():
@@ -192,7 +192,7 @@ def _find_helper_hosts(hostvars: Hostvars, hosts: t.Sequence[str]) -> dict[str, 
 
 
 def _read_helper_variables(hostvars: Hostvars, host: str) -> dict[str, t.Any]:
-    """Return the helpers of a host as this run has them. One that follows ``dsm_control_host`` goes on to do so."""
+    """Return a host's helper variables, evaluated. A reference to ``dsm_control_host`` is kept as a template."""
     found = {}
     for variable, helper in host_variables.evaluate_variables(hostvars[host], _HELPERS).items():
         written = read_variable_as_written(hostvars, host, variable)
@@ -202,7 +202,7 @@ def _read_helper_variables(hostvars: Hostvars, host: str) -> dict[str, t.Any]:
 
 
 def _find_common_helpers(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
-    """Return the helpers that all hosts have. They also count for hosts that the kit does not list."""
+    """Return the helper variables that all hosts share. They also apply to hosts that the kit does not list."""
     common = {}
     for variable in _HELPERS:
         values = {host["variables"].get(variable) for host in hosts}
@@ -229,9 +229,10 @@ def _read_commands(hostvars: Hostvars, host: str) -> list[_CommandVariable]:
 
 
 def _expand_path_templates(written: t.Any, value: t.Any, known: t.Mapping[str, t.Any]) -> t.Any:
-    """Return a variable as written, but with the path of a file for each template that gives no more than that.
+    """Return a variable as written, expanding only the templates that evaluate to a file path.
 
-    Other templates may give secrets, or something else in a recovery. ``value``: the evaluated variable, if known.
+    Other templates may yield secrets, or different values during a recovery. ``value`` is the evaluated variable, if
+    known.
     """
     if isinstance(written, dict):
         by_key = value if isinstance(value, dict) else {}
@@ -253,14 +254,14 @@ def _expand_path_templates(written: t.Any, value: t.Any, known: t.Mapping[str, t
 
 
 def _mask_template(template: re.Match[str]) -> str:
-    """Return what counts for a template among paths: a value is a part of the path that it touches."""
+    """Mask a template for path detection. An expression becomes part of an adjacent path; a statement does not."""
     return "_" if template[0].startswith("{{") else " "
 
 
 def _list_programs(commands: t.Sequence[_CommandVariable]) -> list[dict[str, t.Any]]:
     """Return the programs that isolate nodes and redirect clients, and where each runs.
 
-    :func:`_list_command_warnings` has the rest.
+    :func:`_list_command_warnings` reports the programs that are omitted here.
     """
     found = []
     for command in commands:
@@ -275,7 +276,7 @@ def _list_programs(commands: t.Sequence[_CommandVariable]) -> list[dict[str, t.A
 def _list_command_warnings(
     commands: t.Mapping[str, t.Sequence[_CommandVariable]], purposes: t.Mapping[str, t.Sequence[str]]
 ) -> list[str]:
-    """Return a warning for each program that the kit does not know, and for each copy that it cannot use."""
+    """Return a warning for each program that the kit cannot identify, and for each copy that it cannot use."""
     found = []
     for host, of_host in commands.items():
         for command in of_host:
@@ -297,7 +298,7 @@ def _list_command_warnings(
 
 
 def _list_first_words(value: t.Any) -> list[str]:
-    """Return the first word of a command, or those of a list of steps. A template for a whole command counts as one."""
+    """Return the first word of a command, or of each step. A template for a whole command counts as one word."""
     if not isinstance(value, list):
         return []
     commands = [step.get("argv") for step in value if isinstance(step, dict)] or [value]
@@ -305,7 +306,7 @@ def _list_first_words(value: t.Any) -> list[str]:
 
 
 def _is_program(word: str) -> bool:
-    """Return whether the first word of a command is no more than a program, so that the pages may show it."""
+    """Return whether a command's first word is just a program name, and is therefore safe to show on the pages."""
     is_path_with_blanks = " " in word.strip() and site_commands.redact_program(word) == word
     return bool(_PROGRAM.fullmatch(word)) or is_path_with_blanks or is_site_file(word)
 
@@ -318,10 +319,10 @@ def _collect_host_data(
     inventories: t.Sequence[str],
     files: _KitFiles,
 ) -> dict[str, t.Any]:
-    """Return what the kit needs to know about a host, and add the files that its variables name to ``files``."""
+    """Return the kit's data for a host, and add the files referenced by its variables to ``files``."""
     known = hostvars[host]
     connection = known.get("__recovery_kit_connection") or {}
-    # The kit sets these itself: what the inventory lacks, and what has a path on the controller.
+    # The kit sets these itself: settings missing from the inventory, and settings with controller paths.
     kit_variables = _select_extra_connection_settings(connection, known)
     ours, _broken = host_variables.read_dsm_variables(known)
     settings = {**kit_variables, **ours, **host_variables.read_variables(known, _CONNECTION)}
@@ -359,7 +360,7 @@ def _collect_host_data(
 def _select_extra_connection_settings(
     connection: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
-    """Return the settings with which this run has reached a host, and which are no variables of that host."""
+    """Return the connection settings that this run used for a host but that are not among the host's variables."""
     return {
         key: value
         for key, value in connection.items()
@@ -368,7 +369,7 @@ def _select_extra_connection_settings(
 
 
 def _find_command_host(variable: str, settings: t.Mapping[str, t.Any]) -> str:
-    """Return the host on which the command in a variable runs. The options of ssh always apply on the controller."""
+    """Return the host on which a variable's command runs. SSH options always apply on the controller."""
     if not variable.startswith("dsm_"):
         return "localhost"
     own_host = settings.get(_ELSEWHERE.get(variable, "dsm_isolate_host"))
@@ -376,14 +377,14 @@ def _find_command_host(variable: str, settings: t.Mapping[str, t.Any]) -> str:
 
 
 def _find_address(name: str, is_local: bool) -> str:
-    """Return the address of a host, "" if its name cannot be resolved. A local connection needs none."""
+    """Return a host's address, or "" if its name cannot be resolved. Local connections are not resolved."""
     if address := names.parse_address(name):
         return address
     return name if is_local else _resolve_name(name)
 
 
 def _build_login_notes(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
-    """Return how the kit logs in to the hosts, and notes for the person who builds it."""
+    """Return a description of how the kit logs in to the hosts, and notes for the operator who builds it."""
     without = [str(host["name"]) for host in hosts if not host["logs_in"]]
     unresolved = [str(host["asked"]) for host in hosts if not host["address"]]
     notes = []
@@ -406,7 +407,7 @@ def _build_login_notes(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.
 
 
 def _find_existing_files(given: t.Any, inventories: t.Sequence[str]) -> dict[str, str]:
-    """Return the absolute paths of existing files in a variable, by the paths as written there."""
+    """Return the absolute paths of the existing files that a variable refers to, keyed by path as written."""
     if not given:
         return {}
     texts = given if isinstance(given, (list, tuple)) else [given]

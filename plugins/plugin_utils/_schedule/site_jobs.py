@@ -25,7 +25,7 @@ from .._settings.value_checks import check_variable_value
 
 _REHEARSAL = ("dsm_rehearsal_allowed", "dsm_rehearsal_host")
 _HEARTBEAT_URL = "dsm_heartbeat_url"
-#: An address or a local account, which sendmail cannot take for an option, a file or a program
+#: An address or local account that sendmail cannot mistake for an option, a file or a program
 _RECIPIENT = re.compile(r"\w[\w.+%='&-]*(@[\w.-]+)?")
 
 
@@ -39,17 +39,17 @@ class Heartbeat(enum.Enum):
 
 
 class SiteJobs(t.NamedTuple):
-    """What the inventory says about the schedule."""
+    """The inventory's scheduling settings for one site."""
 
-    #: the name of the cluster, for people and for files
+    #: the cluster's name, for messages and file names
     name: str
     #: its stores and members
     hosts: list[str]
     backups: cron.CronSchedule
     recipients: list[str]
-    #: the playbooks that it does not allow -> the variables that would
+    #: the playbooks that may not be scheduled, each with the variables that would allow it
     forbidden: dict[str, str]
-    #: what tells it from another cluster with the same name in the same inventory
+    #: distinguishes it from another cluster with the same name in the same inventory
     distinction: tuple[str, ...] = ()
     #: in seconds
     target_data_loss: float = THREE_DAYS
@@ -57,7 +57,7 @@ class SiteJobs(t.NamedTuple):
 
 
 def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJobs:
-    """Return the jobs of the site with this store. Raises :class:`Refused` if a setting cannot be used."""
+    """Return the jobs for this store's site. Raises :class:`Refused` if a setting is unusable."""
     needed = [variable.name for variable in VARIABLES if variable.if_unreadable.stops_scheduling]
     reasons = list(settings.check_values(store, needed).values())
     refuse_unless_accepted(reasons, (), "A setting cannot be read.")
@@ -89,7 +89,7 @@ def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJo
 
 
 def check_recipients(recipients: t.Sequence[str]) -> list[Reason]:
-    """Return why no mail can be addressed."""
+    """Return a reason if the mail recipients are missing or invalid."""
     naming = build_offer("set your address in the inventory, or specify it with", dsm_mail_to="oncall@example.com")
     if not recipients:
         problem = "dsm_mail_to is not set, so failed jobs would go unreported"
@@ -111,7 +111,10 @@ def _read_heartbeat(settings: Settings, store: str, run: RunInvocation) -> Heart
 
 
 def _find_forbidden_jobs(settings: Settings, store: str, run: RunInvocation) -> dict[str, str]:
-    """What a person allows for one run does not count: a job would do it for years."""
+    """Return the playbooks that may not be scheduled, each with the variables that would allow it.
+
+    A permission given for a single run does not count, because a job would keep using it for years.
+    """
     for_this_run = {*run.typed, *filter(is_decision_variable, run.from_files)}
 
     def read_lasting(host: str, name: str) -> t.Any:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Writes files atomically, by default with access for their owner only."""
+"""Writes files atomically. By default, only their owner can access them."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from ..errors import Unreadable
 
 
 def write_atomic(path: str, data: bytes, mode: int = 0o600, owner: int | None = None) -> None:
-    """Replace a file atomically and durably. The new file gets ``owner``, or that of the old one."""
+    """Replace a file atomically and durably. Without ``owner``, the old file's owner is kept if possible."""
     with open_replacement(path, mode, owner) as handle:
         handle.write(data)
 
 
 @contextlib.contextmanager
 def open_replacement(path: str, mode: int = 0o600, owner: int | None = None) -> Iterator[BinaryIO]:
-    """Like :func:`write_atomic`, with what a block writes. If the block fails, the old file stays."""
+    """Like :func:`write_atomic`, but yield a file to write to. If the block raises, the old file is kept."""
     directory = os.path.dirname(path) or "."
     descriptor, temporary = tempfile.mkstemp(prefix="." + os.path.basename(path) + ".", dir=directory)
     try:
@@ -54,7 +54,7 @@ def sync_directory(directory: str) -> None:
 
 
 def read_json(path: str) -> dict[str, Any] | None:
-    """Read a record, or return ``None`` if it does not exist. Raises :class:`Unreadable` for a damaged one."""
+    """Read a JSON record, or return ``None`` if it does not exist. Raises :class:`Unreadable` if it is damaged."""
     try:
         with open(path, encoding="utf-8") as handle:
             value = json.load(handle)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Writes files and directories so that a crash leaves the old or the new state, and explains a full disk."""
+"""Writes files and directories so that a crash leaves either the old or the new state, and explains write errors."""
 
 from __future__ import annotations
 
@@ -23,16 +23,16 @@ FULL = frozenset((errno.ENOSPC, errno.EDQUOT, errno.EFBIG))
 UNWRITABLE = frozenset((errno.EROFS, errno.EACCES, errno.EPERM, errno.EIO))
 #: errno values of file systems that lack an operation, such as locks
 UNSUPPORTED = frozenset((errno.ENOLCK, errno.ENOSYS, errno.EOPNOTSUPP, errno.EINVAL, errno.EXDEV))
-#: Most bytes of a file that is read as a whole. No document of a store comes near this.
+#: Maximum size of a file that is read in one piece. No store document comes close to this.
 LARGEST = 512 << 20
 #: Bytes per read
 PIECE = 4 << 20
-#: Bytes that the kernel is told to read ahead
+#: Bytes of read-ahead to request from the kernel
 AHEAD = 32 << 20
 
 
 def build_store_full_error(path: str, error: BaseException) -> Refused:
-    """Return the error for a store without space or quota (code STORE_FULL)."""
+    """Return the error for a backup store that has run out of space or quota (code STORE_FULL)."""
     return Refused(
         f"The backup store is full: cannot write {path} ({error}).",
         "STORE_FULL",
@@ -42,7 +42,7 @@ def build_store_full_error(path: str, error: BaseException) -> Refused:
 
 
 def build_unwritable_error(path: str, error: OSError) -> Refused:
-    """Return the error for a store that cannot be written although it has space (code STORE_UNWRITABLE)."""
+    """Return the error for a backup store that has free space but is not writable (code STORE_UNWRITABLE)."""
     directory = shlex.quote(os.path.dirname(path))
     return Refused(
         f"Cannot write {path}: {error.strerror or error}.",
@@ -54,7 +54,7 @@ def build_unwritable_error(path: str, error: OSError) -> Refused:
 
 
 def build_file_system_error(path: str, operation: str, error: OSError) -> Refused:
-    """Return the error for a file system that lacks an operation (code STORE_FILE_SYSTEM)."""
+    """Return the error for a file system that does not support an operation (code STORE_FILE_SYSTEM)."""
     return Refused(
         f"The file system containing {path} ({_read_file_system_type(path)}) cannot {operation}: "
         f"{error.strerror or error}.",
@@ -65,7 +65,7 @@ def build_file_system_error(path: str, operation: str, error: OSError) -> Refuse
 
 
 def _read_file_system_type(path: str) -> str:
-    """Return the type of the file system of a path."""
+    """Return the type of the file system that contains a path."""
     real = os.path.join(os.path.realpath(path), "")
     found = ("", "unknown type")
     with contextlib.suppress(OSError), open("/proc/self/mounts", encoding="utf-8", errors="replace") as mounts:
@@ -77,7 +77,7 @@ def _read_file_system_type(path: str) -> str:
 
 
 def explain_write_error(path: str, error: OSError) -> Exception:
-    """Return the error that explains why a file was not written, or the original one if it has another cause."""
+    """Translate a write error into a refusal if its cause is recognised. Otherwise, return the original error."""
     if error.errno in FULL:
         return build_store_full_error(path, error)
     if error.errno in UNSUPPORTED:
@@ -86,14 +86,14 @@ def explain_write_error(path: str, error: OSError) -> Exception:
 
 
 def check_directory_writable(directory: str) -> str:
-    """Return why nothing can be written in a directory, or an empty text. A few kilobytes are no space."""
+    """Return why a directory is not writable, or an empty string. Less than 1 MiB of free space counts as full."""
     if not os.access(directory, os.W_OK):
         return "it is read-only"
     return "its disk is full" if (read_free_space(directory) or 0) < 1 << 20 else ""
 
 
 def read_free_space(directory: str) -> int | None:
-    """Return the free space for a directory, which may not exist yet. None if it cannot be read."""
+    """Return the free bytes available to a directory, which may not exist yet, or None if that cannot be read."""
     while not os.path.isdir(directory) and directory != os.path.dirname(directory):
         directory = os.path.dirname(directory)
     try:
@@ -123,8 +123,10 @@ def read_bytes(path: str) -> bytes:
 
 
 def read_in_chunks(path: str) -> t.Iterator[memoryview]:
-    """Read a file piece by piece. The next piece is read while the caller works on the current one, which is valid
-    until the next one is requested. Raises OSError."""
+    """Yield a file in chunks, reading the next chunk while the caller processes the current one.
+
+    Each chunk is valid only until the next one is requested. Raises OSError.
+    """
     with open(path, "rb", buffering=0) as file:
         if os.fstat(file.fileno()).st_size <= PIECE:
             whole = file.readall()
@@ -138,7 +140,7 @@ def read_in_chunks(path: str) -> t.Iterator[memoryview]:
 
         def fill(buffer: bytearray) -> int:
             nonlocal at, announced
-            # Announce many pieces at once, because a disk that gets one request at a time is often idle.
+            # Request several chunks ahead, because a disk that receives one request at a time is often idle.
             while announced < at + AHEAD:
                 os.posix_fadvise(file.fileno(), announced, PIECE, os.POSIX_FADV_WILLNEED)
                 announced += PIECE
@@ -160,7 +162,7 @@ def read_in_chunks(path: str) -> t.Iterator[memoryview]:
 
 
 def write_to_store(path: str, data: bytes, mode: int = 0o600) -> None:
-    """Replace a file of the store atomically. Raises :class:`Refused` (STORE_FULL, STORE_UNWRITABLE) or OSError."""
+    """Replace a store file atomically. Raises :class:`Refused` (STORE_FULL, STORE_UNWRITABLE) or OSError."""
     try:
         write_atomic(path, data, mode)
     except OSError as error:
@@ -169,7 +171,7 @@ def write_to_store(path: str, data: bytes, mode: int = 0o600) -> None:
 
 @contextlib.contextmanager
 def replace_in_store(path: str) -> t.Iterator[t.BinaryIO]:
-    """Like :func:`write_to_store`, for a file of any size, which a block writes."""
+    """Like :func:`write_to_store`, but yield a file to write to, so that the content can be of any size."""
     try:
         with contextlib.ExitStack() as opened:
             yield opened.enter_context(open_replacement(path))
@@ -178,13 +180,13 @@ def replace_in_store(path: str) -> t.Iterator[t.BinaryIO]:
 
 
 def copy_within_store(source: str, path: str) -> None:
-    """Like :func:`write_to_store`, with the content of another file."""
+    """Like :func:`write_to_store`, but copy the content from another file."""
     with replace_in_store(path) as file:
         file.writelines(read_in_chunks(source))
 
 
 def build_side_copy_path(path: str, why: str) -> str:
-    """Return the path for a copy next to a file. The same content always gets the same path."""
+    """Return the path for a copy next to a file. The path is derived from the file's content."""
     hasher = hashlib.sha256()
     for piece in read_in_chunks(path):
         hasher.update(piece)
@@ -210,13 +212,13 @@ def make_directory(path: str) -> None:
 
 
 def sync_tree(path: str) -> None:
-    """Make all names below a directory durable. The contents of the files must have been flushed before."""
+    """Flush all directory entries below a directory. The file contents must already have been flushed."""
     for directory, _directories, _files in os.walk(path):
         sync_directory(directory)
 
 
 def remove_tree(path: str) -> None:
-    """Remove a directory with everything in it, if it exists."""
+    """Remove a directory and its contents, if it exists."""
     try:
         shutil.rmtree(path)
     except FileNotFoundError:
@@ -231,7 +233,7 @@ def remove_tree(path: str) -> None:
 
 
 def count_written_bytes(path: str) -> int:
-    """Return the bytes that were written to files below a directory. Unfinished files have holes."""
+    """Return the number of bytes written to the files below a directory, excluding holes in unfinished files."""
     total = 0
     for directory, _directories, files in os.walk(path):
         for name in files:

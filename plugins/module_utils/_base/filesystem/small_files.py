@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads the beginning of an untrusted file, without blocking on a pipe or a device, and up to a size limit."""
+"""Reads an untrusted file up to a size limit, without blocking on a pipe or a device."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ import os
 import stat
 import typing as t
 
-#: The most that is read of a file, in bytes
+#: Maximum number of bytes to read from a file
 LARGEST = 1 << 20
 
 
 class FileBeginning(t.NamedTuple):
-    """The first bytes of a file. ``status`` is that of the file that was read, whatever has its name now."""
+    """The first bytes of a file. ``status`` describes the file that was read, even if it has since been replaced."""
 
     data: bytes
     is_whole: bool
@@ -24,8 +24,8 @@ class FileBeginning(t.NamedTuple):
 
 
 def read_file_beginning(path: str) -> FileBeginning:
-    """Read up to :data:`LARGEST` bytes. Raises :class:`OSError`, also for all that is no regular file."""
-    # To open a device can have an effect, so the kind is checked before. It is checked again, in case of a swap.
+    """Read up to :data:`LARGEST` bytes. Raises :class:`OSError` on failure, or if the path is not a regular file."""
+    # Opening a device can have side effects, so check the type first. Check again in case the file was swapped.
     _require_regular(os.stat(path), path)
     descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_NOCTTY)
     try:

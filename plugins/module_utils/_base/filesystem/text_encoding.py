@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads text from any editor or program: detects encodings and finds invisible characters. Pure."""
+"""Decodes text from any editor or program, and finds invisible characters. No side effects."""
 
 from __future__ import annotations
 
@@ -18,15 +18,17 @@ _MARKS = (
     (codecs.BOM_UTF16_LE, "utf-16-le"),
     (codecs.BOM_UTF16_BE, "utf-16-be"),
 )
-#: In JSON: a backslash, a character that takes two escapes, or a byte that Python could not decode
+#: Matches, in JSON, an escaped backslash, a surrogate pair, or a byte that Python could not decode
 _JSON_ESCAPE = re.compile(r"\\\\|\\ud[89ab]\w\w\\ud[c-f]\w\w|\\udc(?P<byte>[89a-f]\w)")
-#: Sets a colour, moves the cursor, or names the window of a terminal
+#: An escape sequence that sets a colour, moves the cursor or sets the terminal's title
 _TERMINAL_SEQUENCE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*\x07?|[ -/]*[0-~])")
 
 
 def detect_encoding(data: bytes) -> str:
-    """Detect an encoding by its byte-order mark, or UTF-16 by its zero bytes next to ASCII letters. The default is
-    ``utf-8``, or ``latin-1`` for invalid UTF-8."""
+    """Detect the encoding from a byte-order mark, or UTF-16 from the zero bytes next to ASCII letters.
+
+    The default is ``utf-8``, or ``latin-1`` if the data is not valid UTF-8.
+    """
     for mark, name in _MARKS:
         if data.startswith(mark):
             return name
@@ -41,32 +43,32 @@ def detect_encoding(data: bytes) -> str:
 
 
 def decode_text(data: bytes) -> str:
-    """Decode a text without its byte-order mark. In other 8-bit encodings, only ASCII characters are reliable."""
+    """Decode text and remove its byte-order mark. In 8-bit encodings other than Latin-1, only ASCII is reliable."""
     return data.decode(detect_encoding(data), "replace").lstrip("\ufeff")
 
 
 def decode_stray_bytes_in_json(text: str) -> str:
-    """Return the JSON that a module has printed, with the bytes that were not UTF-8 read as Latin-1."""
+    """Return a module's JSON output, with any bytes that were not valid UTF-8 reinterpreted as Latin-1."""
     return _JSON_ESCAPE.sub(lambda found: f"\\u00{found['byte']}" if found["byte"] else found[0], text)
 
 
 def list_printed_lines(text: str) -> list[str]:
-    """Return the lines that a program has printed, without colours and the blanks around them."""
+    """Return a program's output lines without terminal escape sequences or surrounding whitespace."""
     return [line.strip() for line in split_lines(_TERMINAL_SEQUENCE.sub("", text))]
 
 
 def split_lines(text: str) -> list[str]:
-    """Split a text at the line ends of Unix, Windows and classic Mac OS only, unlike ``splitlines``."""
+    """Split text at Unix, Windows and classic Mac OS line endings only, unlike ``splitlines``."""
     return text.replace("\r\n", "\n").replace("\r", "\n").split("\n")
 
 
 def is_invisible(character: str) -> bool:
-    """Whether a character is invisible or looks like a blank, except for blanks and tabs."""
+    """Return whether a character is invisible or looks like a space. Ordinary spaces and tabs do not count."""
     return character not in " \t" and unicodedata.category(character) in ("Cc", "Cf", "Zl", "Zp", "Zs")
 
 
 def find_invisible_character(text: str) -> str:
-    """Return the name of the first invisible character; '' if there is none."""
+    """Return the name of the first invisible character, or an empty string."""
     for character in text:
         if is_invisible(character):
             return f"{unicodedata.name(character, 'control character').lower()} (U+{ord(character):04X})"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads X.509 certificates (RFC 5280), and explains why the certificate of a server is not trusted. Pure."""
+"""Parses X.509 certificates (RFC 5280), and explains why a server's certificate is not trusted. No side effects."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _DNS_NAME = 0x82
 _IP_ADDRESS = 0x87
 _COMMON_NAME = bytes.fromhex("550403")
 _SUBJECT_ALT_NAME = bytes.fromhex("551d11")
-#: Error codes of OpenSSL's verification (x509_vfy.h)
+#: OpenSSL's verification error codes (x509_vfy.h)
 _NOT_YET_VALID = 9
 _EXPIRED = 10
 _NO_AUTHORITY = (2, 7, 18, 19, 20, 21)
@@ -29,7 +29,7 @@ _OTHER_NAME = (62, 64)
 
 
 class DerElement(NamedTuple):
-    """One DER element. ``end`` is its end in the data, ``whole`` are its bytes including tag and length."""
+    """One DER element. ``end`` is its end offset in the data; ``whole`` is its bytes, including tag and length."""
 
     tag: int
     value: bytes
@@ -38,7 +38,7 @@ class DerElement(NamedTuple):
 
 
 class Certificate(NamedTuple):
-    """A certificate. ``names`` are the hosts that it is valid for, ``issuer`` is the common name of the CA."""
+    """A certificate. ``names`` lists the hosts that it is valid for; ``issuer`` is the CA's common name."""
 
     issuer: str
     names: tuple[str, ...]
@@ -78,7 +78,7 @@ def parse_certificate_fields(der: bytes) -> list[DerElement]:
 
 
 def parse_certificate(der: bytes) -> Certificate:
-    """Return issuer, names and dates of a DER certificate. Raises :class:`ValueError`."""
+    """Return a DER certificate's issuer, names and validity dates. Raises :class:`ValueError`."""
     _serial, _algorithm, issuer, validity, subject, _key, *rest = parse_certificate_fields(der)
     not_before, not_after = (_parse_time(moment) for moment in _parse_elements(validity.value))
     names = [name for field in rest if field.tag == _EXPLICIT_EXTENSIONS for name in _parse_alternative_names(field)]
@@ -88,13 +88,13 @@ def parse_certificate(der: bytes) -> Certificate:
 def check_untrusted_certificate(
     found: Certificate | None, of: str, wanted: str, code: int, detail: str, now: datetime
 ) -> list[Reason]:
-    """Return everything that is wrong with the certificate of a server.
+    """Return all problems with a server's certificate.
 
-    :param found: the certificate, None when it could not be read
-    :param of: the server, for messages
+    :param found: the certificate, or None if it could not be read
+    :param of: the server's name, for messages
     :param wanted: the host name that was requested
-    :param code: error code of OpenSSL's verification; ``detail`` is its text
-    :param now: the time by the clock of this host
+    :param code: OpenSSL's verification error code; ``detail`` is its text
+    :param now: the time according to this host's clock
     """
     its = f"the certificate of {of}"
     clock = f"this host's clock shows {_format_time(now)}"

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Cron schedules of ``config.yaml``, evaluated in UTC (article "Backup for Audit Log"). Pure.
+"""Evaluates the cron schedules in ``config.yaml``, in UTC (article "Backup for Audit Log"). No side effects.
 
-The dialect is that of Kubernetes (version 3 of robfig/cron), since the jobs are Kubernetes cron jobs [inferred]: names
-of months and days, ``*``, ``?``, ranges, steps, lists, ``@daily`` and similar names, ``@every 6h`` and ``CRON_TZ=``. If
-both day fields are restricted, a match of one of them is enough. ``*/2`` restricts a field, ``*`` and ``*/1`` do not.
+The jobs are Kubernetes cron jobs [inferred], so this is the Kubernetes dialect (robfig/cron version 3): month and day
+names, ``*``, ``?``, ranges, steps, lists, ``@daily`` and similar names, ``@every 6h`` and ``CRON_TZ=``. If both day
+fields are restricted, either one may match. ``*/2`` restricts a field; ``*`` and ``*/1`` do not.
 """
 
 from __future__ import annotations
@@ -39,13 +39,14 @@ _DAYS = 8 * 366
 
 
 class CronError(ValueError):
-    """An invalid schedule. The text names the field and the reason."""
+    """An invalid schedule. The message gives the field and the reason."""
 
 
 class CronSchedule(NamedTuple):
-    """The allowed values of each field. ``any_day`` and ``any_weekday``: the field matches every day.
+    """The allowed values of each field. ``any_day`` and ``any_weekday`` mean that the field matches every day.
 
-    A schedule with ``every`` has no fields. It fires that long after the last time, which only the cluster knows.
+    A schedule with ``every`` has no fields. It fires at that interval after its previous run, whose time only the
+    cluster knows.
     """
 
     minutes: frozenset[int] = frozenset()
@@ -67,8 +68,10 @@ class CronSchedule(NamedTuple):
         return (in_month and in_week) if self.any_day or self.any_weekday else (in_month or in_week)
 
     def find_next_firing(self, moment: datetime) -> datetime:
-        """Return the first firing after ``moment``, in UTC. Raises :class:`CronError` if there is none in 8 years (30
-        February), or if only the cluster knows it."""
+        """Return the first firing after ``moment``, in UTC.
+
+        Raises :class:`CronError` if there is no firing within 8 years (30 February), or if only the cluster knows it.
+        """
         if self.every is not None:
             raise CronError("with @every, only the cluster knows the next start time")
         today = moment.astimezone(self.zone).date()
@@ -79,7 +82,7 @@ class CronSchedule(NamedTuple):
         raise CronError("this schedule never fires")
 
     def find_last_firing(self, moment: datetime) -> datetime | None:
-        """Return the last firing up to ``moment``, in UTC, or with ``every`` the earliest time that this can be."""
+        """Return the last firing up to ``moment``, in UTC. With ``every``, return its earliest possible time."""
         if self.every is not None:
             return moment - self.every
         today = moment.astimezone(self.zone).date()
@@ -90,7 +93,7 @@ class CronSchedule(NamedTuple):
         return None
 
     def count_firings(self, start: datetime, end: datetime, enough: int) -> int:
-        """Return the number of firings after ``start`` and up to ``end``, or ``enough`` if there are more."""
+        """Return the number of firings after ``start`` and up to ``end``, capped at ``enough``."""
         if self.every is not None:
             return max(0, min(enough, (end - start) // self.every + 1))
         found = 0
@@ -104,7 +107,7 @@ class CronSchedule(NamedTuple):
     def _firings(self, day: date) -> list[datetime]:
         """Return all firings on a day, in UTC and in order.
 
-        A time that a clock change skips does not fire, and one that it repeats fires twice.
+        A time that is skipped by a clock change does not fire. A time that is repeated fires twice.
         """
         if not self.fires_on(day):
             return []
@@ -140,7 +143,7 @@ def parse_cron_schedule(text: str) -> CronSchedule:
 
 
 def has_time_zone(text: str) -> bool:
-    """Whether a schedule names a time zone, which Kubernetes refuses in new cron jobs since 1.29."""
+    """Return whether a schedule specifies a time zone, which Kubernetes has rejected in new cron jobs since 1.29."""
     return "TZ=" in text
 
 

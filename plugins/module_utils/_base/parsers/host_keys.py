@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Updates the lines of a ``known_hosts`` file. A known key only changes if a person accepts that. Pure."""
+"""Updates ``known_hosts`` lines. A known key is replaced only if an operator accepts the change. No side effects."""
 
 from __future__ import annotations
 
@@ -13,16 +13,16 @@ import hmac
 import re
 import typing as t
 
-#: The code with which people accept a key, followed by its fingerprint or by the name of its host
+#: The code that accepts a changed key. It is followed by the key's fingerprint or the host's name.
 CHANGED = "HOST_KEY_CHANGED"
-#: The type and the content of a public key. No other text of a host gets into a file.
+#: A public key's type and content. No other text from a host is written to a file.
 _KEY = re.compile(r"^[ \t]*((?:ssh|ecdsa|sk)-[\w@.-]+)[ \t]+([\w+/=-]+)(?!\S)", re.MULTILINE | re.ASCII)
 _ENTRY = re.compile(r"\s*(?P<hosts>[^\s#@]\S*)\s+(?P<type>\S+)\s+(?P<content>\S+).*")
 _AUTHORITY = re.compile(r"\s*@cert-authority\s+(?P<hosts>\S+)\s.*")
 
 
 class ReportedHostKeys(t.NamedTuple):
-    """The keys that a host says it has."""
+    """The keys that a host reports."""
 
     name: str  # in the inventory
     pattern: str  # in known_hosts: its address, with the port unless that is 22
@@ -30,7 +30,7 @@ class ReportedHostKeys(t.NamedTuple):
 
 
 class HostKeyChange(t.NamedTuple):
-    """A host that has none of its known keys any more, with the fingerprints."""
+    """A host that no longer has any of its known keys, with the old and new fingerprints."""
 
     name: str
     known: list[str]
@@ -49,7 +49,7 @@ class HostKeyChange(t.NamedTuple):
 
 
 def parse_public_keys(text: str) -> list[str]:
-    """Return the type and content of the keys in the text of ``.pub`` files, each once."""
+    """Return the type and content of each distinct key in the text of ``.pub`` files."""
     return list(dict.fromkeys(f"{kind} {content}" for kind, content in _KEY.findall(text)))
 
 
@@ -61,7 +61,7 @@ def format_key_fingerprint(key: str) -> str:
 
 
 def is_known_host(lines: t.Iterable[str], pattern: str) -> bool:
-    """Return whether the lines have a key for a host, or an authority that signs its keys."""
+    """Return whether the lines contain a key for a host, or a certificate authority that signs its keys."""
     entries = (_ENTRY.fullmatch(line) or _AUTHORITY.fullmatch(line) for line in lines)
     return any(entry and _covers_host(entry["hosts"], pattern) for entry in entries)
 
@@ -69,9 +69,9 @@ def is_known_host(lines: t.Iterable[str], pattern: str) -> bool:
 def merge_host_keys(
     lines: t.Iterable[str], hosts: t.Iterable[ReportedHostKeys], accepted: t.Container[str]
 ) -> tuple[list[str], list[HostKeyChange]]:
-    """Return the lines with the keys of new hosts and with the accepted keys, and the changes that nobody accepted.
+    """Add the keys of new hosts and accepted keys. Return the updated lines and the changes that were not accepted.
 
-    Anybody can list a public key. So a new key does not count because it is shown beside a known one.
+    Any host can list any public key, so a new key is not trusted just because it is reported alongside a known key.
 
     :param accepted: ``dsm_accept``
     """
@@ -99,7 +99,7 @@ def _is_accepted(host: ReportedHostKeys, key: str, accepted: t.Container[str]) -
 
 
 def _find_key_in_line(line: str, pattern: str) -> str:
-    """Return the key in a line if it is for this host, else an empty text."""
+    """Return the key in a line if the line applies to this host. Otherwise, return an empty string."""
     entry = _ENTRY.fullmatch(line)
     return f"{entry['type']} {entry['content']}" if entry and _covers_host(entry["hosts"], pattern) else ""
 
@@ -109,7 +109,7 @@ def _list_known_keys(lines: t.Iterable[str], pattern: str) -> list[str]:
 
 
 def _replace_host_keys(lines: t.Sequence[str], pattern: str, keys: t.Sequence[str]) -> list[str]:
-    """Return the lines in which a host has these keys, and no other."""
+    """Return the lines, updated so that the host has exactly these keys."""
     known = _list_known_keys(lines, pattern)
     kept = []
     for line in lines:
@@ -120,7 +120,7 @@ def _replace_host_keys(lines: t.Sequence[str], pattern: str, keys: t.Sequence[st
 
 
 def _remove_host_from_line(line: str, pattern: str) -> list[str]:
-    """Return what is left of a line without this host: nothing, unless it is for other hosts as well."""
+    """Remove this host from a line. The line is dropped unless it also applies to other hosts."""
     hosts, rest = line.split(maxsplit=1)
     others = [name for name in hosts.split(",") if _has_wildcard(name) or not _matches_host(name, pattern)]
     if _covers_host(",".join(others), pattern):
@@ -129,7 +129,7 @@ def _remove_host_from_line(line: str, pattern: str) -> list[str]:
 
 
 def _covers_host(hosts: str, pattern: str) -> bool:
-    """Return whether the first word of a line is about a host."""
+    """Return whether a line's host field applies to a host."""
     listed = hosts.split(",")
     is_excluded = any(_matches_host(name[1:], pattern) for name in listed if name.startswith("!"))
     return not is_excluded and any(_matches_host(name, pattern) for name in listed)
@@ -140,7 +140,7 @@ def _has_wildcard(name: str) -> bool:
 
 
 def _matches_host(name: str, pattern: str) -> bool:
-    """Return whether a name, which may be hashed or have wildcards, is that of a host."""
+    """Return whether a name, which may be hashed or contain wildcards, matches a host."""
     pattern = pattern.lower()
     if name.startswith("|1|"):
         salt, _bar, hashed = name[3:].partition("|")
@@ -150,7 +150,7 @@ def _matches_host(name: str, pattern: str) -> bool:
 
 
 def _decode_base64(text: str) -> bytes:
-    """Return the bytes in Base64; none if it is damaged."""
+    """Decode Base64, returning empty bytes if the text is invalid."""
     try:
         return base64.b64decode(text, validate=True)
     except (binascii.Error, ValueError):

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads untrusted JSON documents and UTC times strictly, and computes their checksums. Pure.
+"""Parses untrusted JSON documents and UTC times strictly, and computes checksums. No side effects.
 
-Files in a store may be truncated, foreign, edited or newer than this code. A value that is not exactly understood is
-always a :class:`DocumentProblem`, never a default (safety rule "unknown is failed").
+Files in a backup store may be truncated, foreign, edited or newer than this code. A value that is not fully understood
+is always reported as a :class:`DocumentProblem`, never replaced by a default (safety rule "unknown is failed").
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from typing import Any, Iterable, Mapping, NamedTuple
 UTC_FORMAT = re.compile(r"^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:\.(\d{1,6}))?(?:Z|\+00:00)\Z", re.ASCII)
 SHA256 = re.compile(r"^[0-9a-f]{64}\Z", re.ASCII)
 _CANONICAL = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=True, allow_nan=False)
-#: Thousands of documents have the same keys, which would take much of their memory. Ansible makes sys.intern slow.
+#: Interned keys, to save memory across thousands of similar documents. sys.intern is slow under Ansible.
 _KEYS: dict[str, str] = {}
 
 
@@ -33,7 +33,7 @@ class DocumentProblem(NamedTuple):
 
 
 class InvalidDocumentError(ValueError):
-    """A document is invalid. ``problems`` has all reasons."""
+    """A document is invalid. ``problems`` lists all the reasons."""
 
     def __init__(self, problems: Iterable[DocumentProblem]) -> None:
         self.problems: list[DocumentProblem] = list(problems)
@@ -41,8 +41,10 @@ class InvalidDocumentError(ValueError):
 
 
 def format_utc_time(seconds: float) -> str:
-    """Format seconds since the epoch as ``2026-11-22T00:53:00Z``, rounded down. Times outside of the years 1 to 9999,
-    which come from broken clocks, become the nearest valid time."""
+    """Format seconds since the epoch as ``2026-11-22T00:53:00Z``, rounded down.
+
+    Times outside the years 1 to 9999, which come from broken clocks, are clamped to the nearest valid time.
+    """
     bounded = min(max(seconds, -62135596800), 253402300799)
     moment = datetime.datetime.fromtimestamp(int(bounded // 1), tz=datetime.timezone.utc)
     # strftime omits the leading zeros of a year.
@@ -51,7 +53,7 @@ def format_utc_time(seconds: float) -> str:
 
 @functools.lru_cache(maxsize=65536)
 def parse_utc_time(text: str) -> float:
-    """Parse a UTC time, also with fractions of a second. Raises ValueError for other time zones and formats."""
+    """Parse a UTC time, with optional fractional seconds. Raises ValueError for other time zones and formats."""
     match = UTC_FORMAT.match(text)
     if not match:
         raise ValueError(f"{text!r} is not a UTC time like 2026-11-22T00:53:00Z")
@@ -86,8 +88,7 @@ def _refuse_constant(text: str) -> Any:
 
 
 def _parse_finite_float(text: str) -> float:
-    """Refuses numbers such as 1e999. Python reads them as infinity, which JSON cannot write, so they could not be
-    hashed."""
+    """Reject numbers such as 1e999. Python reads them as infinity, which cannot be written as JSON for hashing."""
     value = float(text)
     if not math.isfinite(value):
         raise ValueError(f"the number {text} is too large")
@@ -100,9 +101,10 @@ _DECODER = json.JSONDecoder(
 
 
 def parse_json_object(data: bytes, what: str) -> dict[str, Any]:
-    """Parse a JSON object in UTF-8.
+    """Parse a UTF-8 JSON object.
 
-    Raises :class:`InvalidDocumentError` for duplicate keys, infinite numbers and other values.
+    Raises :class:`InvalidDocumentError` for invalid JSON, duplicate keys, infinite numbers or a value that is not an
+    object.
     """
     if not data.strip():
         raise InvalidDocumentError([DocumentProblem("EMPTY", f"{what} is empty")])

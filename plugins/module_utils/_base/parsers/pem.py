@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads PEM certificates and keys (RFC 7468), also after a mail program, a web form or a word processor changed them.
-Pure.
+"""Parses PEM certificates and keys (RFC 7468), even if a mail client, web form or word processor has altered them.
 
-They are written again in the strict form that OpenSSL and similar programs need. Errors name the damaged line.
+Blocks are rewritten in the strict form that OpenSSL and similar programs require. Errors identify the damaged line. No
+side effects.
 """
 
 from __future__ import annotations
@@ -27,11 +27,11 @@ _CERTIFICATES = ("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE")
 
 
 class DamagedPemError(ValueError):
-    """A certificate or key is missing or damaged. The text gives the reason and the line, and fits after 'because'."""
+    """A certificate or key is missing or damaged. The message gives the reason and line, and can follow 'because'."""
 
 
 class PemBlock(NamedTuple):
-    """A PEM block that begins in ``line``. ``cipher`` is only set for keys in OpenSSL's older encrypted format."""
+    """A PEM block that starts at ``line``. ``cipher`` is set only for keys in OpenSSL's older encrypted format."""
 
     label: str
     cipher: str
@@ -40,7 +40,7 @@ class PemBlock(NamedTuple):
 
     @property
     def text(self) -> str:
-        """The block in the form that every program can read."""
+        """The block in strict PEM form, which every program can read."""
         body = base64.b64encode(self.content).decode("ascii")
         rows = [body[start : start + 64] for start in range(0, len(body), 64)]
         head = ["Proc-Type: 4,ENCRYPTED", f"DEK-Info: {self.cipher}", ""] if self.cipher else []
@@ -48,7 +48,7 @@ class PemBlock(NamedTuple):
 
 
 def parse_pem_blocks(text: str, kind: str) -> Iterator[PemBlock]:
-    """Yield all blocks whose label ends with ``kind``. Raises :class:`DamagedPemError`, also if there is none."""
+    """Yield all blocks whose label ends with ``kind``. Raises :class:`DamagedPemError` if damaged or absent."""
     # Web forms and environment variables may contain a backslash and a letter instead of each line end.
     text = "\n".join(text_encoding.split_lines(text.replace("\\r", "").replace("\\n", "\n")))
     begun = list(_BEGIN.finditer(text))
@@ -85,7 +85,7 @@ def normalise_certificates(data: bytes | str) -> str:
             raise DamagedPemError(
                 f"lines are missing or altered in the block that starts at line {block.line}: {error}"
             ) from None
-        # In a TRUSTED CERTIFICATE, data of OpenSSL follows the certificate.
+        # In a TRUSTED CERTIFICATE, OpenSSL's own data follows the certificate.
         found.append(
             block._replace(label="CERTIFICATE", content=certificate.parse_der_element(block.content).whole).text
         )

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Removes the line break that ``echo`` or the Enter key leaves at the end of a secret. Pure."""
+"""Removes the line break that ``echo`` or the Enter key leaves at the end of a secret. No side effects."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import typing as t
 
 
 def trim_line_break(value: t.Any) -> t.Any:
-    """Return a value whose texts do not end with a line break, unless they have several lines, as a PEM key has."""
+    """Remove trailing line breaks from a value's strings, except from multi-line strings such as PEM keys."""
     if isinstance(value, t.Mapping):
         return {key: trim_line_break(entry) for key, entry in value.items()}
     if not isinstance(value, str):
@@ -20,7 +20,7 @@ def trim_line_break(value: t.Any) -> t.Any:
 
 
 def trim_secrets(params: dict[str, t.Any], spec: t.Mapping[str, t.Any]) -> list[str]:
-    """Trim the options of a module that are marked with ``no_log``. Returns their texts, which have to be masked."""
+    """Trim a module's ``no_log`` options in place, and return their strings so that they can be masked."""
     secrets: list[str] = []
     for name, option in spec.items():
         value = params.get(name)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Runs all commands: as lists of words without a shell, in the C locale, with time limits and hidden secrets."""
+"""Runs all commands: as argument lists without a shell, in the C locale, with timeouts and secret redaction."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _NAME = re.compile(r"^[a-z0-9][a-z0-9_.-]{0,63}\Z")
 
 @dataclass(frozen=True)
 class CompletedCommand:
-    """A command that has ended. ``argv`` has no secrets, ``seconds`` is wall time."""
+    """A finished command. Secrets are redacted from ``argv``; ``seconds`` is wall-clock time."""
 
     argv: list[str]
     rc: int
@@ -49,7 +49,7 @@ class CompletedCommand:
 
 
 def require_valid_argv(argv: t.Sequence[str]) -> list[str]:
-    """Return the arguments of a valid command. What stands for a placeholder, such as a path, need not be ASCII.
+    """Validate a command and return its arguments. Placeholder values, such as paths, need not be ASCII.
 
     :raises Refused: not a list of strings (``ARGV_INVALID``), or not plain ASCII (``ARGV_NOT_ASCII``)
     """
@@ -133,7 +133,7 @@ class Runner:
 
     def __init__(self) -> None:
         self.actions: list[dict[str, t.Any]] = []
-        #: whether errors leave out what a command of the site has printed
+        #: whether errors omit the output of the site's commands
         self.no_log = False
 
     def run(
@@ -220,10 +220,10 @@ class Runner:
 class OperationResult:
     """The current state of a detached operation.
 
-    ``rc`` is None while it runs, and if it ended before its exit code was recorded (power cut, kill -9). Callers must
-    check the state of the host in any case. ``started_at`` is UTC, ISO 8601. ``attached``: an earlier call started it.
-    ``reported``: an earlier call has returned its end. ``note`` and ``has_sign``: see
-    :meth:`Operations.start_or_attach`.
+    ``rc`` is None while the operation is running, or if it ended before its exit code was recorded (power cut, kill
+    -9). Callers must always check the host's state. ``started_at`` is in UTC (ISO 8601). ``attached`` means that an
+    earlier call started the operation, and ``reported`` that an earlier call returned its outcome. For ``note`` and
+    ``has_sign``, see :meth:`DetachedOperations.start_or_attach`.
     """
 
     rc: int | None
@@ -238,12 +238,12 @@ class OperationResult:
 
     @property
     def has_succeeded_unreported(self) -> bool:
-        """Whether it has ended well, and no call has reported that yet."""
+        """Whether the operation succeeded and no call has reported the success yet."""
         return self.rc == 0 and not self.reported
 
 
 class ProcessSettings(t.NamedTuple):
-    """What a detached command finds when it starts."""
+    """The environment, umask and working directory of a detached command."""
 
     environment: t.Mapping[str, str] | None = None
     umask: int = 0o077
@@ -253,9 +253,9 @@ class ProcessSettings(t.NamedTuple):
 class DetachedOperations:
     """Runs commands that continue if the process that started them dies (safety rule "crash-only").
 
-    Each name has at most one operation. It runs in its own session without standard input. Its output is in a file with
-    mode 0600. Its record has argv without secrets and its hash, process IDs with their start times, and the exit code.
-    Secrets are passed to the supervisor through a pipe and never written.
+    Each name has at most one operation, which runs in its own session without standard input. Its output goes to a file
+    with mode 0600. Its record holds the redacted argv and its hash, process IDs with their start times, and the exit
+    code. Secrets are passed to the supervisor through a pipe and are never written to disk.
     """
 
     def __init__(
@@ -351,7 +351,7 @@ class DetachedOperations:
         return self._to_attach(name, argv, (), report_within)
 
     def acknowledge(self, name: str) -> OperationResult | None:
-        """Mark the end of an operation as reported, so that no later call reports it again. Starts nothing."""
+        """Mark an operation's outcome as reported, so that no later call reports it again. Starts nothing."""
         result = self.status(name)
         if result is not None and not result.running and not result.reported:
             record = _read_json(self._path(name, "record.json")) or {}
@@ -490,8 +490,11 @@ class DetachedOperations:
         )
 
     def _shown_output(self, name: str, record: t.Mapping[str, t.Any], attached: bool, secrets: t.Sequence[str]) -> str:
-        """Return the end of the output. The supervisor only hides secrets in it when the command ends. Until then,
-        callers that cannot hide them get no output."""
+        """Return the end of the output.
+
+        The supervisor redacts the output only when the command ends. Until then, callers that cannot redact it
+        themselves get no output.
+        """
         cleaned = _read_tail(self._path(name, "output"))
         if cleaned:
             return cleaned
@@ -505,7 +508,7 @@ class DetachedOperations:
 
 
 def hash_command(argv: t.Sequence[str], secrets: t.Sequence[str] = ()) -> str:
-    """Return what tells one command from another. It is the same with other ``secrets``, such as a new join token."""
+    """Return a hash that identifies a command. It does not depend on ``secrets``, such as a new join token."""
     return hashlib.sha256(os.fsencode("\x00".join(redact_secrets(word, secrets) for word in argv))).hexdigest()
 
 
@@ -561,7 +564,7 @@ def _kill_group(pid: int) -> None:
 
 
 def _drain_output(child: subprocess.Popen[bytes]) -> tuple[bytes, bytes]:
-    """Return the output of a killed group. Wait only 2 s, because a process outside of it may keep the pipe open."""
+    """Return a killed process group's output. Wait at most 2 s, because another process may hold the pipe open."""
     try:
         return child.communicate(timeout=2.0)
     except subprocess.TimeoutExpired as rest:

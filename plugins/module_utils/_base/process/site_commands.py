@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Keeps the arguments of the site's own commands out of results and logs, because any of them may be a secret. Pure.
+"""Keeps the arguments of the site's commands out of results and logs, because any of them may be a secret.
 
-A command is shown with its program, the names of its options, and what the collection has put into it. What a command
-prints is needed to repair it, so ordinary words and paths stay readable there.
+A command is shown with its program, its option names and the values that the collection inserted. Its output is needed
+for troubleshooting, so ordinary words and paths in the output are not redacted. No side effects.
 """
 
 from __future__ import annotations
@@ -16,16 +16,16 @@ import typing as t
 from ..reasons import Reason
 
 HIDDEN = "********"
-#: Stands in a message for what a program has printed
+#: Replaces a program's output in a message
 HIDDEN_OUTPUT = "[hidden by no_log; if ansible.cfg sets no_log, rerun with ANSIBLE_NO_LOG=false]"
 #: ``${name}`` belongs to a shell, and ``%{name}`` to a program such as curl.
 PLACEHOLDER = re.compile(r"(?<![$%])\{([a-z][a-z0-9_]*)\}")
 
 _OPTION = re.compile(r"-[A-Za-z]|--[a-z][a-z-]*")
 _SECRET_NAME = r"[\w.-]*(?:token|secret|pass|passwd|password|passphrase|pwd|pw|key|auth)"
-#: An option whose next argument is a secret, or the scheme in a header that is followed by one
+#: An option, or an authorisation header's scheme, that is followed by a secret
 _BEFORE_A_SECRET = re.compile(rf"-p|-u|--user|-{_SECRET_NAME}|bearer|basic", re.IGNORECASE)
-#: The same within one argument, such as the script of ``sh -c`` or JSON, and a secret that is assigned there
+#: A secret that is passed or assigned within a single argument, such as an ``sh -c`` script or JSON
 _NAMED_SECRET = re.compile(
     rf"""(?<![\w.-]) (?: (?:{_BEFORE_A_SECRET.pattern})\s+ | {_SECRET_NAME}["']?\s*[=:]\s* )
          (?= "([^"]+)" | '([^']+)' | ([^\s"';&|()<>,}}]+) )""",
@@ -33,24 +33,24 @@ _NAMED_SECRET = re.compile(
 )
 _URL = re.compile(r"\w+://(?:(?P<login>.*)@)?[^/?]*[/?]?(?P<path>.*)")
 _ASSIGNMENT = re.compile(r"[^=:]+[=:](?P<value>.*)", re.DOTALL)
-#: A word in a script or in JSON, and the same with the characters that a URL or a password may have
+#: A word in a script or JSON, first without and then with the punctuation that a URL or password may contain
 _WORDS = (re.compile(r"""[^\s'";,{}&|()<>`$]+"""), re.compile(r"""[^\s'"]+"""))
 #: A path, an address or a version
 _PLACE = re.compile(r"/[a-z0-9_./-]*|\d+(\.\d+)+([-:/]\d+)?")
 _ORDINARY = re.compile(r"-*([A-Z]?[a-z]+|[A-Z]+)([-_.]([a-z]+|[A-Z]+))*|.{0,5}")
 _PATH_WITH_BLANKS = re.compile(r"(/\w[\w.-]*( \w+)*)+/[\w.-]+")
-#: A shorter text would be found in too many other words.
+#: Shorter strings would match too many ordinary words.
 _SHORTEST = 4
-#: A longer word before a final "=" is no variable whose value follows in quotes, but base64.
+#: A longer word that ends in "=" is treated as Base64, not as an assignment with a quoted value.
 _LONGEST_NAME = 20
 
 
 class SiteCommand(t.List[str]):
-    """The words of a command from the inventory, with its placeholders filled in.
+    """The arguments of a command from the inventory, with its placeholders filled in.
 
-    :param typed: the words as the operator wrote them
-    :param values: what the placeholders stand for, which is no secret
-    :param own: words that the collection has added
+    :param typed: the arguments as the operator wrote them
+    :param values: the placeholder values, which are not secret
+    :param own: arguments that the collection added
     """
 
     def __init__(
@@ -63,17 +63,17 @@ class SiteCommand(t.List[str]):
 
     @property
     def shown(self) -> list[str]:
-        """The command as results and logs have it."""
+        """The command as it appears in results and logs."""
         return [redact_program(self[0]), *map(self._shown, self.typed[1:])]
 
     @property
     def possible_secrets(self) -> list[str]:
-        """The parts of its arguments that have to be hidden if the command repeats them."""
+        """The parts of the arguments that must be redacted if they appear in the command's output."""
         arguments = [word for word in self.typed[1:] if word not in self._own]
         found = [word for before, word in zip(arguments, arguments[1:]) if _BEFORE_A_SECRET.fullmatch(before)]
         for argument in arguments:
             found += _find_secrets(PLACEHOLDER.sub(" ", argument))
-        # A user may stand before a password.
+        # A password may be preceded by a user name and a colon.
         found += [text.partition(":")[2] for text in found]
         return [text for text in found if len(text) >= _SHORTEST and not _PLACE.fullmatch(text)]
 
@@ -120,7 +120,7 @@ def redact_secrets(text: str, secrets: t.Iterable[str]) -> str:
 
 
 def redact_texts(value: t.Any, secrets: t.Collection[str]) -> t.Any:
-    """Replace every secret in all texts of a result, but not in its keys."""
+    """Replace every secret in all string values of a result. Keys are not changed."""
     if isinstance(value, dict):
         return {key: redact_texts(entry, secrets) for key, entry in value.items()}
     if isinstance(value, (list, tuple)):
@@ -129,31 +129,31 @@ def redact_texts(value: t.Any, secrets: t.Collection[str]) -> t.Any:
 
 
 def redact_program(word: str) -> str:
-    """Return the first word of a command, but not the arguments if a whole command line was written there."""
+    """Return a command's program name, hiding the arguments if a whole command line was given as the first word."""
     program, *rest = word.split() or [""]
     return f"{program} {HIDDEN}" if rest and not _PATH_WITH_BLANKS.fullmatch(word) else word
 
 
 def redact_command(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:
-    """Return any command as results and logs have it."""
+    """Return a command as it should appear in results and logs."""
     words = argv.shown if isinstance(argv, SiteCommand) else argv
     return [redact_secrets(word, secrets) for word in words]
 
 
 def list_secrets_to_hide(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:
-    """Return the texts to hide in the output of any command."""
+    """Return the strings to redact from a command's output."""
     return [*secrets, *(argv.possible_secrets if isinstance(argv, SiteCommand) else ())]
 
 
 def _find_secrets(argument: str) -> list[str]:
-    """Return the parts of an argument that are secrets by their names, and those that are no ordinary words."""
+    """Return the parts of an argument that are labelled as secrets or do not look like ordinary words."""
     named = ["".join(spellings) for spellings in _NAMED_SECRET.findall(argument)]
     words = [word for pattern in _WORDS for word in pattern.findall(argument)]
     return [*named, *(part for word in words for part in _find_unusual_parts(word))]
 
 
 def _find_unusual_parts(word: str) -> list[str]:
-    """Return the login and the path of a URL, or a word or an assigned value that is not ordinary."""
+    """Return a URL's credentials and path, or a word or assigned value that does not look ordinary."""
     if url := _URL.match(word):
         parts = [url["login"] or "", url["path"]]
         pieces = [piece for part in parts for piece in re.split("[:/?&=]", part)]

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Program that supervises a vendor's command, also after Ansible or the connection has ended.
+"""A program that supervises a vendor command, even after Ansible exits or the connection is lost.
 
-``runner`` passes the source of this file to ``python3 -I -c``, so it can only import the standard library. The program
-reads its instructions from standard input and detaches itself. It holds the lock of ``runner`` until the record is on
-disk, so that an operation cannot be started twice.
+``runner`` passes this file's source to ``python3 -I -c``, so it can import only the standard library. The program reads
+its instructions from standard input and detaches itself. It holds the ``runner`` lock until the record is on disk, so
+that an operation cannot be started twice.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ import time
 import typing as t
 from pathlib import Path
 
-#: The umask for the files of an operation. The command itself may get another one.
+#: The umask for an operation's own files. The command may run with a different umask.
 PRIVATE = 0o077
 
 
@@ -36,13 +36,15 @@ def write_json(path: Path, value: t.Any) -> None:
 
 
 def read_boot_id() -> str:
-    """Return the ID of the current boot of the host."""
+    """Return the host's current boot ID."""
     return Path("/proc/sys/kernel/random/boot_id").read_text("ascii").strip()
 
 
 def read_process_start_time(pid: int) -> int:
-    """Return the start of a process in clock ticks since boot (proc(5), field 22), or 0 if it has ended. This detects
-    reused process IDs."""
+    """Return a process's start time in clock ticks since boot (proc(5), field 22), or 0 if it has ended.
+
+    The start time is used to detect reused process IDs.
+    """
     try:
         with open(f"/proc/{pid}/stat", encoding="utf-8", errors="replace") as handle:
             fields = handle.read().rpartition(")")[2].split()
@@ -88,7 +90,7 @@ def start_command(spec: t.Mapping[str, t.Any], directory: Path) -> subprocess.Po
 
 
 def detach_from_runner(lock: int) -> None:
-    """Report to ``runner`` that the command runs. The operation continues even if ``runner`` has died."""
+    """Tell ``runner`` that the command has started. The operation continues even if ``runner`` has died."""
     os.close(lock)
     with contextlib.suppress(OSError):
         os.write(1, b"started")
@@ -108,7 +110,7 @@ def redact_output(text: bytes, spec: t.Mapping[str, t.Any]) -> bytes:
 
 
 def has_expected_output(output: bytes, spec: t.Mapping[str, t.Any]) -> bool:
-    """Return whether the end of the output matches what the caller looks for. Hiding secrets may change it."""
+    """Return whether the end of the output matches the caller's pattern. Check this before secrets are redacted."""
     return bool(spec["sign"] and re.search(spec["sign"], output[-spec["tail"] :].decode("utf-8", "replace")))
 
 

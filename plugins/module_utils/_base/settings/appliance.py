@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parses the variable ``dsm_appliance``, fills in its defaults, and checks its keys. Pure."""
+"""Parses ``dsm_appliance``, fills in its defaults and validates its keys. No side effects."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from ..reasons import Reason
 from . import appliance_guesses, unquoted_arguments
 
 VARIABLE = "dsm_appliance"
-#: The file on a DR node that is derived from the ``config.yaml`` of production
+#: The file on a DR node that is derived from production's ``config.yaml``
 DERIVED_CONFIG = "/var/lib/kmsops/recovery-config.yaml"
-#: Placeholders in the arguments of ``sdkms-cluster``, for the host on which it runs
+#: Placeholders for ``sdkms-cluster`` arguments. They refer to the host on which the command runs.
 PLACEHOLDERS = ("address", "prefix", "node")
 PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
-#: An option for a password with a value that is neither another option nor a variable of a shell
+#: A password option whose value is neither another option nor a shell variable
 _TYPED_PASSWORD = re.compile(
     r"""(?:^|\s)(?:-pw|--[\w-]*(?:password|passwd|token))[=\s]+(?!["']?\$|-)\S""", re.IGNORECASE
 )
@@ -35,7 +35,7 @@ _ENVIRONMENT_NAME = re.compile(r"[A-Za-z_]\w*", re.ASCII)
 
 
 class Appliance(t.NamedTuple):
-    """How the appliances of a site work. :mod:`appliance_guesses` explains each field."""
+    """The settings that describe a site's appliances. :mod:`appliance_guesses` explains each field."""
 
     state_paths: tuple[str, ...]
     database_path: str
@@ -65,22 +65,22 @@ class Appliance(t.NamedTuple):
 
     @property
     def cluster_paths(self) -> list[str]:
-        """All directories that have the state of a cluster."""
+        """All directories that hold cluster state."""
         return list(dict.fromkeys([*self.state_paths, self.database_path]))
 
     @property
     def port_of_service(self) -> int:
-        """The port of the API under the service name."""
+        """The API port at the service name."""
         return self.service_port or self.api_port
 
     @property
     def derives_config(self) -> bool:
-        """Whether runs make the ``config.yaml`` of a recovery. They leave one alone that people have made."""
+        """Whether runs generate the restored cluster's ``config.yaml``. An operator's own file is never changed."""
         return bool(self.recovery_address) and not self.recovery_config_path
 
     @property
     def config_of_recovery(self) -> str:
-        """The file from which a DR node creates a cluster. Empty if that is its ``config.yaml``."""
+        """The file from which a DR node creates a cluster. Empty if the node uses its ``config.yaml``."""
         return DERIVED_CONFIG if self.derives_config else self.recovery_config_path
 
     def changes(self) -> dict[str, t.Any]:
@@ -93,7 +93,7 @@ ASSUMED = Appliance(**{key: guess.default for key, guess in appliance_guesses.KE
 
 
 def parse_appliance(given: t.Any) -> Appliance:
-    """Return the settings. Keys that are missing, or whose values have the wrong form, have their defaults."""
+    """Return the settings, using defaults for keys that are missing or invalid."""
     if not isinstance(given, t.Mapping):
         return ASSUMED
     known = {key: value for key, value in given.items() if key in appliance_guesses.KEYS and value is not None}
@@ -103,7 +103,7 @@ def parse_appliance(given: t.Any) -> Appliance:
 
 
 def check_appliance_keys(given: t.Any) -> list[Reason]:
-    """Return what is wrong with the keys of the variable. Soft reasons are only doubts. Messages contain no values."""
+    """Return the problems with the variable's keys. Soft reasons are only warnings. Messages never contain values."""
     found = []
     for key, value in given.items() if isinstance(given, t.Mapping) else ():
         if key not in appliance_guesses.KEYS:
@@ -129,7 +129,7 @@ def check_appliance_keys(given: t.Any) -> list[Reason]:
 
 
 def format_appliance_keys(*keys: str) -> str:
-    """Return keys as messages name them, such as ``dsm_appliance.umask or dsm_appliance.directory``."""
+    """Format keys for a message, such as ``dsm_appliance.umask or dsm_appliance.directory``."""
     *others, last = (f"{VARIABLE}.{key}" for key in keys)
     return f"{', '.join(others)} or {last}" if others else last
 
@@ -146,7 +146,7 @@ def _convert_value(key: str, value: t.Any) -> t.Any:
 
 
 def _check_value(key: str, value: t.Any) -> str:
-    """Return why a key cannot have a value, or an empty text."""
+    """Return why a value is invalid for a key, or an empty string."""
     guess = appliance_guesses.KEYS[key]
     if guess.kind == appliance_guesses.FLAG:
         return "" if isinstance(value, bool) else "must be true or false"
@@ -240,6 +240,6 @@ def _is_path(value: str) -> bool:
 
 
 def read_api_port(given: t.Any, of_service: bool = False) -> int:
-    """Return the port of the API on the nodes, or under the service name. ``given`` is ``dsm_appliance``."""
+    """Return the API port on the nodes or at the service name. ``given`` is ``dsm_appliance``."""
     settings = parse_appliance(given)
     return settings.port_of_service if of_service else settings.api_port

@@ -2,10 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Everything that this collection assumes about an appliance, and the setting that corrects it. Pure.
+"""Lists this collection's assumptions about an appliance, and the settings that override them. No side effects.
 
-The defaults of ``dsm_appliance`` stand here and nowhere else.
-``make pages`` lists them in ``docs/reference/appliance.md``.
+The ``dsm_appliance`` defaults are defined only here. ``make pages`` lists them in ``docs/reference/appliance.md``.
 """
 
 from __future__ import annotations
@@ -21,13 +20,13 @@ PORT = "port"
 FLAG = "flag"
 MAPPING = "mapping"
 ADDRESS = "address"
-#: What checks a guess first
+#: The playbooks that first check an assumption
 READING = "`check_appliance`"
 TESTING = "`test_dr_node`"
 JOINING = "`prepare_dr_node`"
 REHEARSING = "`rehearse`"
 
-#: Where the articles of the vendor run its commands
+#: The directory in which the vendor's articles run its commands
 VENDOR_DIRECTORY = "/opt/fortanix/sdkms/bin"
 
 _INFERRED = "inferred"
@@ -35,9 +34,9 @@ _INTRODUCTION = 'the article "Introduction to Fortanix DSM Backup and Restore" s
 
 
 class Guess(t.NamedTuple):
-    """One assumption. With a ``kind``, its ``name`` is a key of ``dsm_appliance``.
+    """One assumption. If ``kind`` is set, ``name`` is a key of ``dsm_appliance``.
 
-    :param setting: for the key, what its value means; else what corrects the guess, if anything does
+    :param setting: for a key, the meaning of its value; otherwise, the setting that overrides the assumption, if any
     """
 
     name: str

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Hides the values in ``dsm_appliance`` that may be secrets, before it is printed or sent. Pure."""
+"""Redacts possible secrets from ``dsm_appliance`` before it is printed or sent. No side effects."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from . import appliance, appliance_guesses
 
 HIDDEN = "(hidden)"
 
-#: Shorter values are not searched in the output of a command, where they would hide ordinary words.
+#: Shorter values are not redacted from command output, because they would match ordinary words.
 _SHORTEST_SEARCHED = 6
 _PATH = r"/[\w./+-]*"
 _PROXY = r"(?:(?:https?|socks5h?)://)?[\w.-]+(?::[0-9]{1,5})?/?"
-#: Names of variables, and the values that they have without a secret
+#: Environment variable names, each with the pattern of values that are known not to be secret
 _KNOWN_VARIABLES = (
     (r"KUBECONFIG|HOME|TMPDIR|\w*PATH|\w+_(?:HOME|DIR|FILE|CONF|CONFIG)", rf"{_PATH}(?::{_PATH})*"),
     (r"LANG|LANGUAGE|LC_[A-Z]+|TZ|TERM|USER|LOGNAME|DEBIAN_FRONTEND", r"[\w./+-]*"),
@@ -25,17 +25,17 @@ _KNOWN_VARIABLES = (
     (r"(?i:no_proxy)", r"[\w.*/-]*(?:, ?[\w.*/-]+)*"),
 )
 _OPTION = re.compile(r"--[a-z][a-z0-9-]*|-[A-Za-z]|-pwf?")
-#: Paths, addresses, placeholders, variables of a shell, and programs
+#: Paths, addresses, placeholders, shell variables and program names
 _KNOWN_VALUE = re.compile(
     rf"{_PATH}|[0-9]{{1,3}}(?:\.[0-9]{{1,3}}){{3}}(?:/[0-9]+)?|(?:\{{[a-z]+\}}/?)+|\$[A-Z_]+|nodetool|sh|bash|true|false"
 )
-#: Options whose value is the name of a user
+#: Options whose value is a user name
 _BEFORE_A_USER = ("-u", "--username")
 _USER = re.compile(r"[\w.-]+")
 
 
 def redact_appliance_variable(given: t.Any) -> dict[str, t.Any]:
-    """Return what may be shown of the variable as people have written it. Wrong keys are left out."""
+    """Return the parts of the operator's ``dsm_appliance`` that are safe to show. Invalid keys are omitted."""
     return redact_settings(appliance.parse_appliance(given).changes())
 
 
@@ -45,7 +45,7 @@ def redact_settings(settings: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def redact_value(key: str, value: t.Any) -> t.Any:
-    """Return the value of one key without its secrets."""
+    """Return one key's value with possible secrets redacted."""
     kind = appliance_guesses.KEYS[key].kind
     if kind == appliance_guesses.MAPPING:
         return {name: text if _is_known_variable(name, text) else HIDDEN for name, text in value.items()}
@@ -55,12 +55,12 @@ def redact_value(key: str, value: t.Any) -> t.Any:
 
 
 def is_redacted(value: t.Any) -> bool:
-    """Whether a part of a value that :func:`redact_value` has returned is missing."""
+    """Return whether :func:`redact_value` hid any part of this value."""
     return HIDDEN in str(value)
 
 
 def list_environment_secrets(environment: t.Mapping[str, str]) -> list[str]:
-    """Return the values of variables that must not show in the output of a command that gets them."""
+    """Return the environment values that must be redacted from the output of a command that receives them."""
     doubtful = (text for name, text in environment.items() if not _is_known_variable(name, text))
     return [text for text in doubtful if len(text) >= _SHORTEST_SEARCHED]
 

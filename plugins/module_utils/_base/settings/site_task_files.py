@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads the settings that isolate a node and redirect clients with task files, own or ready-made. Pure."""
+"""Reads the settings for isolation and client redirection with custom or built-in task files. No side effects."""
 
 from __future__ import annotations
 
@@ -14,33 +14,33 @@ from .. import names
 
 ISOLATION = "dsm_isolation"
 ISOLATE_ARGV, UNISOLATE_ARGV = "dsm_isolate_argv", "dsm_unisolate_argv"
-#: The value of :data:`ISOLATION` that stands for the node's own firewall. Any other one names a task file.
+#: The value of :data:`ISOLATION` that selects the node's own firewall. Any other value is a task file.
 FIREWALL = "firewall"
-#: The ready step that asks people. It changes nothing, so it can neither be tried nor add a node.
+#: The built-in step for manual redirection. It changes nothing, so it cannot be tested or add a node.
 BY_HAND = "by_hand"
 
 Given = t.Mapping[str, t.Any]
 
 
 class ReadyStep(t.NamedTuple):
-    """A step that comes with the collection. All but :data:`BY_HAND` are in ``roles/carry_out/tasks/redirect/``."""
+    """A built-in step. All except :data:`BY_HAND` are in ``roles/carry_out/tasks/redirect/``."""
 
-    #: keys of the ``settings`` of its step
+    #: keys in the step's ``settings``
     required: tuple[str, ...]
     optional: tuple[str, ...]
-    #: what it imports on the controller, and the Python package that has that
+    #: the library that it imports on the controller, and the Python package that provides it
     library: str = ""
     package: str = ""
 
 
 class RedirectFindings(t.TypedDict):
-    """What a step leaves open although it has not failed. The record of a rehearsal has it, so it has no secret."""
+    """The open issues of a step that did not fail. They go into the rehearsal record, so they contain no secrets."""
 
-    #: sentences, each with what to do
+    #: sentences, each including a fix
     warnings: list[str]
-    #: claims that begin with "that"
+    #: untested claims, each beginning with "that"
     untried: list[str]
-    #: for how long clients may keep the old address (s)
+    #: how long clients may cache the old address, in seconds
     ttl: int
 
 
@@ -65,38 +65,42 @@ READY = {
 
 
 def uses_firewall(given: Given) -> bool:
-    """Return whether the variables of a host ask for its own firewall."""
+    """Return whether a host's variables select its own firewall for isolation."""
     return str(given.get(ISOLATION) or "").strip() == FIREWALL
 
 
 def read_isolation_file_name(given: Given) -> str:
-    """Return the task file that isolates a host as people wrote it, or an empty text."""
+    """Return the name of a host's isolation task file as the operator wrote it, or an empty string."""
     return "" if uses_firewall(given) else str(given.get(ISOLATION) or "").strip()
 
 
 def is_replaced_by_isolation(command: str, given: Given) -> bool:
-    """Return whether :data:`ISOLATION` does the work of a variable. What a command isolates, a command must lift."""
+    """Return whether :data:`ISOLATION` makes a command variable unnecessary.
+
+    Isolation that was applied by a command must also be removed by a command.
+    """
     if not given.get(ISOLATION):
         return False
     return command == ISOLATE_ARGV or (command == UNISOLATE_ARGV and not given.get(ISOLATE_ARGV))
 
 
 def classify_redirect_step(step: Given) -> t.Literal["command", "tasks", "hand"]:
-    """Return by what a step redirects clients."""
+    """Return the method that a step uses to redirect clients."""
     if not step.get("tasks"):
         return "command"
     return "hand" if step["tasks"] == BY_HAND else "tasks"
 
 
 def select_task_file_steps(steps: t.Any) -> list[Given]:
-    """Return those steps of a variable that name a task file."""
+    """Return the steps that specify a task file."""
     return [step for step in list_steps(steps) if step.get("tasks")]
 
 
 def digest_steps(steps: t.Any) -> str:
-    """Return a checksum that shows whether the steps of a variable have changed since they were tried.
+    """Return a checksum that shows whether the steps have changed since they were tested.
 
-    Records are shared, so it leaves out all that may be secret: commands, keys, and the values for people's own files.
+    Records are shared, so the checksum excludes anything that may be secret: commands, keys, and the values passed to
+    custom task files.
     """
     outline = []
     for step in list_steps(steps):
@@ -113,28 +117,28 @@ def has_commands(steps: t.Any) -> bool:
 
 
 def select_automatic_steps(steps: t.Any) -> list[Given]:
-    """Return the steps whose task files change something themselves."""
+    """Return the task file steps that make changes themselves, which excludes manual redirection."""
     return [step for step in select_task_file_steps(steps) if step["tasks"] != BY_HAND]
 
 
 def may_redirect_partly(steps: t.Any) -> bool:
-    """Return whether steps are more than one command, so that clients may have moved before the rest has run."""
+    """Return whether the steps are more than a single command, so that a failure may leave clients partly moved."""
     return len(list_steps(steps)) > 1 or bool(select_task_file_steps(steps))
 
 
 def can_redirect_anywhere(steps: t.Any) -> bool:
-    """Return whether steps lead clients to whichever nodes a run names, so that they work in both directions."""
+    """Return whether the steps redirect clients to whichever nodes a run specifies, and so also work for failback."""
     has_fixed_addresses = any(read_step_settings(step).get("addresses") for step in select_task_file_steps(steps))
     return bool(select_task_file_steps(steps)) and not has_commands(steps) and not has_fixed_addresses
 
 
 def list_redirect_addresses(step: Given) -> list[str]:
-    """Return where ``dsm_step`` leads clients, unless that is to the nodes themselves."""
+    """Return the addresses that ``dsm_step`` redirects clients to. Empty if it uses the nodes' own addresses."""
     return names.parse_name_list(step["settings"].get("addresses") or step.get("virtual_address"))
 
 
 def describe_manual_redirect(step: Given) -> str:
-    """Return what people have to change who redirect clients by hand, from ``dsm_step``."""
+    """Return the instruction for an operator who redirects clients manually, based on ``dsm_step``."""
     settings, service_name, leaving = step["settings"], step["service_name"], step["leaving"]
     target = ", ".join(list_redirect_addresses(step)) or _format_nodes(step["nodes"])
     away = f", and remove {_format_nodes(leaving)} from DNS or the load balancer" if leaving else ""
@@ -147,7 +151,7 @@ def _format_nodes(nodes: t.Iterable[Given]) -> str:
 
 
 def merge_findings(by_step: t.Mapping[str, RedirectFindings]) -> RedirectFindings:
-    """Return the findings of several steps as one."""
+    """Combine the findings of several steps."""
     return RedirectFindings(
         warnings=list(dict.fromkeys(warning for found in by_step.values() for warning in found["warnings"])),
         untried=list(dict.fromkeys(claim for found in by_step.values() for claim in found["untried"])),
@@ -156,7 +160,7 @@ def merge_findings(by_step: t.Mapping[str, RedirectFindings]) -> RedirectFinding
 
 
 def read_task_error_line(result: Given) -> str:
-    """Return the last line of what a task has said. After a traceback, that is the error."""
+    """Return the last line of a task's error output. After a traceback, this is the error message."""
     said = (str(result.get(key) or "").strip() for key in ("stderr", "module_stderr", "msg"))
     line = next(filter(None, said), "no reason was given").splitlines()[-1]
     return line.replace("Task failed: ", "").replace("Module failed: ", "").rstrip(".:")

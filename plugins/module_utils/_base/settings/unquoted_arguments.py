@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds arguments that YAML may have changed because they lack quotes: it reads 0022 as 18, and 1.10 as 1.1. Pure."""
+"""Finds unquoted arguments that YAML may have changed: it reads 0022 as 18, and 1.10 as 1.1. No side effects."""
 
 from __future__ import annotations
 
@@ -11,19 +11,19 @@ import typing as t
 
 from ..reasons import Reason
 
-#: An option, a program or a variable whose value is written in octal
+#: An option, program or variable that takes an octal value
 _TAKES_A_MODE = re.compile(r"(mask|mode|perms?|permissions|chmod)$", re.IGNORECASE)
 
 
 def check_unquoted_arguments(place: str, words: t.Sequence[t.Any]) -> list[Reason]:
-    """Return a reason if a list of arguments has one that is no text."""
+    """Return a reason if an argument list contains a non-string value that YAML may have changed."""
     return check_unquoted_values(place, zip(["", *map(str, words)], words))
 
 
 def check_unquoted_values(place: str, values: t.Iterable[tuple[str, t.Any]]) -> list[Reason]:
-    """Return a reason if a value is no text. Each comes with its name, or with the argument before it.
+    """Return a reason if YAML may have changed a value. Each value is paired with its name or preceding argument.
 
-    What was typed is lost, and most numbers are as they were meant. So only a file mode is refused.
+    The original spelling is lost, and most numbers are read as intended, so only file modes are refused.
     """
     doubtful = [(name, value) for name, value in values if _may_have_changed(value)]
     if not doubtful:
@@ -36,5 +36,5 @@ def check_unquoted_values(place: str, values: t.Iterable[tuple[str, t.Any]]) -> 
 def _may_have_changed(value: t.Any) -> bool:
     if isinstance(value, (bool, float)):
         return True
-    # These digits mean the same in octal.
+    # The numbers 0 to 7 are the same in octal and decimal.
     return isinstance(value, int) and value not in range(8)

@@ -22,7 +22,7 @@ _COMMANDS = [variable for variable in variables.VARIABLES if variable.runs_on]
 
 
 def list_needed_programs(given: Given, where: str) -> list[str]:
-    """Return the programs that commands start on ``production``, the ``dr`` node, or the ``controller``."""
+    """Return the programs that the commands run on ``production``, the ``dr`` node or the ``controller``."""
     found = [
         redact_program(argv[0])
         for command in _COMMANDS
@@ -60,9 +60,9 @@ def _list_needed_variables(needed: t.Sequence[str], given: Given) -> t.Iterator[
 def check_site_commands(
     given: Given, looked: t.Iterable[t.Mapping[str, t.Any]], articles: str = variables.ARTICLES
 ) -> list[Reason]:
-    """Return missing commands, and commands that cannot run.
+    """Return a reason for each command that is missing or cannot run.
 
-    :param looked: for each search of a program the ``program``, the ``host`` (empty: the controller) and the ``rc``
+    :param looked: the result of each program search: ``program``, ``host`` (empty for the controller) and ``rc``
     """
     reasons = check_required_variables(
         given, [site_task_files.ISOLATION, *(command.name for command in _COMMANDS)], articles
@@ -99,7 +99,7 @@ def check_site_commands(
 
 
 def _check_steps(variable: variables.Variable, value: t.Any) -> list[Reason]:
-    """Find problems of the steps in a variable."""
+    """Return the problems with the steps in a variable."""
     if variable.type != variables.STEPS:
         return []
     steps = [{**step, "argv": argv} for step in _list_steps(value) for argv in _list_argvs(variable, [step])]
