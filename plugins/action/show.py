@@ -10,6 +10,9 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
+    format_progress_text,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import show
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 
@@ -30,7 +33,7 @@ class ActionModule(ActionBase):
         shown = show.build_message_result(self._task.args)
         # That callback prints the result itself.
         if shown["msg"] and not self._task.no_log and not stdout_owner.is_steps_callback_active():
-            stdout_owner.print_message(shown["msg"])
+            stdout_owner.print_message(format_progress_text(shown))
         if (task_vars or {}).get(DETAILS_ARE_EXTRA):
             result["details_are_extra"] = True
         if (task_vars or {}).get(SHOWS_AT_ONCE):

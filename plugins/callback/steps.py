@@ -34,6 +34,9 @@ import typing as t
 
 from ansible.plugins.callback.default import CallbackModule as UsualOutput
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
+    format_progress_text,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.terminal import format_terminal_diff
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.step_view import StepView
@@ -67,8 +70,8 @@ class CallbackModule(UsualOutput):
         ):
             found = read_returned_values(result)
             for one in found.get("results") or [found]:
-                if "fields" in one and one["msg"]:
-                    self._display.display(one["msg"])
+                if text := format_progress_text(one):
+                    self._display.display(text)
         self._pass_on("v2_runner_on_ok", result)
 
     def v2_on_file_diff(self, result: t.Any) -> None:

@@ -108,7 +108,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 msg:
-  description: The printed text.
+  description: The printed text, without labels.
   returned: success
   type: str
 parts:
@@ -144,7 +144,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
     LABELS,
     SummaryFields,
-    label_entry,
     list_entries,
 )
 
@@ -168,7 +167,7 @@ def build_message_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     details = list_entries(options.get("details"))
     printed: list[str] = []
     for name in LABELS:
-        printed += [label_entry(name, entry) for entry in getattr(fields, name)]
+        printed += getattr(fields, name)
     return {
         "msg": "\n".join([*printed, *details]),
         "parts": {name: "\n".join(list_entries(options[name])) for name in TEXT_OPTIONS if options.get(name)},

@@ -22,6 +22,7 @@ from .failure_fields import build_failure_fields
 from .reported_fields import merge_reported_fields
 from .summary import RunSummary, build_run_summary
 from .summary_layout import Block, lay_out_fields, list_lines, read_blocks, sort_blocks
+from .unreachable_hosts import build_unreachable_fields
 
 #: Artefacts for the report of a workflow. Each stays until a later step sets it again.
 _FAILURE = "__dsm_failure"
@@ -133,6 +134,8 @@ def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSumma
             next=steps,
         )
     )
+    unreachable = build_unreachable_fields(run, failed, fields, expected=())
+    fields = fields.extended(unreachable._replace(next=()))
     # An invalid variable fails the report in the same way as it failed the job.
     own_blocks = [block for block in lay_out_fields(run, fields) if block not in of_failed_job]
     return RunSummary(fields, sort_blocks([*of_failed_job, *own_blocks]))

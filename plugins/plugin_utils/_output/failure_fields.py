@@ -102,10 +102,7 @@ def _describe_cause(run: RunNotes, message: str) -> SummaryFields:
     if report.is_summarised:
         return SummaryFields()
     if not report.reasons:
-        # The summary offers the override as a next step. Operators tend to paste the first command that they see.
-        for offer in _list_message_offers(run, message):
-            message = message.replace(f" {strip_ansible_prefixes(describe_override(offer))}", "")
-        return SummaryFields(error=_BEFORE_A_CODE.split(message))
+        return _describe_text(run, message)
     fixes = dict.fromkeys(reason.remedy for reason in report.reasons)
     has_further_fix = report.remedy not in (*fixes, " ".join(fixes))
     return SummaryFields(
@@ -114,6 +111,19 @@ def _describe_cause(run: RunNotes, message: str) -> SummaryFields:
         warning=report.notes,
         next=[report.remedy] if has_further_fix else [],
     )
+
+
+def _describe_text(run: RunNotes, message: str) -> SummaryFields:
+    """Return the fields of a failure that has no data of its own. It may quote earlier failures that had some."""
+    # The summary offers the override as a next step. Operators tend to paste the first command that they see.
+    for offer in _list_message_offers(run, message):
+        message = message.replace(f" {strip_ansible_prefixes(describe_override(offer))}", "")
+    notes: set[str] = set()
+    for report in run.failure_reports.values():
+        notes.update(report.notes)
+    lines = message.split("\n")
+    errors = "\n".join(line for line in lines if line not in notes)
+    return SummaryFields(error=_BEFORE_A_CODE.split(errors), warning=[line for line in lines if line in notes])
 
 
 def _format_errors(reasons: t.Sequence[Reason]) -> list[str]:

@@ -12,7 +12,6 @@ from ...module_utils._base.output import awx_launch
 from ...module_utils._base.output.command_lines import AnsibleCommand, split_at_commands
 from ...module_utils._base.output.pasteable_commands import format_pasteable_command
 from ...module_utils._base.output.playbook_commands import (
-    CHECK_BACKUP_JOB,
     THIS_RUN,
     format_command,
     format_prepare_command,
@@ -37,9 +36,7 @@ def add_next_steps(run: RunNotes, fields: SummaryFields, has_own_rerun: bool) ->
 
     :param has_own_rerun: whether the failure already says how to rerun
     """
-    site_steps = () if run.plans else run.outlook.next
-    if _find_first_playbook(site_steps) == "fail_over":
-        fields = _postpone_backup_check(fields)
+    site_steps = [] if run.plans else [step for step in run.outlook.next if step not in fields.next]
     later_steps = _list_steps_after_failure(run, has_own_rerun) if run.has_failed else _list_steps_after_success(run)
     findings = "\n".join([*fields.error, *fields.warning])
     steps = [step for step in (*site_steps, *fields.next, *later_steps) if step not in findings]
@@ -51,16 +48,6 @@ def add_next_steps(run: RunNotes, fields: SummaryFields, has_own_rerun: bool) ->
 def choose_step_after_interruption(run: RunNotes) -> str:
     """Return how to continue after Ctrl-C."""
     return _STARTED_OVER if run.has_started_over else "Rerun the same command. It will resume where it stopped."
-
-
-def _postpone_backup_check(fields: SummaryFields) -> SummaryFields:
-    """Replace the usual fix for late backups. While production is down, the outage is the cause."""
-    fix = "Backups cannot resume until production is running again"
-    return fields._replace(
-        error=[entry.replace(CHECK_BACKUP_JOB, fix) for entry in fields.error],
-        warning=[entry.replace(CHECK_BACKUP_JOB, fix) for entry in fields.warning],
-        next=[step for step in fields.next if CHECK_BACKUP_JOB not in step],
-    )
 
 
 def _list_steps_after_success(run: RunNotes) -> t.Sequence[str]:

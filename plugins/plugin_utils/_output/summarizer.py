@@ -31,7 +31,6 @@ from .task_results import (
     SHOW,
     read_failure_message,
     read_failure_report,
-    read_outlook,
     read_own_message,
     read_plan_digest,
     read_result_attribute,
@@ -196,7 +195,7 @@ class Summarizer:
         self._selection = facts.get("__dsm_selection", self._selection)
         self._run.note_selection(self._selection)
         if outlook := facts.get("__dsm_outlook"):
-            self._run.outlook = read_outlook(outlook)
+            self._run.outlook = SummaryFields.from_result(outlook.get("fields") or {})
         if (found.get("marker") or {}).get("purpose") == mask_secrets("recovery") and not self._run.changes:
             self._recoveries.add(host)
         self._note_change(result)

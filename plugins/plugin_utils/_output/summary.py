@@ -48,6 +48,7 @@ def build_run_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
     fields = fields.extended(failure_fields.build_failure_fields(run, failed))
     fields = reported._replace(result=(), next=()).extended(fields).extended(reported._replace(table=(), severity=""))
     fields = fields.extended(SummaryFields(note=run.describe_copies(), report=run.pages))
+    fields = _drop_repetitions(fields)
     has_own_rerun = is_summarised or bool(failure_fields.list_offers(run, failed))
     fields = add_next_steps(run, fields, has_own_rerun)
     lost_hosts = run.last_plan.lost_hosts if find_plan_result(run) else ()
@@ -123,6 +124,17 @@ def _state_outcome(
         return SummaryFields(reported.result[:1], severity=severity)
     effect = _describe_no_changes(run) if is_unchanged else f"{name} succeeded."
     return SummaryFields([f"OK. {effect}"], severity=severity)
+
+
+def _drop_repetitions(fields: SummaryFields) -> SummaryFields:
+    """Keep an entry that occurs in several fields only in the most serious of them. The outcome always stays."""
+    outcome, *details = fields.result
+    findings = {*fields.error, *fields.warning}
+    return fields._replace(
+        result=[outcome, *(entry for entry in details if entry not in findings)],
+        warning=[entry for entry in fields.warning if entry not in fields.error],
+        note=[entry for entry in fields.note if entry not in findings],
+    )
 
 
 def _describe_no_changes(run: RunNotes) -> str:

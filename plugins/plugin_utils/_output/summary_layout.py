@@ -89,12 +89,12 @@ def capitalise(text: str) -> str:
 
 
 def _lay_out_block(wrapper: LineWrapper, name: str, entries: t.Sequence[str]) -> Block:
-    label = f"{LABELS[name]}: "
-    prefix = label.ljust(len(_INDENT))
+    prefix = f"{LABELS[name]}:".ljust(len(_INDENT))
     is_numbered = name == "next" and len(entries) > 1
     lines = []
     for position, entry in enumerate(entries, 1):
-        text = entry.removeprefix(label)
+        # A plan also prints some of its warnings among its notes, where they need their own label.
+        text = entry.removeprefix("Warning: ") if name == "warning" else entry
         if name == "next":
             text = capitalise(text)
         number = f"{position}. " if is_numbered else ""

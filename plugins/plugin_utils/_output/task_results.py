@@ -58,13 +58,6 @@ def read_plan_digest(summary: Data) -> PlanDigest:
     return digest._replace(fields=SummaryFields.from_result(given if isinstance(given, t.Mapping) else {}))
 
 
-def read_outlook(outlook: Data) -> SummaryFields:
-    """Return the fact ``__dsm_outlook``."""
-    step = "\n".join(outlook.get("next_step") or ())
-    of_old_keys = SummaryFields.from_result({"clients": outlook.get("standing"), "next": step})
-    return SummaryFields.from_result(outlook.get("fields") or {}).extended(of_old_keys)
-
-
 def read_task_host(result: t.Any) -> str:
     """Return the host on which a task ran. For a loop, this may be an unrendered template."""
     return str(read_result_attribute(result, "task").delegate_to or read_result_attribute(result, "host").name)

@@ -12,7 +12,6 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
-    CHECK_BACKUP_JOB,
     THIS_RUN,
     format_command,
 )
@@ -149,6 +148,14 @@ def test_the_reasons_of_a_module_survive_a_rescue_that_repeats_its_message() -> 
     assert fields["next"][0] == "Call the vendor."
 
 
+def test_a_failure_that_quotes_a_refusal_and_a_warning_reports_each_fact_once() -> None:
+    run = show(refuse(HARD, notes=("Approve the join.",)), warning="NOT_RECORDED: no log.")
+    quoted = build_message_result({"warning": "NOT_RECORDED: no log."})["msg"]
+    fields = summarise(fail(run, {"msg": f"{run.failures['dr1']}\n{quoted}"}), "dr1")
+    assert [error.partition(":")[0] for error in fields["error"]] == ["NOT_LISTED", "NOT_RECORDED"]
+    assert fields["warning"] == ["Approve the join."]
+
+
 def test_an_error_without_reasons_gets_its_code() -> None:
     run = fail(RunNotes("x"), Refused("The disk is \x1b[2Jfull.", "NO_DISK", "Free space.").as_result())
     assert summarise(run, "dr1")["error"] == ["NO_DISK: The disk is \\x1b[2Jfull. Fix: Free space."]
@@ -276,13 +283,11 @@ def test_the_next_playbook_of_the_first_day_is_suggested_except_in_a_workflow() 
 
 
 def test_a_job_reports_the_site_only_if_it_needs_attention() -> None:
-    run = RunNotes("x", outlook=SummaryFields(clients=["dc1"]), failures={"a": f"TOO_OLD: x. Fix: {CHECK_BACKUP_JOB}"})
+    run = RunNotes("x", outlook=SummaryFields(clients=["dc1"]), failures={"a": "TOO_OLD: x."})
     assert "clients" not in summarise(run, "a")
-    assert "dsm_backup_now" in summarise(run, "a")["error"][0]
     run.outlook = run.outlook._replace(next=[f"Fail over: {format_command('fail_over')}"])
     fields = summarise(run, "a")
     assert (fields["clients"], fields["next"]) == (["dc1"], run.outlook.next)
-    assert "dsm_backup_now" not in fields["error"][0], "no backup can be started while production is down"
 
 
 def test_each_report_is_listed_once() -> None:

@@ -90,5 +90,13 @@ def label_entry(name: str, entry: str) -> str:
     """Return an entry as it is printed while the run is in progress. Results, plans and notes need no label there."""
     if name in ("result", "plan", "note") or not LABELS.get(name):
         return entry
-    label = f"{LABELS[name]}: "
-    return entry if entry.startswith(label) else label + entry
+    return f"{LABELS[name]}: {entry}"
+
+
+def format_progress_text(shown: t.Mapping[str, t.Any]) -> str:
+    """Return the text that is printed for a result of module ``show`` while the run is in progress."""
+    fields = SummaryFields.from_result(shown.get("fields") or {})
+    lines: list[str] = []
+    for name in LABELS:
+        lines += [label_entry(name, entry) for entry in getattr(fields, name)]
+    return "\n".join([*lines, *list_entries(shown.get("details"))])
