@@ -172,7 +172,7 @@ def test_another_name_in_the_certificate_is_not_trusted(server: Scripted) -> Non
     told = caught.value.as_result()
     assert told["error_code"] == "API_TLS" and "right host" in told["remedy"]
     assert [one["code"] for one in told["reasons"]] == ["API_CERTIFICATE"]
-    assert f"not for other.example.test, but for {HOST}, localhost, 127.0.0.1" in told["msg"]
+    assert f"for {HOST}, localhost, 127.0.0.1, not for other.example.test" in told["msg"]
     assert b"".join(server.seen) == b"", "something was sent to a host that is not trusted"
 
 

@@ -236,7 +236,7 @@ def test_other_members_are_not_asked_where_one_healthy_member_is_enough(action):
     assert len(ask("n1", {"membership": "member", "cluster": {"state": "read_only"}})[1]) == 1
     assert len(ask("n2", healthy)[1]) == 1, "n1 has lost its quorum"
     answer, seen = ask("n3", healthy)
-    assert (answer["skipped"], answer["msg"], seen) == (True, "n3 was not queried, because n2 has responded", [])
+    assert (answer["skipped"], answer["msg"], seen) == (True, "n3 was not queried because n2 has already responded", [])
     assert ask("n2", healthy)[0]["membership"] == "member", "its own recent result is used"
     assert len(ask("n3", healthy, hosts=[])[1]) == 1, "all are asked"
     action("cluster_join", Task({}), {"changed": True})

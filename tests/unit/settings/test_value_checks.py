@@ -44,7 +44,7 @@ def test_a_number_is_a_name_as_well(name: str, value: Any) -> None:
 def test_a_serial_number_without_quotes() -> None:
     """YAML reads 0012345 as the octal number 5349."""
     found = module.check_reported_identity({"name": "dr1", "serial": "0012345"}, serial=5349)
-    assert [one.code for one in found] == ["SERIAL_MISMATCH"] and "dsm_serial in quotes" in found[0].remedy
+    assert [one.code for one in found] == ["SERIAL_MISMATCH"] and "Quote the value of dsm_serial" in found[0].remedy
     assert module.check_reported_identity({"name": "dr1", "serial": "5349"}, serial=5349) == []
 
 

@@ -41,7 +41,7 @@ def lacking(monkeypatch: pytest.MonkeyPatch, owner: Any, name: str, number: int)
     [
         (os, "getlogin", None),
         (fcntl, "flock", "lock a file"),
-        (os, "fchmod", "change a file's mode"),
+        (os, "fchmod", "set the mode of a file"),
         (os, "rename", "rename a directory"),
     ],
 )
