@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Lists what a run has said that is not true of its simulated site. Pure, and shares no code with the collection.
 
-It gets a record of :mod:`run_records`. Each check has the words of a claim, and yields what contradicts it.
+It reads a record of :mod:`run_records`. Each check declares the wording of a claim, and yields what contradicts it.
+tests/unit/test_run_judge.py fails if the product no longer prints that wording.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 from datetime import datetime, timezone
-from typing import Any
+from typing import Any, NamedTuple
 
 Data = dict[str, Any]
 Objections = Iterator[str]
@@ -21,6 +22,11 @@ BACKUP = r"\d{8}-\d{8}T\d{6}Z"
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ|\d+ \w{3} \d{4}, \d\d:\d\d UTC"
 DURATION = r"(?: ?\d+ (?:s|min|h|days?)\b)+"
 SECONDS = {"s": 1, "min": 60, "h": 3600, "day": 86400, "days": 86400}
+SILENT = r"(?:do(?:es)? not respond|(?:is|are) (?:not responding|unreachable))(?! (?:to|on|or|only|from(?! both))\b)"
+#: The label of a field, which is padded to a fixed width
+LABEL = re.compile(r"(Result|Clients|Data loss|Backups|Error|Warning|Plan|Note|Report|Next): +")
+#: Table rows have no label.
+TABLE = "table"
 #: Seconds by which times may differ, because they are rounded and runs take time
 SLACK = 300
 #: A backup may count from the last time of its hourly schedule.
@@ -86,13 +92,29 @@ class Truth:
         return state
 
 
+class Field(NamedTuple):
+    """One labelled field of a summary, or one table row, on a single line."""
+
+    label: str
+    text: str
+
+
+def read_fields(lines: list[str]) -> list[Field]:
+    """Return the fields of a summary. Indented lines continue the previous field."""
+    fields = []
+    for line in re.sub(r"\s*\n +", " ", "\n".join(lines)).splitlines():
+        label = LABEL.match(line)
+        fields.append(Field(label[1], line[label.end() :]) if label else Field(TABLE, line))
+    return fields
+
+
 class Run:
     """The record of a run."""
 
     def __init__(self, record: Data) -> None:
         self.record = record
         self.before, self.after = Truth(record["before"]), Truth(record["after"])
-        self.summary = re.sub(r"\s*\n +", " ", "\n".join(record["summary"]))
+        self.fields = read_fields(record["summary"])
         self.command = " ".join(record["arguments"])
         named = re.search(r"kmsops\.fortanix_dsm\.(\w+)", self.command)
         #: empty for a playbook of the test
@@ -103,6 +125,10 @@ class Run:
 
     def _find_hosts_at(self, places: list[str]) -> set[str]:
         return {name for name, host in self.after.hosts.items() if name in places or host["address"] in places}
+
+    def read(self, *labels: str) -> str:
+        """Return the fields with these labels, one on each line. Without labels, return all fields."""
+        return "\n".join(field.text for field in self.fields if not labels or field.label in labels)
 
     def has_option(self, *options: str) -> bool:
         return any(argument.partition("=")[0] in options for argument in self.record["arguments"])
@@ -117,8 +143,22 @@ class Run:
 
 
 Check = Callable[..., Objections]
-#: The words of each claim, and its check, which gets the run and the groups of the pattern
-CLAIMS: list[tuple[str, Check]] = []
+
+
+class Claim(NamedTuple):
+    """One wording of a claim. Its check receives the run and the pattern's groups."""
+
+    pattern: str
+    #: The fields that can contain it. If there are none, any field can.
+    labels: tuple[str, ...]
+    check: Check
+
+    def list_untruths(self, run: Run) -> Iterator[str]:
+        for found in re.finditer(self.pattern, run.read(*self.labels), re.MULTILINE):
+            yield from (f"'{found[0]}', but {objection}" for objection in self.check(run, *found.groups()))
+
+
+CLAIMS: list[Claim] = []
 
 
 def list_untruths(record: Data) -> list[str]:
@@ -127,15 +167,14 @@ def list_untruths(record: Data) -> list[str]:
     found = [f"exit code 0, but {objection}" for objection in check_goal(run)]
     found += [f"exit code 0, but {objection}" for objection in check_backups_are_named(run)]
     found += [f"the last plan {objection}" for objection in check_last_plan(run)]
-    for pattern, check in CLAIMS:
-        for claim in re.finditer(pattern, run.summary):
-            found += [f"'{claim[0]}', but {objection}" for objection in check(run, *claim.groups())]
+    for claim in CLAIMS:
+        found += claim.list_untruths(run)
     return list(dict.fromkeys(found))
 
 
-def judges(*patterns: str) -> Callable[[Check], Check]:
+def judges(*patterns: str, under: tuple[str, ...] = ()) -> Callable[[Check], Check]:
     def register(check: Check) -> Check:
-        CLAIMS.extend((pattern, check) for pattern in patterns)
+        CLAIMS.extend(Claim(pattern, under, check) for pattern in patterns)
         return check
 
     return register
@@ -155,14 +194,18 @@ def check_last_plan(run: Run) -> Objections:
             yield f"counts {seen['members']}, but the members are {sorted(members)}"
 
 
-@judges(r"All (\d+) nodes (?:are healthy|have rejoined)", r"The only node is healthy")
+@judges(r"All (\d+) nodes are healthy", r"All (\d+) nodes have rejoined", r"The only node is healthy")
 def check_all_healthy(run: Run, count: str = "1") -> Objections:
     site = run.after
     if not any(len(site.list_running(name)) == len(site.list_members(name)) == int(count) for name in site.clusters):
         yield "no cluster has so many members, all running"
 
 
-@judges(r"work, on (?:at least )?\d+ of (\d+) nodes", r"\d+ of (\d+) nodes (?:are|respond)")
+@judges(
+    r"work, on (?:at least )?\d+ of (\d+) nodes",
+    r"\d+ of (\d+) production nodes are",
+    r"\d+ of (\d+) nodes (?:are responding|respond)",
+)
 def check_size(run: Run, count: str) -> Objections:
     site = run.after
     could_tell = any(site.list_running(name) & run.heard for name in site.clusters)
@@ -170,7 +213,12 @@ def check_size(run: Run, count: str) -> Objections:
         yield "no cluster has so many members"
 
 
-@judges(rf"Production (?:runs on|has|is) ({HOSTS})\.", rf"The cluster has \d+ nodes?: ({HOSTS})")
+@judges(
+    rf"Production runs on ({HOSTS})\.",
+    rf"Production is ({HOSTS})\.",
+    rf"Production is now the cluster on ({HOSTS})\.",
+    rf"The cluster has \d+ nodes?: ({HOSTS})",
+)
 def check_members(run: Run, names: str) -> Objections:
     """Guests and members that are down may be left out."""
     named = run.read_hosts(names)
@@ -182,7 +230,10 @@ def check_members(run: Run, names: str) -> Objections:
         yield "no cluster has these members"
 
 
-@judges(rf"Clients reach ({HOSTS})[^\n]*That cluster works")
+SERVED = rf"Served by ({HOSTS}) \(operational\)"
+
+
+@judges(SERVED, under=("Clients",))
 def check_clients(run: Run, names: str) -> Objections:
     if others := run.read_hosts(names) - run.after.list_members(run.after.world["served_by"]):
         yield f"no client is served by {sorted(others)}"
@@ -190,9 +241,11 @@ def check_clients(run: Run, names: str) -> Objections:
 
 @judges(
     rf"No response from ({HOSTS})",
-    rf"({HOSTS})(?:: it)? do(?:es)? not respond(?! to| on)",
-    rf"Production \(({HOSTS})\) (?:does not respond|is silent)",
+    rf"({HOSTS})(?:: it)? {SILENT}",
+    rf"\(({HOSTS})\) {SILENT}",
 )
+# The cause comes first, as in "SSH timed out: dr1, spare1".
+@judges(rf"^[^:\n]+: ({HOSTS})(?= Fix: |$)", under=("Error", "Warning"))
 def check_silence(run: Run, names: str) -> Objections:
     """A host whose module fails because the test wants that has not responded either."""
     scripted = {fault["host"] for fault in run.before.world["scripted"]}
@@ -203,25 +256,33 @@ def check_silence(run: Run, names: str) -> Objections:
             yield f"{name} is neither down nor cut off"
 
 
-@judges(r"[Tt]he store does not respond")
+@judges(rf"[Tt]he (?:backup )?store {SILENT}")
 def check_silent_store(run: Run) -> Objections:
     stores = [name for name in run.after.hosts if "store" in name]
     if all(any(check_silence(run, name)) for name in stores):
         yield "no store was asked in vain"
 
 
-@judges(rf"Clients reach ({HOSTS})[^\n]*That cluster works")
+#: Statements that contradict "Served by". ``{hosts}`` stands for any of the serving hosts.
+DENIALS = (
+    "Not detected on any cluster",
+    "Clients cannot write",
+    "Nothing can be written",
+    "Neither reads nor writes work",
+    "{hosts} is waiting for clients",
+    "{hosts} is not serving clients",
+    "{hosts} remains isolated",
+)
+
+
+@judges(SERVED, under=("Clients",))
 def check_no_contradiction(run: Run, names: str) -> Objections:
     hosts = "|".join(map(re.escape, run.read_hosts(names))) or "no host"
-    denials = (
-        "No cluster is seen to serve|Clients cannot write|Nothing can be written|The cluster is down",
-        rf"\b(?:{hosts}) (?:(?:still )?waits for its clients|is not open to clients|stays isolated)",
-    )
-    for denial in re.findall("|".join(denials), run.summary):
+    for denial in re.findall("|".join(DENIALS).format(hosts=rf"\b(?:{hosts})"), run.read()):
         yield f"it also says '{denial}'"
 
 
-@judges(rf"\b[Ss]tart (?:or repair )?({HOSTS})")
+@judges(rf"(?<!not )\b[Ss]tart (?:or repair )?({HOSTS})")
 def check_needs_a_start(run: Run, names: str) -> Objections:
     for name in sorted(run.read_hosts(names) & run.heard):
         if run.after.hosts[name].get("login_error") or run.after.hosts[name].get("module_error"):
@@ -240,7 +301,8 @@ def check_backups_are_named(run: Run) -> Objections:
     address = ((site.clusters[name]["backup"] or {}).get("scp") or {}).get("server_ip")
     is_lost = address is None or any(host["address"] == address and not host["alive"] for host in site.hosts.values())
     is_recovery = not any(site.hosts[member]["production"] for member in site.list_members(name))
-    if is_recovery and is_lost and not re.search("(?i)no backup|enable the backups|nothing to restore", run.summary):
+    is_reported = re.search("(?i)no backup|enable (?:the )?backups|nothing to restore", run.read())
+    if is_recovery and is_lost and not is_reported:
         yield "production makes no backups, and the summary does not say so"
 
 
@@ -263,22 +325,24 @@ def _list_troubles(run: Run) -> Iterator[tuple[str, str]]:
             yield name, "has a cluster, and is no member of the one that clients use"
 
 
-@judges(r"Next: nothing to do")
+@judges(r"^Nothing to do", under=("Next",))
 def check_nothing_to_do(run: Run) -> Objections:
     yield from (f"{name} {trouble}" for name, trouble in _list_troubles(run))
 
 
+@judges(r"^READY\b", under=("Result",))
+@judges(r"\(status: READY\)", under=("Backups",))
 @judges(r": READY\.", r"\bReady: a backup")
 def check_ready(run: Run) -> Objections:
     """The verdict is about a recovery, so it may stand beside a trouble that the summary tells."""
-    told = run.read_hosts(re.sub(rf"(Recovery|restored) on {HOST}", "", run.summary))
+    told = run.read_hosts(re.sub(rf"(?:Recovery|restored) on {HOST}|{HOST} would restore|{SERVED}", "", run.read()))
     yield from (f"{name} {trouble}" for name, trouble in _list_troubles(run) if name not in told)
 
 
 # -- success and changes -----------------------------------------------------------------------------------------------
 
 
-@judges(r"Nothing was changed")
+@judges(r"\bmade no changes", under=("Result",))
 def check_nothing_changed(run: Run) -> Objections:
     before, after = run.before.describe_state(), run.after.describe_state()
     if changed := sorted(what for what in {*before, *after} if before.get(what) != after.get(what)):
@@ -308,7 +372,7 @@ def _check_restored(run: Run, goal: Data) -> Objections:
 
 def _check_opened(run: Run, goal: Data) -> Objections:
     """A job in AWX may leave the wait for people to an approval, if it says so."""
-    if "give the next approval of this workflow" in run.summary:
+    if "Give the next approval in this workflow" in run.read("Next"):
         yield from _check_restored(run, goal)
     elif goal["host"] not in run.after.list_members(run.after.world["served_by"]):
         yield f"clients do not reach {goal['host']}"
@@ -412,10 +476,14 @@ def _may_open(run: Run, file: Data, name: str, is_promised: bool) -> bool:
     return len(releases) == 1 or not (is_promised or maker_was_heard)
 
 
-@judges(rf"({BACKUP})(,[^\n]* decrypt[^\n]*)", rf"({BACKUP})(  [^\n]*\((?:golden|proved)\))")
+# One field can list several backups, so each statement ends at the next ID.
+@judges(rf"({BACKUP})(, \d+ bytes, (?:(?!{BACKUP}).)*)")
+@judges(rf"({BACKUP})(  .*\((?:golden|proved)\))", under=(TABLE,))
 def check_backup_opens(run: Run, backup_id: str, line: str) -> Objections:
     files = run.after.list_stored(backup_id)
-    for name, verb in re.findall(rf"({HOST}) (can decrypt|should decrypt(?! it if)|\(golden|\(proved)", line):
+    for name, verb in re.findall(
+        rf"({HOST}) (can decrypt|has decrypted|should decrypt(?! it if)|\(golden|\(proved)", line
+    ):
         is_known = files and name in run.after.hosts
         if is_known and not any(_may_open(run, file, name, verb != "should decrypt") for file in files):
             yield f"it does not open on {name}"
@@ -423,7 +491,7 @@ def check_backup_opens(run: Run, backup_id: str, line: str) -> Objections:
 
 @judges(
     rf"({HOST}) is (?:now|already) prepared",
-    rf"({HOST}): a DR node with a backup that it can open",
+    rf"({HOST}): a DR node with a backup that it can (?:open|decrypt)",
     rf"(?:(?<!NOT )READY|AT RISK)\. Recovery on ({HOST})",
     rf"a backup can be restored on ({HOST})",
 )
@@ -431,6 +499,13 @@ def check_some_backup_opens(run: Run, name: str) -> Objections:
     files = run.after.list_stored()
     if name in run.after.hosts and not any(_may_open(run, file, name, is_promised=True) for file in files):
         yield f"no stored backup opens on {name}"
+
+
+@judges(rf"({HOST}) would restore the backup", under=("Backups",))
+def check_chosen_backup_opens(run: Run, name: str) -> Objections:
+    """NOT READY promises nothing."""
+    if "NOT READY" not in run.read("Result", "Backups"):
+        yield from check_some_backup_opens(run, name)
 
 
 # -- times -------------------------------------------------------------------------------------------------------------
@@ -445,7 +520,12 @@ def _parse_duration(text: str) -> int:
     return sum(int(count) * SECONDS[unit] for count, unit in re.findall(r"(\d+) (\w+)", text))
 
 
-@judges(rf"(?:taken|backup of|production since|was begun(?: by [^.\n]+?)? at) ({TIME})")
+@judges(
+    rf"taken (?:at )?({TIME})",
+    rf"backup (?:of|from) ({TIME})",
+    rf"production since ({TIME})",
+    rf"was started(?: by [^.\n]+?)? at ({TIME})",
+)
 def check_is_past(run: Run, moment: str) -> Objections:
     """A run cannot correct the clock of a host that it has not heard."""
     unknown = [host["clock_ahead"] for name, host in run.after.hosts.items() if name not in run.heard]
@@ -468,12 +548,13 @@ def check_backup_time(run: Run, backup_id: str, moment: str) -> Objections:
         yield f"its delivery differs from that by {min(delays, key=abs):.0f} s"
 
 
-@judges(rf"from the backup of ({TIME})\.\n(?:.*\n)?Data loss:({DURATION})")
-def check_data_loss(run: Run, moment: str, loss: str) -> Objections:
-    age = run.after.world["now"] - _parse_time(moment)
-    rounding = SECONDS[loss.split()[-1]]
-    if abs(age - _parse_duration(loss)) > rounding + SLACK:
-        yield f"that backup is {age:.0f} s old"
+@judges(rf"^({DURATION}) if you failed over now", under=("Data loss",))
+def check_data_loss(run: Run, loss: str) -> Objections:
+    for moment in re.findall(rf"would restore the backup from ({TIME})", run.read("Backups")):
+        age = run.after.world["now"] - _parse_time(moment)
+        rounding = SECONDS[loss.split()[-1]]
+        if abs(age - _parse_duration(loss)) > rounding + SLACK:
+            yield f"that backup is {age:.0f} s old"
 
 
 @judges(rf"Clients were served after [^\n]*plus({DURATION}) between runs")
