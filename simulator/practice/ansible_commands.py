@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``ansible-playbook``, ``ansible`` and ``ansible-inventory`` of the shell: the real ones, confined to the site."""
+"""Runs the real ``ansible-playbook``, ``ansible`` and ``ansible-inventory``, confined to the simulated site."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ class Run:
         constants.DEFAULT_VAULT_IDENTITY_LIST = [*constants.DEFAULT_VAULT_IDENTITY_LIST, lock]
 
     def _check_inventories(self) -> None:
-        """Refuse another inventory before Ansible reads it, and hosts that the site does not have afterwards."""
+        """Refuse foreign inventories before Ansible reads them, and unknown hosts after it has read them."""
         from ansible.inventory.manager import InventoryManager
 
         parse = InventoryManager.parse_sources

@@ -57,7 +57,7 @@ def let_happen(site: PracticeSite, name: str) -> None:
 
 
 def forget_mended(site: PracticeSite) -> None:
-    """Take the failures off the list that were repaired in another way."""
+    """Remove failures from the list if they have been repaired in another way."""
     site.story.failures = [name for name in site.story.failures if not _is_mended(site, BY_NAME[name])]
 
 
@@ -78,7 +78,7 @@ def _describe_repairable(site: PracticeSite) -> object:
 
 
 def repair(site: PracticeSite, wanted: str) -> list[str]:
-    """Repair the failures of a part, one failure, or all if nothing is named. Return what became of each."""
+    """Repair one failure, a part's failures, or all failures if none is specified. Return each outcome."""
     names = [name for name in site.story.failures if wanted in ("", name, BY_NAME[name].part)]
     if not names:
         broken = ", ".join(site.story.failures) or "nothing"

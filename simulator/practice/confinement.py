@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 
 class Operand(NamedTuple):
-    """Where the arguments of an audit event have a path that is changed, and the directory that it is relative to."""
+    """The positions of a modified path and its base directory in an audit event's arguments."""
 
     path: int
     directory: int | None = None

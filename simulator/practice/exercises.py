@@ -38,7 +38,7 @@ DRAWN = (
 
 
 class Exercise(NamedTuple):
-    """``begin`` builds the site, and ``solve`` yields lines for the shell. Each is run before the next is asked for."""
+    """An exercise. ``begin`` builds the site; ``solve`` yields shell commands, each run before the next is read."""
 
     name: str
     about: str
@@ -56,14 +56,14 @@ def write_time(moment: float) -> str:
 
 
 def read_summary(workspace: Workspace) -> str:
-    """Return what the last playbook has printed last, without colours."""
+    """Return the last playbook's summary without colours."""
     output = workspace.last_run.read_text("utf-8") if workspace.last_run.exists() else ""
     _before, heading, summary = re.sub(r"\x1b\[[0-9;]*m", "", output).rpartition("\nSUMMARY ")
     return summary.partition("\n")[2] if heading else ""
 
 
 def _play(site: PracticeSite, playbook: str) -> None:
-    """Run a playbook that belongs to the past of an exercise."""
+    """Run a playbook to build an exercise's starting state."""
     print(f"Building the site: {playbook.split(maxsplit=1)[0]} ...", file=sys.stderr, flush=True)
     played = site.paste(write_command(playbook))
     if "REDIRECT_BY_HAND" in played.output:
@@ -281,7 +281,7 @@ def _solve_way_home(_site: PracticeSite) -> Iterator[str]:
 
 
 def _begin_with_failure(workspace: Workspace, name: str = "") -> PracticeSite:
-    """Let a failure happen, and page with what the scheduled jobs say of it three hours later."""
+    """Inject a failure, and use the scheduled jobs' output three hours later as the pager message."""
     site = _operate(workspace)
     site.story.drawn = name or random.choice(DRAWN)
     breakdowns.let_happen(site, site.story.drawn)
@@ -371,7 +371,7 @@ def list_exercises() -> list[str]:
 
 
 def start(workspace: Workspace, name: str, failure: str = "") -> PracticeSite:
-    """Replace the site by the beginning of an exercise. ``failure``: what the random one draws."""
+    """Reset the site to an exercise's starting state. ``failure`` selects the random exercise's failure."""
     if name not in EXERCISES:
         raise Refusal("\n".join([f"There is no exercise {name}. Available exercises:", *list_exercises()]))
     if failure and (name != "random" or failure not in DRAWN):
@@ -384,5 +384,5 @@ def start(workspace: Workspace, name: str, failure: str = "") -> PracticeSite:
 
 
 def start_again(site: PracticeSite) -> PracticeSite:
-    """Replace a site by the beginning of its exercise."""
+    """Reset a site to the starting state of its exercise."""
     return start(site.workspace, site.story.exercise, site.story.drawn)

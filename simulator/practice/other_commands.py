@@ -18,7 +18,7 @@ INSTALLED = ("pipx install ansible-core>=2.16", "pipx ensurepath", "ansible-gala
 
 
 def run_molecule(workspace: Workspace, words: list[str]) -> NoReturn:
-    """Run the real one. It would take the settings of a repository around the site, such as the checkout."""
+    """Run the real molecule with empty base settings, so that it ignores those of an enclosing repository."""
     others = [place for place in os.get_exec_path() if place != str(workspace.programs)]
     program = shutil.which("molecule", path=os.pathsep.join(others))
     if program is None:

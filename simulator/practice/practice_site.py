@@ -54,7 +54,7 @@ class Backup(NamedTuple):
 
 @dataclass
 class Story:
-    """What has happened on the site, as far as its state does not show that."""
+    """The site's history, where it cannot be derived from the current state."""
 
     #: the name of the exercise, and what the pager has said
     exercise: str = ""
@@ -108,7 +108,7 @@ class PracticeSite(GuideSite):
         return site
 
     def store(self) -> None:
-        """Leave the site for the next command."""
+        """Save the site for the next command."""
         self.prepare()
         self.workspace.state.write_bytes(pickle.dumps(self))
 
@@ -121,7 +121,7 @@ class PracticeSite(GuideSite):
             pickle.dump(self.world, file)
 
     def hand_out_files(self) -> None:
-        """Write the files that the first day leads to."""
+        """Write the files that result from the first-day setup."""
         self.variables["dsm_report_directory"] = str(self.top / "reports")
         (self.top / PASSWORD_FILE).write_text(VAULT_PASSWORD)
         (self.top / "dsm-ca.pem").write_text(self._authority)
@@ -151,7 +151,7 @@ class PracticeSite(GuideSite):
         return done.returncode, done.stdout
 
     def upgrade(self, release: str, *names: str) -> None:
-        """Install a release under a name by which reports tell that they are not about a real DSM."""
+        """Install a DSM version with a suffix that marks reports as simulated."""
         super().upgrade(f"{release.removesuffix('-simulated')}-simulated", *names)
 
     def create_key(self, name: str) -> None:
@@ -191,7 +191,7 @@ class PracticeSite(GuideSite):
         return host
 
     def point_clients_to(self, name: str) -> None:
-        """Let the service name lead to a node, as the network team would, whatever is on it."""
+        """Point the service name to a node, as the network team would, regardless of the node's state."""
         node = self.find_host(name)
         if not node.has_dsm:
             raise Refusal(f"{node.name} is not a DSM node. `site` lists the hosts.")
@@ -213,7 +213,7 @@ class PracticeSite(GuideSite):
         return found
 
     def _follow_example_inventory(self) -> None:
-        """Label the data centres, and leave the redirection of clients to people."""
+        """Label the data centres and configure manual client redirection."""
         production = self.world.clusters[self.production]
         production.labels = {name: DATACENTERS[name[:3]] for name in NODES}
         production.datacenters = dict(production.labels)
@@ -225,7 +225,7 @@ class PracticeSite(GuideSite):
         self._files[VARIABLES_FILE] = guide_site._changed(variables, BY_HAND)
 
     def _read_inventory(self) -> None:
-        """Take over the user's edits. Ansible tells them about a file that is missing or wrong."""
+        """Load the user's edits. Missing or invalid files are left for Ansible to report."""
         for name in (HOSTS_FILE, VARIABLES_FILE, VAULT_FILE):
             with contextlib.suppress(OSError, ValueError):
                 self._files[name] = (self.top / "inventory" / name).read_text()

@@ -18,7 +18,7 @@ Build = Callable[[Workspace], PracticeSite]
 
 
 def played_once(build: Build) -> Build:
-    """Let a situation be played once for each version of the code. Afterwards it is restored, with its clock."""
+    """Build a starting state once per code version. Later calls restore it from the cache, including its clock."""
 
     def restore(workspace: Workspace) -> PracticeSite:
         paths = [folder / build.__name__ for folder in workspace.list_situation_folders()]
@@ -40,7 +40,7 @@ def played_once(build: Build) -> Build:
 
 
 def _keep(content: bytes, paths: list[Path]) -> None:
-    """Write to the first of the paths that allows it, and delete the situations of other versions there."""
+    """Write to the first writable path, and delete the states cached there for other code versions."""
     for path in paths:
         with contextlib.suppress(OSError):
             path.parent.mkdir(parents=True, exist_ok=True)

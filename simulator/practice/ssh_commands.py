@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command that the manual runs on a host with ``ssh``. Simulated hosts have no shell for any other."""
+"""Simulates the one ``ssh`` command in the manual. Simulated hosts have no shell for other commands."""
 
 from __future__ import annotations
 

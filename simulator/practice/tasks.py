@@ -71,7 +71,7 @@ def _require_simulated_hosts(*hosts: str) -> None:
 
 
 def admit_host(name: str, address: str) -> None:
-    """Refuse a host of the inventory unless its address is of the site. It may have any name there."""
+    """Refuse an inventory host unless its address belongs to the site. The host may have any inventory name."""
     # Real inventories have loopback addresses, too, for tunnels.
     if not _find_name(name) and _find_name(address) not in ("", "localhost"):
         _aliases[name] = _find_name(address)
@@ -179,7 +179,7 @@ def _gather_facts(host: str) -> dict[str, Any]:
 
 
 def _read_command(action: ActionBase, args: Mapping[str, Any]) -> list[str]:
-    """Return the words of a task of ``command`` or ``shell``, if the site can answer them."""
+    """Return the arguments of a ``command`` or ``shell`` task, or refuse it if the site cannot simulate it."""
     line = args.get("cmd") or args.get("_raw_params") or ""
     argv = [str(word) for word in args.get("argv") or shlex.split(line)] or [""]
     if args.get("_uses_shell") and re.search(r"[;&|<>$`\n]", line):
@@ -238,7 +238,7 @@ def _connect_to_nothing() -> None:
 
 
 def _hide_optional_programs() -> None:
-    """Let the hosts lack the programs with which ``stat`` and ``copy`` look at a file if they find them."""
+    """Hide the optional programs that ``stat`` and ``copy`` would use to inspect a file."""
     find = AnsibleModule.get_bin_path
 
     def find_other(module: AnsibleModule, name: str, *given: Any, **options: Any) -> str | None:

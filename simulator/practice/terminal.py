@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prints prose so that a terminal breaks no word."""
+"""Wraps text so that the terminal does not split words."""
 
 from __future__ import annotations
 

@@ -13,14 +13,14 @@ from .practice_site import PracticeSite
 
 
 class Finding(NamedTuple):
-    """What should be so, and whether it is."""
+    """A goal and whether it is met."""
 
     is_met: bool
     goal: str
 
 
 class LostKey(NamedTuple):
-    """A key that clients do not get. ``source``: where it could have been had, or nothing if it had to be lost."""
+    """A key that is unavailable to clients. ``source`` could have supplied it, and is empty if nothing could."""
 
     name: str
     source: str
@@ -39,7 +39,7 @@ Goal = Callable[[PracticeSite], Finding]
 
 
 def judge(site: PracticeSite, goals: Sequence[Goal]) -> Verdict:
-    """Return how a site meets the goals that always count, and these."""
+    """Assess a site against the standard goals and the given goals."""
     lost_keys = _list_lost_keys(site)
     is_served = bool(site.served_by())
     findings = [
@@ -79,7 +79,10 @@ def _find_serving(site: PracticeSite) -> Cluster:
 
 
 def _list_lost_keys(site: PracticeSite) -> list[LostKey]:
-    """Return the keys that served clients miss. Clusters cannot be merged, so a source needs the deleted keys."""
+    """Return the keys that the serving cluster lacks.
+
+    Clusters cannot be merged, so a source counts only if it also holds the deleted keys.
+    """
     if not site.served_by():
         return []
     story = site.story

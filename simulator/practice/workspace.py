@@ -75,7 +75,7 @@ class Workspace:
         return self.state.exists()
 
     def furnish(self) -> None:
-        """Create what is missing, and forget a site that another version of the code has left."""
+        """Create any missing files, and discard a site that was built by another code version."""
         # Modules refuse files that others can write.
         os.umask(0o022)
         try:
@@ -121,7 +121,7 @@ class Workspace:
         }
 
     def lock_inventory(self, inventory: Path) -> None:
-        """Let an inventory directory of the site reach nothing outside of the shell."""
+        """Make an inventory directory unusable outside the practice shell."""
         variables = inventory / "group_vars" / "all"
         if (variables / SIMULATION_FILE).exists() and (variables / LOCK_FILE).exists():
             return
@@ -166,7 +166,7 @@ class Workspace:
 
 
 def _digest_code() -> str:
-    """Return a digest of all that a saved site depends on."""
+    """Return a digest of all the code that a saved site depends on."""
     digest = hashlib.sha256()
     for folder in ("simulator", "playbooks", "plugins", "roles"):
         for path in sorted((CHECKOUT / folder).rglob("*")):

@@ -37,7 +37,7 @@ def stat(path: str) -> dict[str, t.Any]:
 
 
 def read(path: str, containing: bytes = b"") -> dict[str, str]:
-    """Return the lines of a file that contain this."""
+    """Return the file's lines that contain the given bytes."""
     try:
         with open(path, "rb") as file:
             return {"content": base64.b64encode(b"".join(line for line in file if containing in line)).decode()}
@@ -90,7 +90,7 @@ def operations(place: str, held: contextlib.ExitStack) -> t.Iterator[str]:
 
 
 def tried(store: str) -> dict[str, str | None]:
-    """Return the first operation that fails where the store is, or will be. Empty if none does."""
+    """Return the first operation that fails on the store's file system, or an empty result if all succeed."""
     while not os.path.isdir(store) and store != os.path.dirname(store):
         store = os.path.dirname(store)
     operation = "create a directory"

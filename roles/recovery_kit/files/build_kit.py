@@ -210,7 +210,7 @@ def refuse_unusable_paths(paths: Collection[str]) -> None:
 
 
 def _fault_of(path: str, directories: Collection[str]) -> str:
-    """Return why a file cannot have this path in the kit, "" if it can."""
+    """Return why this path is unusable in the kit, or an empty string if it is usable."""
     names = path.split("/")
     if _NOT_LISTABLE.search(path):
         return "contains a line break or is not valid UTF-8"
@@ -238,7 +238,7 @@ def packed(kit: Kit) -> bytes:
 
 
 def python_versions(given: Sequence[Any]) -> list[str]:
-    """Return the versions of Python that the kit is for. Raises :class:`Refusal` for none, or for one before 3.11."""
+    """Return the kit's Python versions. Raises :class:`Refusal` if there are none, or any is older than 3.11."""
     versions = [str(version) for version in given]
     wrong = [version for version in versions if not re.fullmatch(r"3\.(1[1-9]|[2-9]\d)", version)]
     if wrong or not versions:

@@ -21,7 +21,7 @@ class Refusal(Exception):
 
 
 class SiteFile(NamedTuple):
-    """A file of the site. ``path``: where it is in the kit. ``origin``: what messages call it."""
+    """A site file. ``path`` is its location in the kit; ``origin`` identifies it in messages."""
 
     path: str
     origin: str
@@ -32,12 +32,12 @@ class SiteFile(NamedTuple):
 
 
 def read(file: Path, path: str, is_needed: bool = True) -> SiteFile:
-    """Read a file of the controller that gets this path in the kit."""
+    """Read a file on the controller and assign it this path in the kit."""
     return SiteFile(path, str(file), file.read_bytes(), os.access(file, os.X_OK), is_needed)
 
 
 def files_below(root: Path) -> Iterator[Path]:
-    """Yield all files, also behind links to directories. Each directory is visited once."""
+    """Yield all files, following links to directories. Each directory is visited once."""
     seen = set()
     waiting = [root]
     while waiting:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The SSH host keys for a recovery kit."""
+"""Collects the SSH host keys for a recovery kit."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any, Iterable, Mapping, Sequence
 
 
 def keys_known_to_controller(names: Iterable[str], files: Sequence[str]) -> set[str]:
-    """Return type and content of the keys for any of the names: in these files, else in this user's ``known_hosts``."""
+    """Return the host keys for these names from the given files, falling back to the user's ``known_hosts``."""
     of_team = {key for file in files for key in _found(names, ["-f", file])}
     return of_team or _found(names, [])
 

@@ -72,7 +72,7 @@ def _of_source(source: str, top: str) -> list[SiteFile]:
 
 
 def _has_hosts_or_variables(relative: Path) -> bool:
-    """Return whether a file in the directory of an inventory is a part of it, by its name."""
+    """Return whether a file in an inventory directory belongs to the inventory, judging by its name."""
     if any(map(_is_hidden, relative.parts)):
         return False
     return relative.parts[0] in VARIABLES or bool(_INVENTORY_NAME.fullmatch(relative.name))

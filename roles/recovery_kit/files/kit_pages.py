@@ -47,7 +47,7 @@ def documentation(text: str, node: str, source: str) -> str:
 
 
 def without_links(text: str) -> str:
-    """Return Markdown with the words of each link in its place."""
+    """Return the Markdown with each link replaced by its text."""
     return _LINK.sub(r"\1", text)
 
 
@@ -122,7 +122,7 @@ def _inline(text: str, source: str) -> str:
 
 
 def _target(link: str, source: str) -> str:
-    """Map a link: pages of the documentation have the same folders as HTML, other files are in the collection."""
+    """Map a documentation link to its HTML page, and any other relative link to the file in the collection."""
     if re.match(r"\w+:|#", link):
         return link
     path, mark, anchor = link.partition("#")
@@ -220,7 +220,7 @@ The kit also contains the collection, its documentation, Ansible, licences and t
 
 
 def contents(states: Mapping[str, str]) -> list[str]:
-    """Return a line for each file of the site, with what became of it."""
+    """Return a line for each site file, stating whether it was encrypted, copied or left out."""
     return [f"{state:9}  {path}" for path, state in sorted(states.items())]
 
 
@@ -256,7 +256,10 @@ def _where(program: Mapping[str, Any]) -> str:
 
 
 def if_lost(runs_on: Mapping[str, Sequence[str]]) -> dict[str, str]:
-    """Return the options that move the work of each host to this one. ``runs_on``: the variables that name a host."""
+    """Return the options that redirect each host's tasks to localhost.
+
+    :param runs_on: the variables that refer to each host
+    """
     return {host: " ".join(f"-e {name}=localhost" for name in variables) for host, variables in runs_on.items()}
 
 

@@ -23,7 +23,7 @@ _QUOTED = re.compile(rb"""(?<=")[^"\n]+(?=")|(?<=')[^'\n]+(?=')""")
 
 
 class Key(NamedTuple):
-    """The vault identity that encrypts the files of a kit. ``is_own``: it is not that of a vault of the site."""
+    """The vault identity that encrypts a kit's files. ``is_own`` is false if it is shared with a site vault."""
 
     label: str
     password: bytes
@@ -39,7 +39,7 @@ class Key(NamedTuple):
 
 @functools.cache
 def _stretched(password: bytes) -> bytes:
-    """Return the key for salts. They are public, and must not test a guessed password faster than the vault does."""
+    """Derive the key for salts. Salts are public, so they must not allow faster password guessing than a vault."""
     return hashlib.pbkdf2_hmac("sha256", password, b"salts of a recovery kit", 50_000)
 
 
@@ -59,7 +59,7 @@ class Passwords:
                 self._known.append(password)
 
     def is_one(self, data: bytes) -> bool:
-        """Return whether a file has a password and nothing else."""
+        """Return whether a file contains only a password."""
         return data.strip() in self._known
 
     def are_in(self, data: bytes) -> bool:
@@ -74,7 +74,7 @@ def _occurs(password: bytes, data: bytes) -> bool:
 
 
 def _key_of_inventory(of_run: Sequence[bytes], files: Sequence[SiteFile]) -> Key | None:
-    """Return the identity of a vault in the inventory. A recovery asks for that password anyway."""
+    """Return the identity of an inventory vault, whose password is required during a recovery anyway."""
     for label, vault in sorted(_vaults(file for file in files if file.is_needed).items()):
         if password := _opening(vault, of_run):
             return Key(label, password, is_own=False)
@@ -87,7 +87,7 @@ def _vaults(files: Iterable[SiteFile]) -> Mapping[str, bytes]:
 
 
 def _candidates(files: Iterable[SiteFile]) -> list[bytes]:
-    """Return what may be a password in small files."""
+    """Return the strings in small files that could be passwords."""
     small = (file.data for file in files if len(file.data) <= _LARGEST_TRIED and kit_secrets.VAULT not in file.data)
     return sorted({word for data in small for word in _words(data)})
 
@@ -98,7 +98,7 @@ def _words(data: bytes) -> set[bytes]:
 
 
 def _opening(vault: bytes, passwords: Iterable[bytes]) -> bytes:
-    """Return the first password that opens a vault. It is empty if none does."""
+    """Return the first password that decrypts a vault, or empty bytes if none does."""
     from ansible.errors import AnsibleError
     from ansible.parsing.vault import VaultLib, VaultSecret
 

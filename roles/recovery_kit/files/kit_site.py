@@ -29,7 +29,7 @@ def with_named_files(inventory: Sequence[SiteFile], named: Sequence[str]) -> lis
 
 
 def places(named: Sequence[str], files: Sequence[SiteFile], states: Mapping[str, str]) -> dict[str, str]:
-    """Return where a recovery finds each file and directory that variables name. What is left out has no place."""
+    """Map each file and directory that variables refer to onto its runtime path. Omits files that were left out."""
     paths = {file.origin: file.path for file in files}
     found = {}
     for name in named:
@@ -41,7 +41,7 @@ def places(named: Sequence[str], files: Sequence[SiteFile], states: Mapping[str,
 
 
 def variable_files(site: Mapping[str, Any], places: Mapping[str, str]) -> Iterator[SiteFile]:
-    """Yield the variables of all hosts, and those of each host, which lead to the copies of files."""
+    """Yield the global and per-host variable files that point to the kit's copies of files."""
     if site["for_all"]:
         yield SiteFile("site/group_vars/all.json", "the variables of all hosts", _json(site["for_all"]))
     written = {text: name for text, name in site["written"].items() if name in places}
@@ -58,7 +58,10 @@ def _json(variables: Mapping[str, Any]) -> bytes:
 
 
 def moved(value: Any, written: Mapping[str, str], places: Mapping[str, str]) -> Any:
-    """Replace the paths of files in a value by those of their copies. ``written``: text in variables -> file."""
+    """Replace file paths in a value with the paths of the kit's copies.
+
+    :param written: maps each path as written in a variable to its file
+    """
     if isinstance(value, dict):
         return {key: moved(item, written, places) for key, item in value.items()}
     if isinstance(value, list):
@@ -71,7 +74,7 @@ def moved(value: Any, written: Mapping[str, str], places: Mapping[str, str]) -> 
 
 
 def program_notes(programs: Sequence[Mapping[str, Any]], missing: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Return where the site's programs are that the kit does not have. ``missing``: those that their host lacks."""
+    """Return notes about site programs that are not in the kit, or are ``missing`` from their host."""
     absent: dict[str, list[str]] = {}
     for program in programs:
         if not program["is_packed"]:

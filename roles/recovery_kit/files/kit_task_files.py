@@ -37,7 +37,7 @@ def add(kit: Kit, needs: Mapping[str, Any], sources: Sequence[str]) -> None:
 
 
 def _with_relative_includes(file: SiteFile, full_paths: Sequence[str]) -> SiteFile:
-    """Return a task file that includes the copies of the files that it names by their full paths."""
+    """Return a task file whose absolute includes are rewritten to point to the kit's copies."""
     data = file.data
     for path in full_paths:
         relative = os.path.relpath(path, os.path.dirname(file.origin)).encode()

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The wheels for a recovery kit: ansible-core, pip, what task files import, and their dependencies, pinned by hash."""
+"""Downloads a kit's hash-pinned wheels: ansible-core, pip, the task files' imports and their dependencies."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def wheels(wanted: str, pythons: Sequence[str], machines: Sequence[str], wheelho
 
 
 def _verified(cache: Path, wanted: str) -> dict[str, bytes]:
-    """Return the wheels in a directory, or none if a package is missing or a wheel has no hash of its package."""
+    """Return the wheels in a directory, or nothing if a package is missing or a wheel does not match its hashes."""
     found = {wheel.name: wheel.read_bytes() for wheel in sorted(cache.glob("*.whl"))}
     hashes = {_package(line.partition("==")[0]): pinned_hashes(line) for line in wanted.splitlines()}
     packages = {name: _package(name.partition("-")[0]) for name in found}
@@ -84,7 +84,7 @@ def _package(name: str) -> str:
 
 
 def _fill(cache: Path, wanted: str, pythons: Sequence[str], machines: Sequence[str], wheelhouse: str) -> None:
-    """Create the cache with all wheels, or not at all."""
+    """Create the wheel cache atomically."""
     cache.parent.mkdir(parents=True, exist_ok=True)
     partial = Path(tempfile.mkdtemp(prefix="partial-", dir=cache.parent))
     try:
@@ -103,7 +103,7 @@ def _fill(cache: Path, wanted: str, pythons: Sequence[str], machines: Sequence[s
 
 
 def find_pip() -> list[str]:
-    """Return the command of a pip. pipx and uv may install Ansible without one, and any pip downloads the same."""
+    """Return a command that runs pip. pipx and uv may install Ansible without pip, so the system's pip also works."""
     if importlib.util.find_spec("pip"):
         return [sys.executable, "-m", "pip"]
     if program := shutil.which("pip3"):

@@ -22,7 +22,7 @@ _PREFIX = "dsm-kit-run-"
 
 
 class StaysClosed(Exception):
-    """A file could not be decrypted. The argument is what Ansible has said."""
+    """A file could not be decrypted. The argument is Ansible's error message."""
 
 
 def place_for_secrets() -> Path:
@@ -48,7 +48,7 @@ def private_directory(parent: Path) -> Iterator[Path]:
 
 @contextlib.contextmanager
 def _locked(directory: Path) -> Iterator[None]:
-    """Hold the lock of a directory, which ends with this process. Raises :class:`OSError` if another run has it."""
+    """Lock a directory. The lock is released if this process dies. Raises :class:`OSError` if it is held."""
     descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -58,7 +58,7 @@ def _locked(directory: Path) -> Iterator[None]:
 
 
 def copy_site(kit: Path, private: Path, encrypted: Container[Path]) -> None:
-    """Copy the files of the site as a whole, because they find each other by relative paths."""
+    """Copy all site files together, because they refer to each other by relative paths."""
 
     def copy_or_link(source: str, target: str) -> None:
         """Link unencrypted wheels instead of copying them, because they would fill the memory."""
@@ -73,7 +73,7 @@ def copy_site(kit: Path, private: Path, encrypted: Container[Path]) -> None:
 
 
 def decrypt(files: Sequence[Path], options: Sequence[str], environment: Mapping[str, str]) -> None:
-    """Decrypt files in place. Raises :class:`StaysClosed`. ``options``: those of Ansible for vault passwords."""
+    """Decrypt files in place using Ansible's vault ``options``. Raises :class:`StaysClosed` on failure."""
     if not files:
         return
     argv = [sys.executable, "-m", "ansible.cli.vault", "decrypt", *options, *map(str, files)]

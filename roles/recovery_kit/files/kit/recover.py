@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a playbook of this recovery kit. ``recover.sh`` starts it after it has checked the files of the kit."""
+"""Runs a playbook from this recovery kit. ``recover.sh`` starts this program after verifying the kit's files."""
 
 from __future__ import annotations
 
@@ -40,12 +40,12 @@ def fits(kit: Mapping[str, Any]) -> bool:
 
 
 def misread_in(directory: Path) -> list[str]:
-    """Return the characters of a path with which the kit does not work."""
+    """Return the characters in a path that would prevent the kit from working."""
     return sorted({character for character in str(directory) if character in MISREAD or not character.isprintable()})
 
 
 def refuse_misread_directory() -> None:
-    """Exit if the kit does not work where it is, with a command that copies it to a place where it does."""
+    """Exit if the kit's path is unusable, printing a command that copies the kit to a usable path."""
     characters = misread_in(KIT)
     if not characters:
         return
@@ -80,7 +80,7 @@ def explain(kit: Mapping[str, Any]) -> None:
 
 
 def installed(packages: list[str]) -> Path:
-    """Return the directory of Ansible and of these packages. Installs the wheels first, completely or not at all."""
+    """Return the directory that holds Ansible and these packages, installing them atomically on first use."""
     target = KIT / "installed" / f"python{sys.version_info[0]}.{sys.version_info[1]}-{platform.machine()}"
     if target.is_dir():
         return target
