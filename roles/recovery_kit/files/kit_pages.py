@@ -41,7 +41,7 @@ def documentation(text: str, node: str, source: str) -> str:
     """
     text = COMMAND.sub("./recover.sh ", re.sub(r"<!--.*?-->", "", text, flags=re.DOTALL))
     if node:
-        text = text.replace(f" Replace `{EXAMPLE_NODE}` with your DR node.", "").replace(EXAMPLE_NODE, node)
+        text = text.replace(f"`{EXAMPLE_NODE}` with your DR node and ", "").replace(EXAMPLE_NODE, node)
     title = re.search(r"^# (.*)$", text, re.MULTILINE)
     return page(title[1] if title else "", rendered(text, source))
 

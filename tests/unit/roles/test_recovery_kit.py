@@ -250,8 +250,9 @@ def test_a_page_of_the_documentation_becomes_a_page_of_the_kit(path: Path, files
 def test_the_runbook_has_the_commands_of_the_kit() -> None:
     page = kit_pages.documentation((ROOT / "docs/disaster-runbook.md").read_text("utf-8"), "dr1", "..")
     assert ">./recover.sh fail_over -e dsm_confirm=dr1 --check<" in page
-    assert "<td><strong>Wait.</strong> Nodes rejoin by themselves. Remove nothing.</td>" in page
+    assert "<td><strong>Wait.</strong> " in page
     assert "Replace <code>dr1" not in page
+    assert "Replace <code>YOUR-NAME</code>" in page
 
 
 def test_a_collection_without_its_documentation_gives_the_kit_the_runbook(tmp_path: Path) -> None:

@@ -86,7 +86,7 @@ def test_no_file_with_a_password_is_packed(tmp_path: Path, of_run: tuple[bytes, 
 def test_a_password_in_what_the_kit_needs_is_refused(tmp_path: Path) -> None:
     with pytest.raises(Refusal, match="dsm_recovery_kit_holders contains a password"):
         kit_of(tmp_path, {}, OF_KIT, holders=[f"Ada: {OF_KIT.decode()}"])
-    with pytest.raises(Refusal, match=r"is in .*all\.yml"):
+    with pytest.raises(Refusal, match=r"appears in .*all\.yml"):
         kit_of(tmp_path, {"group_vars/all.yml": b"note: " + OF_KIT}, OF_KIT)
 
 
