@@ -120,7 +120,8 @@ def _describe_text(run: RunNotes, message: str) -> SummaryFields:
         message = message.replace(f" {strip_ansible_prefixes(describe_override(offer))}", "")
     notes: set[str] = set()
     for report in run.failure_reports.values():
-        notes.update(report.notes)
+        if report.reasons:
+            notes.update(report.notes)
     lines = message.split("\n")
     errors = "\n".join(line for line in lines if line not in notes)
     return SummaryFields(error=_BEFORE_A_CODE.split(errors), warning=[line for line in lines if line in notes])

@@ -64,10 +64,7 @@ def _list_steps_after_failure(run: RunNotes, has_own_rerun: bool) -> list[str]:
     if run.has_started_over:
         steps.append(_STARTED_OVER)
     elif run.is_in_a_step and not has_own_rerun and not _list_commands([run.last_plan.alarm]):
-        # A rerun is better than the site's step for the same playbook, because it keeps choices and overrides.
-        is_other_work = _find_first_playbook(run.outlook.next) not in ("", run.playbook)
-        if is_other_work:
-            steps += run.outlook.next
+        steps += run.outlook.next
         steps.append(f"Fix the error, then rerun. The run will resume where it stopped: {_RERUN}")
     if not run.is_in_workflow:
         steps += run.last_plan.after_failure
@@ -77,10 +74,6 @@ def _list_steps_after_failure(run: RunNotes, has_own_rerun: bool) -> list[str]:
 def _list_commands(texts: t.Iterable[str]) -> list[AnsibleCommand]:
     pieces = split_at_commands("\n".join(texts))
     return [piece for piece in pieces if isinstance(piece, AnsibleCommand)]
-
-
-def _find_first_playbook(texts: t.Iterable[str]) -> str:
-    return next((command.playbook for command in _list_commands(texts)), "")
 
 
 def _launches_a_workflow(run: RunNotes, texts: t.Iterable[str]) -> bool:

@@ -10,7 +10,7 @@ import re
 import typing as t
 
 from ...module_utils._base.output.command_lines import COMMAND
-from ...module_utils._base.output.line_wrapping import LineWrapper, is_command_line
+from ...module_utils._base.output.line_wrapping import COMMAND_INDENT, LineWrapper, is_command_line
 from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import LABELS, SummaryFields
 
@@ -25,6 +25,8 @@ _FIX = re.compile(r"\s*\b(?:Fix|What to do): ")
 #: The start of a line that its continuation lines are aligned after: a step number, a bullet or a short heading
 _HANGING = re.compile(r" *(?:\d+\. |- )?")
 _HEADING = re.compile(r"(?!Fix:)[A-Z][a-z]+: +")
+#: A line that consists of the command to power off a host
+_POWER_OFF = re.compile(r"ssh \w[\w.:@-]* sudo poweroff(?: +# [\w.-]+)?")
 #: A plain first word. Names of programs and variables keep their case.
 _FIRST_WORD = re.compile(r"(?!(?:ansible|kubectl|pip|ssh|sudo|systemctl)\b)[a-z]+(?=[ ,:])")
 
@@ -107,6 +109,9 @@ def _lay_out_entry(wrapper: LineWrapper, entry: str, prefix: str) -> list[str]:
     indent = " " * len(prefix)
     lines = []
     for position, text in enumerate(_split_entry(entry)):
+        if position and _POWER_OFF.fullmatch(text):
+            lines.append(COMMAND_INDENT + text)
+            continue
         heading = _HEADING.match(text) if position else None
         hanging = t.cast("re.Match[str]", heading or _HANGING.match(text))[0]
         own_indent = " " * (len(text) - len(text.lstrip(" ")))

@@ -59,6 +59,11 @@ def test_fields_have_a_fixed_order_labels_and_hanging_indents() -> None:
     ]
 
 
+def test_a_line_that_powers_off_a_host_is_indented_as_a_command() -> None:
+    lines = lay_out(next="Power off:\nssh 192.0.2.1 sudo poweroff  # a1\nssh $(id) sudo poweroff")
+    assert list(filter(is_command_line, lines)) == ["    ssh 192.0.2.1 sudo poweroff  # a1"]
+
+
 def test_a_single_step_has_no_number_and_a_bare_command_gets_words() -> None:
     assert lay_out(next=SHIP) == ["Next:      Run:", f"    {SHIP}"]
 
