@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Creates the objects that vars/awx_kit.yml lists. Only AWX is contacted, no host of the inventory.
+# Creates the objects listed in vars/awx_kit.yml. Contacts only AWX, not the inventory hosts.
 - name: Select the hosts
   ansible.builtin.import_playbook: private/select_hosts.yml
   vars: {__dsm_on_controller: true}
@@ -42,7 +42,7 @@
       inventory: "{{ hostvars[__dsm_store].inventory_dir | default('', true) if __dsm_store | length > 0 else '' }}"
       api_ca: "{{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting(__dsm_store) if __dsm_store | length > 0 else '' }}"
   tasks:
-    - name: Read what AWX should have
+    - name: Load the AWX object definitions
       ansible.builtin.include_vars:
         file: "{{ playbook_dir }}/vars/awx_kit.yml"
         name: __dsm_awx_kit
@@ -57,7 +57,7 @@
 
     - name: Find out whether the workflows have to wait for a manual client redirection
       block:
-        - name: Read by what clients are redirected
+        - name: Read how clients are redirected to the DR node
           ansible.builtin.set_fact:
             __dsm_awx_redirect_kinds: >-
               {{ 'dsm_open_service_steps' | kmsops.fortanix_dsm._setting(__dsm_awx_in_inventory.dr_nodes[0]) | default([], true)
@@ -75,7 +75,7 @@
           no_log: true
           when: __dsm_home | length > 0
       rescue:
-        - name: Show that this is not known
+        - name: Warn that the redirection method is unknown
           kmsops.fortanix_dsm.show:
             warning: >-
               Cannot read dsm_open_service_steps or dsm_home_service_steps, so a workflow may not wait for a manual client redirection.
@@ -83,7 +83,7 @@
           no_log: false
 
     # Included at runtime, because Ansible cannot parse these tasks if the collection awx.awx is missing.
-    - name: Create what AWX does not have yet
+    - name: Create or update the AWX objects
       ansible.builtin.include_tasks: "{{ playbook_dir }}/private/awx/apply.yml"
 
     - name: Show the result

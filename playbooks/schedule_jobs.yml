@@ -7,7 +7,7 @@
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
-# The store has the variables of the jobs, and a limit that chooses a cluster leaves localhost out.
+# Runs on the store, because the store has the jobs' variables and a limit that selects a cluster excludes localhost.
 - name: Schedule the jobs on the controller
   hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
@@ -17,16 +17,16 @@
   become: false
   run_once: true
   tasks:
-    - name: Fail where the controller does not last
+    - name: Fail if the controller is temporary
       kmsops.fortanix_dsm.refuse:
         reasons:
           - code: CRONTAB_UNUSABLE
-            message: this run is in AWX or a recovery kit, so what the jobs need would be gone when it ends
-            remedy: use the schedules that playbook awx_setup creates, or run this playbook on a controller
+            message: this playbook is running in AWX or a recovery kit, so the files that the jobs need would be deleted when it ends
+            remedy: use the schedules that awx_setup creates, or run this playbook on a controller
       no_log: false
       when: awx_job_id is defined or tower_job_id is defined or lookup('ansible.builtin.env', 'DSM_KIT') | length > 0
 
-    - name: Try a job and a mail, and write the crontab
+    - name: Test a job and email delivery, then write the crontab
       kmsops.fortanix_dsm.job_schedule:
       no_log: false
       delegate_to: localhost

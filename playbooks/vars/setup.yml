@@ -8,7 +8,7 @@ __dsm_groups:
   dsm_spare_nodes: "{{ __dsm_spare_nodes_group }}"
   dsm_backup_sources: "{{ __dsm_backup_sources_group }}"
   dsm_store: "{{ __dsm_store_group }}"
-# The file with the answers of appliances. A play names it in __dsm_answers_name.
+# The file that holds the appliances' answers. A play sets the file name in __dsm_answers_name.
 __dsm_answers_host: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting }}"
 __dsm_answers_path: >-
   {{ ['dsm_report_directory' | kmsops.fortanix_dsm._setting, __dsm_answers_name] | path_join | kmsops.fortanix_dsm.dsm_path_on(__dsm_answers_host) }}

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Apply the kit with the modules of awx.awx
+- name: Apply the kit using the awx.awx modules
   module_defaults:
     group/awx.awx.controller:
       request_timeout: 60
@@ -15,12 +15,12 @@
         - name: Fail if AWX cannot be used
           ansible.builtin.fail:
             msg: >-
-              AWX_REFUSES: {{ ansible_failed_result.msg }} What to do: check the address of AWX in CONTROLLER_HOST, and that
-              CONTROLLER_OAUTH_TOKEN is a token of an administrator with the scope Write. On Automation Platform 2.5 or newer, create the
-              organization "{{ __dsm_awx_wish.organization }}" at its gateway first, and set CONTROLLER_OPTIONAL_API_URLPATTERN_PREFIX (docs/options/awx.md).
+              AWX_REFUSES: {{ ansible_failed_result.msg }} Fix: check the AWX address in CONTROLLER_HOST, and make sure that CONTROLLER_OAUTH_TOKEN is
+              an administrator's token with Write scope. On Automation Platform 2.5 or newer, first create the organization
+              "{{ __dsm_awx_wish.organization }}" in the gateway, and set CONTROLLER_OPTIONAL_API_URLPATTERN_PREFIX (docs/options/awx.md).
           no_log: false
 
-    - name: Read what AWX has
+    - name: Read the existing AWX objects
       ansible.builtin.set_fact:
         __dsm_awx_found: "{{ __dsm_awx_answers }}"
       vars:
@@ -41,7 +41,7 @@
           workflow_job_templates: "{{ query('awx.awx.controller_api', 'workflow_job_templates', **__dsm_awx_query) }}"
           schedules: "{{ query('awx.awx.controller_api', 'schedules', **__dsm_awx_query) }}"
 
-    - name: Read which notifications these objects have
+    - name: Read the notifications attached to these objects
       ansible.builtin.set_fact:
         __dsm_awx_link:
           path: "{{ __dsm_awx_path }}"
@@ -50,26 +50,27 @@
       loop_control: {loop_var: __dsm_awx_path}
       register: __dsm_awx_links
 
-    - name: Compare it with the kit
+    - name: Compare the existing objects with the kit
       ansible.builtin.set_fact:
         __dsm_awx: "{{ __dsm_awx_kit | kmsops.fortanix_dsm.dsm_awx_objects(__dsm_awx_wish, __dsm_awx_site, __dsm_awx_found | combine(__dsm_awx_more)) }}"
       vars:
         __dsm_awx_more:
           notified: "{{ __dsm_awx_links.results | default([]) | map(attribute='ansible_facts.__dsm_awx_link') | list }}"
 
-    - name: Fail if jobs could not log in
+    - name: Fail if jobs would be unable to log in
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_awx.reasons }}"
       no_log: false
       when: __dsm_awx.reasons | length > 0
 
-    - name: Show what is new
+    - name: Show the new objects
       ansible.builtin.debug:
         msg: "{{ ['New in AWX:'] + __dsm_awx.new }}"
       changed_when: ansible_check_mode
       when: __dsm_awx.new | length > 0
 
-    # In check mode a module would fail where AWX lacks what it refers to. So it is skipped, and the list above has what is new.
+    # In check mode, a module would fail if an object that it refers to does not exist yet. Such tasks are skipped, and the list
+    # above shows the new objects.
     - name: Create the credential types
       awx.awx.credential_type:
         name: "{{ __dsm_awx_item.name }}"
@@ -80,7 +81,7 @@
       loop: "{{ __dsm_awx.credential_types }}"
       loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.name }}"}
 
-    # AWX does not show secrets, so they cannot be compared. Those that it has are changed there.
+    # AWX does not reveal secrets, so they cannot be compared. Existing secrets must be changed in AWX.
     - name: Create the credentials
       awx.awx.credential:
         name: "{{ __dsm_awx_item.name }}"
@@ -91,7 +92,7 @@
       loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.name }}"}
       when: __dsm_awx.ready.credentials or not ansible_check_mode
 
-    - name: Set whether the report checks the certificate of AWX
+    - name: Set whether the report job verifies the AWX certificate
       awx.awx.credential:
         name: "{{ __dsm_awx_item.name }}"
         organization: "{{ __dsm_awx_wish.organization }}"
@@ -107,13 +108,13 @@
         image: "{{ __dsm_awx_wish.image }}"
       when: __dsm_awx.ready.execution_environments or not ansible_check_mode
 
-    - name: Create the notification of failures
+    - name: Create the failure notification
       when:
         - __dsm_awx.notification | length > 0
         - not __dsm_awx.notification.same
         - __dsm_awx.ready.notification_templates or not ansible_check_mode
       block:
-        - name: Create the notification, whose fields may have a password
+        - name: Create the notification, whose fields may contain a password
           awx.awx.notification_template:
             name: "{{ __dsm_awx.notification.name }}"
             organization: "{{ __dsm_awx_wish.organization }}"
@@ -122,21 +123,22 @@
             messages: "{{ __dsm_awx.notification.messages | default(omit, true) }}"
           no_log: true
       rescue:
-        - name: Fail if AWX refuses it
+        - name: Fail if AWX rejects the notification
           ansible.builtin.fail:
             msg: >-
-              NOTIFICATION_REFUSED: AWX does not save a notification of type {{ __dsm_awx.notification.type }} with these fields. What to do:
-              compare dsm_awx_notification with what AWX asks for under Notifications, Add.
+              NOTIFICATION_REFUSED: AWX did not accept these fields for a notification of type {{ __dsm_awx.notification.type }}.
+              Fix: compare dsm_awx_notification with the fields that AWX requires under Notifications, Add.
           no_log: false
 
-    - name: Create the projects, and let AWX read Git
+    - name: Create the projects and update them from Git
       ansible.builtin.include_tasks: project.yml
-      # AWX launches no job of a project whose last update failed. So the one of the playbooks waits until Git has responded.
+      # AWX does not launch jobs from a project whose last update failed, so the playbook project is updated only after Git has
+      # responded.
       loop: ["{{ __dsm_awx.inventory_project }}", "{{ __dsm_awx.project }}"]
       loop_control: {loop_var: __dsm_awx_project}
       when: __dsm_awx.ready.projects or not ansible_check_mode
 
-    # Earlier releases updated the playbooks every hour, which ended all launches when Git was gone.
+    # Earlier releases updated the playbooks every hour, which blocked all launches whenever Git was unavailable.
     - name: Remove the schedule that updated the playbooks
       awx.awx.schedule:
         name: "{{ __dsm_awx.project }}, hourly"
@@ -151,8 +153,8 @@
         kind: ''
       when: __dsm_awx.ready.inventories or not ansible_check_mode
 
-    # Overwritten, because a host that left production in Git must leave it here as well.
-    - name: Fill it from the project
+    # Overwrite, so that a host removed from production in Git is also removed in AWX.
+    - name: Create the inventory source
       awx.awx.inventory_source:
         name: "{{ __dsm_awx.inventory_source }}"
         organization: "{{ __dsm_awx_wish.organization }}"
@@ -166,7 +168,7 @@
       when: __dsm_awx.ready.inventory_sources or not ansible_check_mode
       register: __dsm_awx_source
 
-    - name: Let AWX read the hosts
+    - name: Import the hosts into AWX
       when: not ansible_check_mode
       block:
         - name: Read the hosts from the project
@@ -178,16 +180,16 @@
             timeout: 600
           changed_when: __dsm_awx_source is changed
 
-        - name: List the hosts that AWX has
+        - name: List the imported hosts
           ansible.builtin.set_fact:
             __dsm_awx_hosts: >-
               {{ query('awx.awx.controller_api', 'hosts', return_all=true, max_objects=100000, request_timeout=60, query_params={
                    'inventory__name': __dsm_awx.inventory, 'inventory__organization__name': __dsm_awx_wish.organization})
                  | map(attribute='name') | list }}
 
-        - name: Fail if there is none
+        - name: Fail if no hosts were imported
           ansible.builtin.fail:
-            msg: "{{ __dsm_awx_wish.inventory_path }} in Git has no host."
+            msg: "{{ __dsm_awx_wish.inventory_path }} in Git contains no hosts."
           no_log: false
           when: __dsm_awx_hosts | length == 0
 
@@ -202,9 +204,9 @@
         - name: Fail if AWX has no hosts
           ansible.builtin.fail:
             msg: >-
-              AWX_REFUSES: the hosts were not read: {{ ansible_failed_result | kmsops.fortanix_dsm._explain_failed_import(__dsm_awx_output) }}
-              What to do: read the output of "{{ __dsm_awx.inventory_source }}" in AWX, correct the inventory in Git or dsm_awx_inventory_path,
-              and run this playbook again.
+              AWX_REFUSES: the hosts could not be imported: {{ ansible_failed_result | kmsops.fortanix_dsm._explain_failed_import(__dsm_awx_output) }}
+              Fix: read the output of "{{ __dsm_awx.inventory_source }}" in AWX, correct the inventory in Git or dsm_awx_inventory_path, then rerun
+              this playbook.
           no_log: false
           vars:
             __dsm_awx_output: >-
@@ -253,12 +255,12 @@
       loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.name }}"}
       when: __dsm_awx.ready.schedules or not ansible_check_mode
 
-    - name: Read who may launch every template of the organization
+    - name: Read who may launch all of the organization's templates
       ansible.builtin.import_tasks: holders.yml
       vars:
         __dsm_awx_roles: "{{ __dsm_awx.roles_in_organization | dict2items | selectattr('key', 'equalto', 'execute') | items2dict }}"
 
-    - name: Show who can pass the approvals by
+    - name: Show who can bypass the approvals
       kmsops.fortanix_dsm.show:
         warning: >-
           With the Execute role for the whole organization, {{ __dsm_awx_held[0].names | join(', ') }} can restore, redirect clients and wipe
@@ -266,7 +268,7 @@
       no_log: false
       when: __dsm_awx_held | length > 0
 
-    - name: Show which SSH host keys jobs lack
+    - name: Show the SSH host keys that jobs are missing
       kmsops.fortanix_dsm.show:
         warning: "{{ __dsm_awx.warnings }}"
       no_log: false

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Tasks for a job in AWX, before it connects to any host. plugin_utils/_setup/team_host_keys.py says how it checks their keys.
+# Runs in an AWX job before it connects to any host. plugin_utils/_setup/team_host_keys.py describes how host keys are checked.
 - name: Find out which SSH host keys this job trusts
   ansible.builtin.set_fact:
     __dsm_host_keys: >-
@@ -10,11 +10,11 @@
   vars:
     __dsm_checking: "{{ ansible_host_key_checking | default(lookup('ansible.builtin.config', 'HOST_KEY_CHECKING')) }}"
   run_once: true
-  # The options of ssh may have a secret.
+  # The ssh options may contain a secret.
   no_log: true
 
-# It only changes the copy of the project that this job has. The login always fails.
-- name: Read the SSH host keys that a person has accepted
+# This changes only the job's own copy of the project. The login always fails.
+- name: Read the SSH host keys that an operator has accepted
   kmsops.fortanix_dsm.lenient_command:
     argv: "{{ __dsm_learning_argv }}"
     stdin: ''

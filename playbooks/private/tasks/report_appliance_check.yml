@@ -1,19 +1,19 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Reports what read_appliance.yml has read on all hosts of the play.
-- name: Report
+# Reports the data that read_appliance.yml collected from all hosts in the play.
+- name: Report the findings
   run_once: true
   block:
-    - name: Compare the answers with the guesses
+    - name: Compare the findings with the assumptions
       ansible.builtin.set_fact:
         __dsm_appliance_report: "{{ hostvars | kmsops.fortanix_dsm._build_appliance_report(ansible_play_hosts_all) }}"
 
-    - name: Fail if no appliance has answered
+    - name: Fail if no appliance has responded
       ansible.builtin.fail:
         msg: >-
-          NO_APPLIANCE: no host that has sdkms-cluster was read. {{ __dsm_appliance_report.unread | join('; ') }}
-          Fix: name a member of the cluster and the DR node, and add --become.
+          NO_APPLIANCE: no host with sdkms-cluster could be inspected. {{ __dsm_appliance_report.unread | join('; ') }}
+          Fix: specify a cluster member and the DR node, and add --become.
       no_log: false
       when: not __dsm_appliance_report.has_nodes
 

@@ -7,10 +7,10 @@
   no_log: false
   when: __dsm_test_problem is defined
 
-- name: Report
+- name: Report the findings
   when: not ansible_check_mode
   block:
-    - name: Compare the answers with the guesses
+    - name: Compare the findings with the assumptions
       ansible.builtin.set_fact:
         __dsm_appliance_report: >-
           {{ carry_out_inspected | kmsops.fortanix_dsm._build_test_report(

@@ -5,7 +5,7 @@
   kmsops.fortanix_dsm.refuse:
     reasons:
       - code: PHASE_MISSING
-        message: the probe has three phases
+        message: none of the probe's three phases was specified
         remedy: add -e dsm_probe_phase=prepare while writes work, probe once the cluster is read-only, and clean afterwards
         offers: [{text: while writes work, variables: {dsm_probe_phase: prepare}}]
   no_log: false

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# If its nodes are destroyed, these are its last backups.
-- name: Ship what the former production has delivered
+# If the former production nodes were destroyed, these are that cluster's last backups.
+- name: Ship the former production cluster's delivered backups
   when: __dsm_former | length > 0
   block:
-    - name: Pull, store and verify its waiting backups
+    - name: Pull, store and verify the pending backups
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_ship
       vars:
@@ -14,7 +14,7 @@
         backup_ship_now: false
         __backup_ship_silent_cluster: "{{ __dsm_former }}"
 
-    - name: Show the result of that shipment
+    - name: Show the shipped backups
       kmsops.fortanix_dsm.show:
         note: "The store now also holds these backups of the former production cluster: {{ __dsm_new_backups | join(', ') }}."
         is_lasting: true
@@ -23,7 +23,7 @@
         __dsm_new_backups: "{{ backup_ship_backups | rejectattr('already') | selectattr('published') | map(attribute='id') | list }}"
       when: __dsm_new_backups | length > 0
   rescue:
-    - name: Show why its waiting backups were not shipped
+    - name: Show why the pending backups were not shipped
       kmsops.fortanix_dsm.show:
         warning: "Backups of the former production cluster may still be waiting on its delivery host: {{ ansible_failed_result.msg | default('') }}"
       no_log: false

@@ -17,12 +17,12 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    result: "The backup settings are {{ (__backup_config_set is changed) | ternary('now', 'already') }} in force."
+    result: "The backup settings are {{ (__backup_config_set is changed) | ternary('now', 'already') }} in effect."
   no_log: false
   when: "'backup_config_apply' | kmsops.fortanix_dsm._option and not ansible_check_mode"
 
 - name: Show what would change
   kmsops.fortanix_dsm.show:
-    result: "The backup settings {{ (__backup_config_set is changed) | ternary('would be put', 'are already') }} in force."
+    result: "The backup settings {{ (__backup_config_set is changed) | ternary('would be applied', 'are already in effect') }}."
   no_log: false
   when: "'backup_config_apply' | kmsops.fortanix_dsm._option and ansible_check_mode"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Read the certificates of the recipients on the controller
+- name: Read the recipients' certificates on the controller
   ansible.builtin.set_fact:
     __backup_parts_given: "{{ lookup('ansible.builtin.file', __backup_parts_path, errors='ignore', rstrip=false) | default('', true) }}"
   loop: "{{ __backup_parts_recipients }}"

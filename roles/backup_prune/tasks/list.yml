@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# For playbook list_backups. It is in this role so that the reasons to keep a backup follow from the same settings.
+# Used by list_backups. It belongs to this role so that the reasons for keeping a backup are based on the same settings as
+# pruning.
 - name: Read the backups in the store
   kmsops.fortanix_dsm.backup_table:
     store: "{{ backup_prune_store_path }}"

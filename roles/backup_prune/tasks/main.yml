@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Stop if a setting that keeps backups cannot be read
+- name: Stop if a retention setting cannot be read
   kmsops.fortanix_dsm.refuse:
     reasons: >-
       {{ 'pruning' | kmsops.fortanix_dsm._list_settings_stopping_deletion | kmsops.fortanix_dsm._check_settings }}
@@ -37,7 +37,7 @@
     details: "{{ __backup_prune_result.table }}"
   no_log: false
 
-- name: Warn of settings that delete much
+- name: Warn about settings that delete many backups
   kmsops.fortanix_dsm.show:
     warning: "{{ __backup_prune_result.cautions }}"
   no_log: false

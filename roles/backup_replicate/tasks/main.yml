@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Fail if the limit on bandwidth is not clear
+- name: Fail if the bandwidth limit is invalid
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_replicate_limit_problems }}"
   no_log: false
@@ -36,7 +36,7 @@
     not (ansible_check_mode and (hostvars[backup_replicate_store].backup_store_plan | default([])) | length > 0)
   register: __backup_replicate_result
 
-- name: Show the replicated backups and the newest backup of each site
+- name: Show the replicated backups and each site's newest backup
   kmsops.fortanix_dsm.show:
     result: "{{ [] if ansible_check_mode else 'Replication to ' ~ backup_replicate_store ~ ' has finished.' }}"
     backups: "{{ __backup_replicate_result | kmsops.fortanix_dsm.dsm_replicate_report }}"

@@ -4,13 +4,13 @@
 - name: Fail if every backup may be from another cluster
   ansible.builtin.fail:
     msg: >-
-      SHARED_DIRECTORY: {{ __backup_ship_attempt }} backups were requested, and each delivery may be one of the other cluster that delivers
-      to {{ __backup_ship_from.places | join(', ') }}. They are kept, but nothing relies on them.
-      What to do: give each cluster a directory of its own, and run this playbook again.
+      SHARED_DIRECTORY: {{ __backup_ship_attempt }} backups were requested, but each delivery may have come from the other cluster that delivers to
+      {{ __backup_ship_from.places | join(', ') }}. The backups are kept, but will not be relied on.
+      Fix: give each cluster its own directory, then rerun this playbook.
   no_log: false
   when: __backup_ship_attempt | int >= __backup_ship_most_attempts
 
-- name: Show why another backup is taken
+- name: Show why another backup is needed
   kmsops.fortanix_dsm.show:
     warning: >-
       SHARED_DIRECTORY: backup {{ __backup_ship_report.in_doubt }} is kept as suspect, because another cluster that delivers to the same

@@ -20,7 +20,7 @@
   diff: false
   vars:
     ansible_python_interpreter: "{{ backup_ship_store_python }}"
-  # The playbook may have listed them already. That will do unless a backup may still be growing.
+  # The playbook may already have listed the backups. That list is sufficient unless a backup may still be growing.
   when: >-
     'backup_ship_now' | kmsops.fortanix_dsm._option or __backup_ship_listed.backups is not defined
     or __backup_ship_hashing.newest > now().timestamp() - 'backup_ship_quiet' | kmsops.fortanix_dsm._seconds

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Plan, and run the preflight checks
+- name: Compute the plan and run the preflight checks
   ansible.builtin.import_tasks: check.yml
 
-- name: Show the delivery hosts whose key has changed
+- name: Show the delivery hosts whose SSH host key has changed
   kmsops.fortanix_dsm.show:
     warning: "{{ __dsm_changed_host_keys }}"
   no_log: false
@@ -25,14 +25,14 @@
     loop_var: __backup_store_step
   when: not ansible_check_mode
 
-- name: Warn of the settings of the pruning timer
+- name: Warn about the pruning timer's settings
   kmsops.fortanix_dsm.show:
     warning: "{{ __backup_store_checked.warnings }}"
   no_log: false
   when: __backup_store_checked.warnings | default([]) | length > 0
 
-# The timers need them, too. A second store pulls from no bucket.
-- name: Give the store the credentials of the buckets
+# The timer jobs also need these credentials. A second store does not pull from buckets.
+- name: Install the bucket credentials on the store
   ansible.builtin.copy:
     content: "{{ backup_store_bucket_credentials | to_json(sort_keys=true, vault_to_text=true) }}\n"
     dest: "{{ backup_store_known_hosts | dirname }}/bucket-credentials.json"

@@ -9,7 +9,7 @@
   no_log: false
   when: __backup_store_account.reasons | length > 0
 
-- name: Check that the store can get its Python packages, with which it tries the delivery
+- name: Check that the store can install the Python packages for the delivery test
   ansible.builtin.import_tasks: check.yml
 
 - name: Restrict the account to its directory
@@ -37,7 +37,7 @@
   no_log: false
   changed_when: ansible_check_mode and __backup_store_restricted.steps | length > 0
 
-- name: Put the rule in force, and create the account
+- name: Activate the sshd rule and create the account
   when: not ansible_check_mode and __backup_store_restricted.steps | length > 0
   block:
     - name: Reload sshd
@@ -55,17 +55,18 @@
         accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
       vars:
         __dsm_new_login: true
-        # sshd does not listen while it starts again.
+        # sshd does not accept connections while it is restarting.
         ansible_ssh_retries: 2
       ignore_unreachable: true
       any_errors_fatal: false
       register: __backup_store_completed
 
-    - name: Fail if no new login works
+    - name: Fail if new logins do not work
       ansible.builtin.fail:
         msg: >-
-          HOST_UNREACHABLE: no new login to {{ inventory_hostname }} has worked since sshd was reloaded. That also applies changes that others have
-          left in its configuration. What to do: keep your sessions there open, read the log of sshd, and run this again when a login works.
+          HOST_UNREACHABLE: new logins to {{ inventory_hostname }} have failed since sshd was reloaded. The reload also applied any other pending
+          changes to the sshd configuration. Fix: keep your existing sessions on that host open and check the sshd log. Rerun when you can log in
+          again.
       no_log: false
       when: __backup_store_completed is unreachable
 
@@ -74,7 +75,7 @@
         warning: "{{ __backup_store_completed.replacements + __backup_store_completed.risks | reject('in', __backup_store_restricted.risks) | list }}"
       no_log: false
 
-    - name: Show that an existing account got a rule
+    - name: Warn that a rule was added for an existing account
       kmsops.fortanix_dsm.show:
         warning: sshd had no complete rule for the existing account, so a rule was added to {{ __backup_store_restricted.rule_file }}.
       no_log: false
@@ -89,29 +90,29 @@
       when: __backup_store_restricted.rule_file == '/etc/ssh/sshd_config'
   always:
     # After a failed login, this uses the connection that SSH has kept open.
-    - name: Take the rule back, unless a login has worked with it
+    - name: Remove the rule unless a login has succeeded with it
       kmsops.fortanix_dsm.recovery_account:
         state: withdrawn
       register: __backup_store_withdrawn
 
-    - name: Show that the former configuration is back  # noqa: no-handler
+    - name: "Warn that the previous configuration was restored  # noqa: no-handler"
       kmsops.fortanix_dsm.show:
-        warning: The new rule was removed from sshd's configuration on {{ inventory_hostname }} again.
+        warning: The new rule was removed from sshd's configuration on {{ inventory_hostname }}.
       no_log: false
       when: __backup_store_withdrawn is changed
 
-    - name: Reload sshd with it  # noqa: no-handler
+    - name: "Reload sshd with the previous configuration  # noqa: no-handler"
       ansible.builtin.include_tasks: reload_sshd.yml
       when: __backup_store_withdrawn is changed
 
-- name: Prove a delivery
+- name: Test a delivery
   when: not ansible_check_mode
   block:
-    - name: Install the Python packages of the store
+    - name: Install the store's Python packages
       ansible.builtin.include_tasks: python.yml
       when: "'python' in backup_store_plan"
 
-    - name: Deliver a file as a restored cluster would, and remove it
+    - name: Deliver a test file as a restored cluster would, then remove it
       kmsops.fortanix_dsm.delivery_trial:
         store: "{{ backup_store_path }}"
         cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
@@ -125,7 +126,7 @@
         __backup_store_senders: "{{ hostvars | kmsops.fortanix_dsm._read_sender_options(__backup_store_standby) }}"
       register: __backup_store_delivery
 
-    - name: Fail unless it has arrived
+    - name: Fail unless the test file arrived
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __backup_store_delivery.reasons | default([__backup_store_untried], true) }}"
       no_log: false
@@ -133,7 +134,7 @@
         __backup_store_untried:
           code: DELIVERY_FAILED
           message: "{{ __backup_store_delivery.untried | join(' ') }}"
-          remedy: repair that, then run this again
+          remedy: correct the cause, then rerun
       when: (__backup_store_delivery.worked + __backup_store_delivery.doubts) | length == 0
 
     - name: Show the result

@@ -32,13 +32,13 @@
   ignore_errors: true
   register: __discover_other_keys
 
-- name: Add them to the known keys
+- name: Add the host keys to the known keys
   delegate_to: "{{ discover_files_host }}"
   become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   run_once: true
   block:
-    - name: Look for the file with the known keys
+    - name: Look for the known_hosts file
       ansible.builtin.stat:
         path: "{{ __discover_keys_path }}"
         follow: true
@@ -53,14 +53,14 @@
       when: __discover_keys_file.stat.exists
       register: __discover_known_keys
 
-    - name: Compare the keys of the hosts with them
+    - name: Compare the hosts' keys with the known keys
       ansible.builtin.set_fact:
         __discover_keys: >-
           {{ hostvars | kmsops.fortanix_dsm._build_known_hosts_file(
                ansible_play_hosts_all, __discover_other_keys.results | default([]), __discover_known_keys, __discover_keys_path,
                'dsm_accept' | kmsops.fortanix_dsm._setting) }}
 
-    - name: Create the directory of the known keys  # noqa: risky-file-permissions
+    - name: "Create the directory for the known keys  # noqa: risky-file-permissions"
       ansible.builtin.file:
         path: "{{ __discover_keys_path | dirname }}"
         state: directory
@@ -78,7 +78,7 @@
         # In check mode, the directory may not exist yet.
         - not ansible_check_mode or __discover_keys_directory is not changed
 
-    - name: Show the hosts whose key is not as known
+    - name: Show the hosts whose key does not match the known keys
       kmsops.fortanix_dsm.show:
         warning: "{{ __discover_keys.told }}"
       no_log: false

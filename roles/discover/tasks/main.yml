@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Saved here, because hostvars does not contain command line options such as --user.
-- name: Save the connection variables of the host
+- name: Save the host's connection variables
   ansible.builtin.set_fact:
     __discover_connection:
       ansible_user: "{{ ansible_user | default('') }}"
@@ -10,7 +10,7 @@
       ansible_ssh_private_key_file: "{{ ansible_ssh_private_key_file | default('', true) }}"
       ansible_ssh_common_args: "{{ lookup('ansible.builtin.config', 'ssh_common_args', plugin_type='connection', plugin_name='ssh') }}"
 
-- name: Read how the host works, and search for config.yaml
+- name: Inspect the host and search for config.yaml
   kmsops.fortanix_dsm.appliance_info:
     config_path: "{{ discover_config_path }}"
     thorough: false
@@ -23,7 +23,7 @@
     __dsm_node_options:
       kubeconfig: "{{ discover_kubeconfig }}"
 
-- name: Compare the answers with what the collection assumes
+- name: Compare the findings with the assumptions
   ansible.builtin.set_fact:
     __discover_appliance: "{{ hostvars | kmsops.fortanix_dsm._build_appliance_report(ansible_play_hosts_all) }}"
   run_once: true
@@ -53,7 +53,7 @@
   any_errors_fatal: false
   register: __discover_dsm
 
-- name: Read the certificate of the DSM API and find its CA
+- name: Read the DSM API certificate and find its CA
   kmsops.fortanix_dsm.lenient_command:
     argv: [sh, -c, "{{ __discover_tls_script }}", sh, "{{ __discover_cluster.host.addresses | first }}", "{{ __discover_port }}"]
     stdin: ''
@@ -65,7 +65,7 @@
   when: __discover_cluster.host.addresses | default([]) | length > 0
   register: __discover_tls
 
-- name: Check that the controller reaches this API, which it may not behind a jump host
+- name: Check that the controller can reach the API, which may be behind a jump host
   kmsops.fortanix_dsm.health_info:
     endpoints:
       - name: "{{ inventory_hostname }}"
@@ -106,7 +106,7 @@
     api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__discover_other) | default(omit, true) }}"
     ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__discover_other) | default(omit, true) }}"
   delegate_to: "{{ __discover_other }}"
-  # A host outside of the inventory is in no group that has a login.
+  # A host outside the inventory does not inherit login settings from any group.
   remote_user: "{{ hostvars[inventory_hostname].ansible_user | default(omit) }}"
   become: "{{ hostvars[inventory_hostname].ansible_become | default(omit) }}"
   run_once: true
@@ -166,8 +166,8 @@
   run_once: true
   when: __discover_found.reasons | length > 0
 
-# Saved, because each host would compute all of that again.
-- name: Save where the inventory is, how many forks it needs, and which members it did not have
+# Saved so that the values are not recomputed for every host.
+- name: Record the inventory's location, the required forks and the unlisted members
   ansible.builtin.set_fact:
     __discover_written:
       directory: "{{ __discover_found.directory | default('') }}"
@@ -175,7 +175,7 @@
       others: "{{ __discover_others.results | default([]) | map(attribute='__discover_other') | list }}"
   run_once: true
 
-- name: Create the directories of the inventory
+- name: Create the inventory directories
   ansible.builtin.file:
     path: "{{ __discover_found.directory }}/group_vars/all"
     state: directory
@@ -207,12 +207,12 @@
   # In check mode, the directory may not exist yet.
   when: not ansible_check_mode or __discover_directories is not changed
 
-- name: Keep the SSH host keys beside the inventory
+- name: Save the SSH host keys with the inventory
   ansible.builtin.include_tasks: host_keys.yml
   when: discover_output | length == 0 and __discover_written.directory | length > 0
 
-# Only with a new inventory: later, people have made their choice.
-- name: Let playbooks show their steps in place of their tasks
+# Only for a new inventory. With an existing inventory, the user has already chosen an output format.
+- name: Configure playbooks to show steps instead of tasks
   ansible.builtin.include_tasks: short_output.yml
   when:
     - discover_output | length == 0

@@ -32,18 +32,18 @@
         force: false
       when:
         - __discover_here_stat.stat.writeable
-        # There, Ansible would ignore the file, and warn of it in each run.
+        # Ansible would ignore the file in a world-writable directory, and warn about it on every run.
         - not __discover_here_stat.stat.woth
       register: __discover_ansible_cfg
 
-- name: Show how playbooks come to show their steps
+- name: Explain how to show steps instead of tasks
   kmsops.fortanix_dsm.show:
     note: "{{ (__discover_ansible_cfg is changed) | ternary(__discover_written_cfg, __discover_line_for_cfg) }}"
   no_log: false
   run_once: true
   vars:
     __discover_written_cfg: >-
-      {{ ansible_check_mode | ternary('Would write', 'Wrote') }} ansible.cfg: playbooks that start here show their steps, and with -v all tasks.
+      {{ ansible_check_mode | ternary('Would write', 'Wrote') }} ansible.cfg: playbooks run from this directory will show steps. Add -v to see all tasks.
     __discover_line_for_cfg:
-      - "To see steps in place of tasks, add this under [defaults] in {{ ansible_config_file | default('your ansible.cfg', true) }}:"
+      - "To see steps instead of tasks, add this under [defaults] in {{ ansible_config_file | default('your ansible.cfg', true) }}:"
       - "stdout_callback = kmsops.fortanix_dsm.steps"

@@ -1,14 +1,14 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) leaves out what is done, and adds what a
-# site lacks. Role carry_out runs each step from its file in roles/carry_out/tasks/.
+# The usual steps, in order. The planner (plugins/module_utils/_plan/goals/) skips completed steps and adds any others that the
+# site requires. The carry_out role runs each step from its file in roles/carry_out/tasks/.
 #
 #   step     does                                          module         file
 #   isolate  isolate the node, if the cluster is isolated  node_firewall  steps/isolate.yml
 #   join     join the node to the cluster                  cluster_join   steps/join.yml, then role join_node
 
-- name: Join the node to the restored cluster, unless that is large enough
+- name: Join the node to the restored cluster unless the cluster is already large enough
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
     rolespec_validate: false

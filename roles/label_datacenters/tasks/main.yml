@@ -12,7 +12,8 @@
 - name: Fail if no healthy member responds
   ansible.builtin.fail:
     msg: >-
-      NO_HEALTHY_MEMBER: no node responds that has the global quorum, which is needed to change labels. What to do: see the cause and the next step:
+      NO_HEALTHY_MEMBER: changing labels requires the global quorum, but no responding node has it. Fix: check the status to find the cause and the
+      next step:
       ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
   no_log: false
   when: witnesses_member | length == 0
@@ -32,7 +33,7 @@
 - name: Compute the plan
   ansible.builtin.set_fact:
     label_datacenters_plan: "{{ __label_datacenters_now }}"
-  # It has the commands of the site.
+  # The plan contains the site's commands.
   no_log: true
 
 - name: Show the plan
@@ -42,14 +43,14 @@
   # Check mode skips the moves, so it reports them as changes here.
   changed_when: ansible_check_mode and label_datacenters_plan.move | length > 0
 
-- name: Fail if databases would not start again with their labels
+- name: Fail if databases would be unable to restart with their labels
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ label_datacenters_plan.reasons }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
   no_log: false
   when: label_datacenters_plan.reasons | length > 0
 
-- name: Label the nodes whose database stays where it is
+- name: Label the nodes whose database does not need to move
   kmsops.fortanix_dsm.datacenter_label:
     labels: "{{ label_datacenters_plan.label }}"
     accept: "{{ __label_datacenters_checked_accept }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Look at the host
+- name: Inspect the host
   ansible.builtin.import_tasks: look.yml
 
 - name: Show warnings

@@ -12,8 +12,8 @@
 - name: Fail if the store has no cluster yet
   ansible.builtin.fail:
     msg: >-
-      STORE_EMPTY: the store {{ recovery_kit_store_path }} has no backups that a kit could recover. What to do: prepare a DR node,
-      which ships the first one: ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST
+      STORE_EMPTY: the store {{ recovery_kit_store_path }} has no backups for a kit to restore. Fix: prepare a DR node, which ships the first backup:
+      ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST
   no_log: false
   when: not __recovery_kit_log.known
 
@@ -49,7 +49,7 @@
       register: __recovery_kit_directory
 
     # In check mode, the program collects everything but writes nothing.
-    - name: Collect the collection, Ansible, the inventory and the runbook
+    - name: Package the collection, Ansible, the inventory and the runbook
       ansible.builtin.command:
         argv: ["{{ ansible_playbook_python }}", -B, "{{ role_path }}/files/build_kit.py"]
         stdin: "{{ __recovery_kit_wish | to_json }}"
@@ -59,15 +59,15 @@
       check_mode: false
       changed_when: false
       failed_when: false
-      # Its input has the vault passwords, and variables of the site.
+      # The input contains the vault passwords and the site's variables.
       no_log: true
       register: __recovery_kit_output
 
-    - name: Fail if the program has not worked
+    - name: Fail if the build program crashed
       ansible.builtin.fail:
         msg: >-
           INTERNAL: the recovery kit was not built: {{ __recovery_kit_output.stderr_lines | default([]) | last | default('no reason given') }}
-          What to do: report this, with the release of ansible-core.
+          Fix: report this error, including your ansible-core version.
       no_log: false
       when: __recovery_kit_built.reasons is not defined
 
@@ -77,7 +77,7 @@
       no_log: false
       when: __recovery_kit_built.reasons | length > 0
 
-    - name: Keep the recovery kit in the store
+    - name: Save the recovery kit in the store
       ansible.builtin.include_tasks:
         file: keep.yml
       vars:
@@ -98,7 +98,7 @@
         - recovery_kit_directory | length > 0
         - not ansible_check_mode
 
-    - name: Show details of the files of this site
+    - name: Show details of the site files
       kmsops.fortanix_dsm.show:
         details: "{{ __recovery_kit_built.contents }}"
       no_log: false

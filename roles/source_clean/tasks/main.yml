@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Stop if a setting that keeps backups cannot be read
+- name: Stop if a retention setting cannot be read
   kmsops.fortanix_dsm.refuse:
     reasons: >-
       {{ 'source_cleaning' | kmsops.fortanix_dsm._list_settings_stopping_deletion | kmsops.fortanix_dsm._check_settings }}
@@ -57,8 +57,8 @@
         backup_verify_cluster_id: "{{ source_clean_cluster_id }}"
         backup_verify_ids: "{{ __source_clean_going }}"
         backup_verify_run_id: "{{ source_clean_run_id }}"
-        # The settings of the inventory for regular verification do not apply here. They could accept a failure, or fail for
-        # reasons that do not concern these backups.
+        # The inventory's settings for routine verification do not apply here. They could override a failure, or fail for reasons
+        # unrelated to these backups.
         backup_verify_newest: false
         backup_verify_slice: ''
         backup_verify_cron_schedule: ''
@@ -74,8 +74,7 @@
       ansible.builtin.fail:
         msg: >-
           NOT_PROVED: {{ __source_clean_unproved | join(', ') }} could not be fully verified on {{ source_clean_store }}. Nothing was
-          deleted. What to do: see the verification results above, and do not set variables of role backup_verify on the
-          command line.
+          deleted. Fix: check the verification results above, and do not set backup_verify role variables on the command line.
       no_log: false
       when: __source_clean_unproved | length > 0
 
