@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans all steps to a goal, and collects all reasons against them. Pure.
+"""Plans the steps towards a goal and collects the refusals. No side effects.
 
-The planner asks a goal for its next step, checks the rules of that step, applies its expected effect to the
-observation, and asks again.
+The planner asks the goal for its next step, checks that step's rules, applies its expected effect to the site, and
+repeats.
 """
 
 from __future__ import annotations
@@ -30,23 +30,23 @@ from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from .steps.service_steps import REDIRECT
 from .steps.store_steps import TAKE_LAST_BACKUP
 
-#: How far a plan looks ahead. The plans after later steps go on from there.
+#: How far a plan looks ahead. Later plans continue from there.
 MOST_STEPS = 100
-#: If one of these refuses a goal, what speaks against its steps would only mislead.
+#: If a goal is refused with one of these codes, refusals for its steps would only be misleading.
 _WITHOUT_STEPS = ("NODE_UNREADABLE", "NODE_IN_USE", "NAME_TAKEN", "NOT_A_RECOVERY", "PRODUCTION_RESTORED")
 
-#: The rules about what people have set up, and about the machine itself. No earlier step changes their verdict.
+#: Rules about the setup and the machine itself. Earlier steps cannot change their result.
 _CERTAIN_RULES = SETUP_RULES | {has_the_expected_hostname, is_the_right_host, same_release, step_can_read_settings}
 
 
 def build_plan(goal: Goal, site: Site) -> Plan:
-    """Return all steps that lead to a goal, and all reasons against them that were not accepted."""
+    """Return the steps towards a goal, with every refusal that has not been overridden."""
     planned = _plan_move(goal, site) if goal.kind == "move" else _plan_steps(goal, site)
     postponed = planned.refusals if _restores_before_it_stops(goal, planned) else ()
     if postponed:
         planned = planned._replace(refusals=())
     if not planned.refusals and _goes_in_a_circle(goal, planned):
-        # Repeating the run does not help until a person has changed something.
+        # Rerunning will not help until an operator has changed something.
         last = goal.done[-1]
         planned = planned._replace(refusals=(last.kind.no_progress(last, site),))
     if goal.asks_gate and goal.kind == "fail_over" and not planned.refusals:
@@ -63,7 +63,7 @@ def build_plan(goal: Goal, site: Site) -> Plan:
 
 
 def advance_goal(goal: Goal, step: Step) -> Goal:
-    """Return what is left of a goal after a step."""
+    """Return the goal updated with a completed step."""
     goal = goal._replace(done=(*goal.done, step))
     if step.kind in (RESTORE, RESET) and step.backup is not None:
         goal = goal._replace(choice=goal.choice._replace(tried=goal.choice.tried | {step.backup}))
@@ -79,55 +79,55 @@ def advance_goal(goal: Goal, step: Step) -> Goal:
 
 
 def predict_site(steps: t.Iterable[Step], site: Site) -> Site:
-    """Return the site as it should be after these steps."""
+    """Return the expected state of the site after these steps."""
     for step in steps:
         site = step.kind.effect(step, site)
     return site
 
 
 def _ask_gate(goal: Goal, site: Site) -> tuple[Refusal, ...]:
-    """Return what the gate has against a redirection. No other rule is asked: the old production may still run."""
+    """Return the gate's refusals for a redirection. Other rules are skipped, as old production may still be running."""
     questions = list(no_backup_is_newer(goal._replace(kind="open"), Step(REDIRECT, goal.host), site))
     return tuple(question for question in questions if not question.is_accepted(goal.accept))
 
 
 def _restores_before_it_stops(goal: Goal, planned: Plan) -> bool:
-    """Return whether a restore is unfinished, and all refusals can wait for it. The plan after it has them again."""
+    """Return whether a restore is unfinished and all refusals can wait for it. The next plan will repeat them."""
     is_unfinished = any(step.kind in (RESTORE, CHECK_KEYS) for step in planned.steps)
     return is_unfinished and not goal.only_checks and all(refusal.lets_restore for refusal in planned.refusals)
 
 
 def _goes_in_a_circle(goal: Goal, planned: Plan) -> bool:
-    """Return whether a plan begins with the step that was just carried out, or wipes what was just created."""
+    """Return whether a plan starts with the step that has just run, or wipes the cluster that was just created."""
     if not goal.done or not planned.steps:
         return False
     last = goal.done[-1]
     following = planned.steps[0]
-    # A rehearsal that has ended rightly cleans up.
+    # A finished rehearsal is expected to wipe its cluster.
     wipes_its_work = last.kind is CREATE and following.kind is RESET and not goal.rehearsal_ended
     return following == last or wipes_its_work
 
 
 def _plan_move(goal: Goal, site: Site) -> Plan:
-    """Return the plan of the stages that people have allowed. A move does not begin if it could not end."""
+    """Return the plan for the approved stages. A move does not start unless it can finish."""
     planned = _plan_steps(goal, site)
     if planned.steps and find_move_sides(goal, site).are_equal:
-        # What speaks against later steps does not hold up those that end this dangerous state.
+        # Refusals for later steps must not delay the steps that end this dangerous state.
         return _plan_steps(goal, site, only_while_equal=True) if planned.refusals else planned
     if goal.redirect_clients and goal.accepted_by_person:
         return planned
     all_stages = _plan_steps(goal._replace(redirect_clients=True, accepted_by_person=True), site)
     return planned._replace(
-        # Once this run has begun, what speaks against a later stage does not stop the present one.
+        # Once this run has started, a refusal for a later stage does not stop the current stage.
         refusals=planned.refusals if goal.done else all_stages.refusals,
         later=all_stages.steps[len(planned.steps) :],
     )
 
 
 def _plan_steps(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
-    """Return the plan of a goal.
+    """Return the plan for a goal.
 
-    :param only_while_equal: end it as soon as the sites of a move no longer have as many members
+    :param only_while_equal: end the plan as soon as the two sites of a move have different numbers of members
     """
     against_the_goal = [*check_goal(goal, site), *goal_can_read_settings(goal, site)]
     draft = _PlanDraft(against_the_goal, plan_notes.list_site_notes(goal, site))
@@ -141,13 +141,13 @@ def _plan_steps(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
         site = step.kind.effect(step, site)
         goal = advance_goal(goal, step)
         following = choose_next_step(goal, site)
-        # A step that changes nothing comes again, and its rules have said why.
+        # A step that changes nothing would repeat for ever. Its rules have already explained why.
         step = None if following == step else following
     return draft.as_plan(goal.accept)
 
 
 class _PlanDraft:
-    """A plan while it grows."""
+    """A plan under construction."""
 
     def __init__(self, against_the_goal: list[Refusal], notes: list[str]) -> None:
         self._against_the_goal = against_the_goal
@@ -157,21 +157,21 @@ class _PlanDraft:
         self._restore_notes: list[str] = []
 
     def has_steps(self, goal: Goal) -> bool:
-        """Return whether steps are wanted, and it is known which hosts and which cluster they would be about."""
+        """Return whether steps should be planned, which requires knowing the hosts and the cluster involved."""
         if any(map(self._goal_is_refused, _WITHOUT_STEPS)):
             return False
         return not (goal.kind == "move" and self._goal_is_refused("CLIENTS_ELSEWHERE"))
 
     def read_back(self, goal: Goal, site: Site) -> None:
-        """Add why a goal is not reached although no step is left."""
+        """Add the reasons why a goal is not reached even though no steps remain."""
         if all(refusal.is_accepted(goal.accept) for refusal in self._against_the_goal):
             self._against_the_goal += check_result(goal, site)
 
     def consider(self, goal: Goal, step: Step, site: Site) -> None:
-        """Add a step with the reasons against it."""
+        """Add a step and its refusals."""
         rules = [*step.kind.rules, is_set_up, step_can_read_settings]
         if self._has_hard_refusal():
-            # From here on the steps are guesses. Only some rules would surely refuse them.
+            # The steps from here on are speculative, so apply only the rules whose result is certain.
             rules = [rule for rule in rules if rule in _CERTAIN_RULES]
         else:
             self._steps.append(step)
@@ -186,12 +186,12 @@ class _PlanDraft:
             self._restore_notes = notes
 
     def as_plan(self, accept: frozenset[str]) -> Plan:
-        """Return the plan. A reason that speaks against several steps stands once."""
+        """Return the plan. A refusal that applies to several steps appears only once."""
         against_steps = self._against_steps
         if self._goal_is_refused("CLIENTS_ELSEWHERE"):
-            # A production that clients may have left must not be started.
+            # Do not advise starting a production cluster that clients may have left.
             against_steps = [refusal for refusal in against_steps if not refusal.remedy.starts_hosts]
-        # No token is printed for a wipe that is refused anyway, as while clients use the cluster. It would stay valid.
+        # Omit the token for a wipe that is refused anyway (while clients use the cluster, say), as it would stay valid.
         refused_anyway = {refusal.wipes for refusal in against_steps if refusal.is_hard} - {""}
         against_steps = [
             refusal
@@ -215,7 +215,7 @@ class _PlanDraft:
 
 
 def _drop_repeated_refusals(refusals: list[Refusal]) -> tuple[Refusal, ...]:
-    """Return the first refusal with each token, in the place of the last one. One that is hard counts more."""
+    """Return the first refusal with each token, at the position of the last. Hard refusals take precedence."""
     backwards = {refusal.token: refusal for refusal in reversed(refusals)}
     backwards.update({refusal.token: refusal for refusal in reversed(refusals) if refusal.is_hard})
     return tuple(reversed(backwards.values()))

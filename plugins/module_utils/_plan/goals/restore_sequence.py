@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The steps from an empty host to a restored cluster, which a failover and a rehearsal have in common. Pure."""
+"""The steps from an empty host to a restored cluster, shared by failovers and rehearsals. No side effects."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ..steps.store_steps import VERIFY
 
 
 def choose_backup_to_restore(goal: Goal, purpose: Purpose | None, site: Site) -> Backup | None:
-    """Return the backup that the host gets. If none should open, a recovery is offered one that might."""
+    """Return the backup to restore. If none is expected to decrypt, a recovery is offered one that might."""
     node = site.nodes[goal.host]
     backup = choose_best_backup(site, node, goal.choice, goal.max_tries)
     if backup or purpose == REHEARSAL:
@@ -26,20 +26,20 @@ def choose_backup_to_restore(goal: Goal, purpose: Purpose | None, site: Site) ->
 
 
 def plan_backup_verification(goal: Goal, purpose: Purpose | None, site: Site) -> Step | None:
-    """Return the verification of that backup if it was never read, or a restore that is refused if there is none."""
+    """Return the step that verifies the chosen backup, if needed. Without a backup, return a restore to be refused."""
     backup = choose_backup_to_restore(goal, purpose, site)
     if not backup:
         return Step(RESTORE, goal.host)
-    # If the store cannot note a verdict, the restore finds out what is damaged.
+    # If the store cannot record a verification result, the restore itself will detect any damage.
     if backup.is_unread and site.can_record:
         return Step(VERIFY, backup=backup.number)
     return None
 
 
 def plan_restore_step(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
-    """Return the next step of restoring a backup into a cluster and checking its keys, or None when both are done.
+    """Return the next step in restoring a backup and checking its keys, or None when both are done.
 
-    Its API does not matter before the restore: a new cluster has neither the certificate nor the apps of production.
+    The API is ignored before the restore, because a new cluster has neither production's certificate nor its apps.
     """
     if cluster.restored:
         return plan_wait_for_start(goal, cluster, site) or _plan_key_check(goal, cluster, site)
@@ -72,7 +72,7 @@ def _plan_wipe_after_failed_decryption(goal: Goal, cluster: Cluster, site: Site)
 
 
 def plan_wait_for_start(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
-    """Return the wait for a cluster without a quorum. If only the host is behind, it is waited for once."""
+    """Return the step that waits for a quorum. If only this host is not up yet, the run waits for it once."""
     host_is_behind = bool(cluster.purpose) and site.nodes[goal.host].name not in cluster.up
     if not cluster.has_quorum or (host_is_behind and not goal.did(AWAIT_START)):
         return Step(AWAIT_START, goal.host, cluster=cluster.name)
@@ -80,7 +80,7 @@ def plan_wait_for_start(goal: Goal, cluster: Cluster, site: Site) -> Step | None
 
 
 def _plan_key_check(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
-    """Return the check of the canary, unless it has passed. If it cannot, a person may vouch for a recovery."""
+    """Return the canary check, unless it has passed. If it cannot pass, an operator may vouch for a recovery."""
     cannot_pass = CANARY in site.unset or goal.did(CHECK_KEYS, since=(RESTORE,))
     is_vouched_for = cluster.purpose == RECOVERY and refuse_unproved_keys(goal, goal.host, site).is_accepted(
         goal.accept
