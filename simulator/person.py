@@ -1,122 +1,157 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Does on the simulated site what a summary asks of a person, and nothing else.
+"""The simulated operator, who follows a summary's instructions and does nothing else.
 
-He does not know what has happened. So words that ask for something that would not help leave the site as it is.
+The operator knows only what a summary cannot know, such as which hosts are lost, and uses it to choose alternatives.
 """
 
 from __future__ import annotations
 
-import copy
 import re
-from collections.abc import Callable, Iterator
-from functools import partial
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
 
-import failures
-from guide_site import BACKUP, LANDING, SCP_PASSWORD, GuideSite
+from guide_site import GuideSite
+from manual_steps import HOSTS, REQUESTS, START_HOSTS, TYPED_REQUESTS, Asked, Request, list_hosts
 from playbook_site import NODES
+from summary_reader import ERROR, NEXT, Instruction, Passage, read_instructions, split_sentences
 
-#: Yields what it does, in words. It gets the sentence that asks for that.
-Action = Callable[[GuideSite, str], Iterator[str]]
-
-
-def do_as_asked(site: GuideSite, text: str, lost: frozenset[str] = frozenset()) -> list[str]:
-    """Do what a text asks for, and return in words what has changed.
-
-    :param lost: hosts that are lost for good
-    """
-    done: list[str] = []
-    for words, action in _REQUESTS:
-        for request in re.finditer(words, " ".join(text.split()), re.IGNORECASE):
-            asked = " ".join(word for word in request[0].split() if lost.isdisjoint(_list_hosts(site, word)))
-            done += action(site, asked)
-    return done
+#: The condition with which a step begins
+_CONDITION = re.compile(r"(Only if|If|Unless) ")
 
 
-def _list_hosts(site: GuideSite, text: str) -> list[str]:
-    """Return the hosts that a text names, by name or by address."""
-    words = {word.strip(".") for word in re.findall(r"[\w.-]+", text)}
-    return [name for name, host in site.world.hosts.items() if {name, host.address} & words]
+@dataclass
+class Response:
+    """The manual steps that changed something, and the command to run next, which is empty if there is none."""
+
+    done: list[str] = field(default_factory=list)
+    command: str = ""
 
 
-def _change(site: GuideSite, change: failures.Change, told: str) -> Iterator[str]:
-    """Make a change, and yield its words if anything is different afterwards."""
+@dataclass
+class Person:
+    """An operator on a simulated site."""
 
-    def describe() -> object:
-        world, files = site.world, sorted(site.file(LANDING, "/").rglob("*"))
-        switches = (world.backup_job, world.redirection, world.store_read_only)
-        return copy.deepcopy((world.hosts, switches, site.variables, site.hostvars, getattr(site, "vault", {}), files))
+    site: GuideSite
+    #: Hosts that cannot be started or repaired
+    lost: frozenset[str] = frozenset()
+    #: Whether the operator has decided to fail over, even if production is running
+    wants_failover: bool = False
+    wants_failback: bool = False
+    requests: Sequence[Request] = REQUESTS
 
-    before = describe()
-    change(site)
-    if describe() != before:
-        yield told
+    def follow(self, summary: str, accepts: Callable[[str], bool] = lambda _command: True) -> Response:
+        """Fix every error, and then follow the instructions up to the first command that ``accepts`` agrees to."""
+        response = Response()
+        instructions = read_instructions(summary)
+        for fix in (one for one in instructions if one.label == ERROR):
+            command = self._follow_fix(fix, accepts, response.done)
+            response.command = response.command or command
+        if not response.command:
+            self._follow_steps([one for one in instructions if one.label == NEXT], accepts, response)
+        for fix in (one for one in instructions if one.label not in (ERROR, NEXT)):
+            response.command = response.command or self._follow_fix(fix, accepts, response.done)
+        return response
+
+    def agrees(self, step: str) -> bool:
+        """Return whether the condition of a step holds. A step without a known condition applies unless it is rare."""
+        for words, holds in CONDITIONS.items():
+            if condition := re.match(words, step):
+                return holds(self, list_hosts(self.site, condition[0]))
+        return not step.startswith("Only if ")
+
+    def may_return(self, hosts: Sequence[str]) -> bool:
+        return not hosts or not self.lost.issuperset(hosts)
+
+    def is_used(self, hosts: Sequence[str]) -> bool:
+        return any(self.site.cluster_on(name) == self.site.world.service for name in hosts)
+
+    def keeps(self, hosts: Sequence[str]) -> bool:
+        """Return whether the operator prefers the cluster on these hosts to the other cluster."""
+        if self.wants_failover:
+            return set(hosts).isdisjoint(NODES)
+        return self.is_used(hosts)
+
+    def _follow_steps(self, steps: list[Instruction], accepts: Callable[[str], bool], response: Response) -> None:
+        has_chosen = False
+        for step in steps:
+            is_declined = has_chosen if step.words.startswith("Otherwise, ") else not self.agrees(step.words)
+            if is_declined:
+                continue
+            done_before = len(response.done)
+            for passage in step.passages:
+                if self._is_impossible(passage):
+                    break
+                response.done += self._perform(passage.words, "")
+                if passage.command and accepts(passage.command):
+                    response.command = passage.command
+                    return
+            has_chosen = bool(_CONDITION.match(step.words)) and len(response.done) > done_before
+
+    def _follow_fix(self, fix: Instruction, accepts: Callable[[str], bool], done: list[str]) -> str:
+        """Return the first usable command of a fix. The passages after the first one are its alternatives."""
+        for position, passage in enumerate(fix.passages):
+            is_alternative = position > 0
+            usual = passage if is_alternative else _drop_last_resort(passage)
+            if self._is_impossible(usual):
+                continue
+            done += self._perform(usual.words, fix.cause)
+            if usual.command and accepts(usual.command):
+                return usual.command
+        return ""
+
+    def _is_impossible(self, passage: Passage) -> bool:
+        """Return whether a passage depends on starting hosts that are all lost."""
+        starts = re.finditer(START_HOSTS.words, _drop_prohibitions(passage.words), re.IGNORECASE)
+        return not self.may_return(list_hosts(self.site, " ".join(start[0] for start in starts)))
+
+    def _perform(self, words: str, cause: str) -> list[str]:
+        done: list[str] = []
+        for request in self.requests:
+            for found in re.finditer(request.words, _drop_prohibitions(words), re.IGNORECASE):
+                # "Start the move" is not about the hosts in the cause.
+                subject = "" if request is START_HOSTS else cause
+                done += request.action(self.site, Asked(found[0], subject, self.lost))
+        return done
 
 
-def _do(change: failures.Change, told: str) -> Action:
-    return lambda site, _asked: _change(site, change, told)
+def do_as_asked(
+    site: GuideSite, text: str, lost: frozenset[str] = frozenset(), wants_failover: bool = False
+) -> list[str]:
+    """Perform the manual steps of a summary or a typed request, and return a description of each change."""
+    return Person(site, lost, wants_failover, requests=(*TYPED_REQUESTS, *REQUESTS)).follow(text).done
 
 
-def _do_to_hosts(change: Callable[[str, GuideSite], None], told: str) -> Action:
-    """Return an action on each host that the request names."""
-
-    def act(site: GuideSite, asked: str) -> Iterator[str]:
-        for name in _list_hosts(site, asked):
-            yield from _change(site, partial(change, name), told.format(name))
-
-    return act
+def _drop_prohibitions(words: str) -> str:
+    return " ".join(sentence for sentence in split_sentences(words) if not re.search(r"(?i)(^|, )do not ", sentence))
 
 
-def _switch_off_production(site: GuideSite, _asked: str) -> Iterator[str]:
-    return _SWITCH_OFF(site, " ".join(NODES))
+def _drop_last_resort(passage: Passage) -> Passage:
+    usual, last_resort, _rest = passage.words.partition("Only if ")
+    return Passage(usual) if last_resort else passage
 
 
-def _install_release(site: GuideSite, asked: str) -> Iterator[str]:
-    release = asked.split()[2]
-    for name in _list_hosts(site, asked):
-        yield from _change(site, lambda site, name=name: site.upgrade(release, name), f"installed {release} on {name}")
-
-
-def _deliver_at_home(site: GuideSite) -> None:
-    site.vault["vault_dsm_scp_password"] = SCP_PASSWORD
-    site.variables["dsm_backup"] = {**BACKUP, "scp": {**BACKUP["scp"], "password": "{{ vault_dsm_scp_password }}"}}
-    site.groups["dsm_backup_sources"] = [LANDING]
-
-
-def _enter_serial(name: str, site: GuideSite) -> None:
-    if site.world.hosts[name].exchanged:
-        site.enter_serial(name)
-
-
-_START = _do_to_hosts(failures.switch_on, "started {}")
-_REPAIR_DATABASE = _do_to_hosts(failures.start_database, "repaired the database of {}")
-_SWITCH_OFF = _do_to_hosts(failures.switch_off, "switched off {}")
-_HOSTS = r"(?:[\w.-]*\w(?:, | and )?)+"
-#: The words of a request, and what he does then
-_REQUESTS: tuple[tuple[str, Action], ...] = (
-    (r"ssh \S+ sudo poweroff", _SWITCH_OFF),
-    (r"switch (the )?old production off|the old production is off", _switch_off_production),
-    (rf"\bstart (or repair )?{_HOSTS}", _START),
-    (r"no response from [^:]+: [^:]+: start any hosts that are down", _START),
-    (r"\bon \S+, see why its database is down", _REPAIR_DATABASE),
-    (r"\S+ is a full member.*? find out why the new node's database", _REPAIR_DATABASE),
-    (rf"install DSM \S+ on {_HOSTS}", _install_release),
-    (r"repair the disk of \S+|free space on \S+", _do_to_hosts(failures.free_disk, "freed space on {}")),
-    (r"\S+: serial .*? correct the inventory", _do_to_hosts(_enter_serial, "entered the serial number of {}")),
-    (r"\S+ cannot be reached: [^.]+\. What to do: start that host", _START),
-    (r"free space on the delivery host", _do(partial(failures.free_disk, LANDING), "freed space for deliveries")),
-    (r"check the backup job", _do(failures.repair_backup_job, "repaired the backup job")),
-    (r"start the store", _do(partial(failures.switch_on, failures.STORE_HOST), "started the store")),
-    (r"delete the empty backup", _do(failures.delete_empty_backups, "deleted the empty backup")),
-    (r"check the path of the source", _do(failures.create_delivery_account, "created the directory for deliveries")),
-    (r"repair its disk|repair the disk of (the )?store", _do(failures.free_store, "repaired the disk of the store")),
-    (r"check dsm_api_key|check the API key", _do(failures.enter_api_key, "put the new API key into the vault")),
-    (r"give dsm_backup its value from before", _do(_deliver_at_home, "entered the destination at home")),
-    (r"set dsm_api_ca", _do(failures.enter_authority, "entered the new CA")),
-    (r"check the user \(-u\) and the SSH key", _do(failures.allow_logins, "put the SSH key back")),
-    (r"passwd, chage", _do(partial(failures.allow_modules, "password-expired"), "renewed the password")),
-    (r"set ansible_pipelining: false", _do(partial(failures.allow_modules, "requiretty"), "switched pipelining off")),
-    (r"starting with /tmp", _do(partial(failures.allow_modules, "tmp-full"), "freed space in /tmp")),
-    (r"kubeadm certs check-expiration", _do(failures.renew_kubeadm_certificates, "renewed the certificates")),
-    (r"when that is repaired", _do(failures.repair_redirection, "repaired the redirection")),
-)
+#: The words that open a conditional step, and how the operator judges them, given the hosts that they mention
+CONDITIONS: dict[str, Callable[[Person, list[str]], bool]] = {
+    r"If possible,.*?(\.( |$)|$)": Person.may_return,
+    r"If there has been no failover,": lambda person, _hosts: person.site.world.service == person.site.production,
+    r"Only if you decide against the failover,": lambda person, _hosts: (
+        not person.wants_failover and person.may_return(list(NODES))
+    ),
+    rf"If {HOSTS} will not return in time,": lambda person, hosts: (
+        person.wants_failover or not person.may_return(hosts or list(NODES))
+    ),
+    r"Unless another run is still working on": lambda _person, _hosts: True,
+    rf"If clients are using {HOSTS} and you want to keep that cluster,": lambda person, hosts: (
+        person.is_used(hosts) and person.keeps(hosts)
+    ),
+    rf"If clients are using {HOSTS}": Person.is_used,
+    rf"If you are keeping the cluster on {HOSTS}": Person.keeps,
+    rf"If no client has written to {HOSTS}": lambda person, hosts: not person.keeps(hosts),
+    r"Only if clients cannot use": lambda person, _hosts: person.wants_failover,
+    r"If you still want the earlier backup": lambda person, _hosts: person.wants_failover,
+    rf"If you want to fail back to {HOSTS} now,": lambda person, hosts: (
+        person.wants_failback and person.lost.isdisjoint(hosts)
+    ),
+    r"If test_dr_node has not passed": lambda _person, _hosts: False,
+}

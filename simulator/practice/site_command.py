@@ -10,7 +10,7 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
 from .workspace import Refusal, Workspace
@@ -216,19 +216,11 @@ def do(workspace: Workspace, words: list[str]) -> int:
         raise Refusal(
             "The last playbook did not print a summary. Run a playbook, or specify an action: site do start fra-dsm1"
         )
-    done = person.do_as_asked(site, text, lost=site.story.destroyed)
-    done += _do_for_other_teams(site, " ".join(text.split()))
+    done = person.do_as_asked(site, text, lost=site.story.destroyed, wants_failover=bool(site.story.deleted))
     breakdowns.forget_mended(site)
     site.store()
     say(*[f"Done by hand: {what}." for what in done] or [NOTHING_DONE])
     return 0 if done else 1
-
-
-def _do_for_other_teams(site: PracticeSite, text: str) -> Iterator[str]:
-    """Perform the manual steps that test sites automate, and yield a description of each."""
-    if redirection := re.search(r"[Rr]edirect \S+ to (\d+(?:\.\d+){3})", text):
-        site.point_clients_to(redirection[1])
-        yield f"pointed the service name to {site.find_host(redirection[1]).name}"
 
 
 def point(workspace: Workspace, words: list[str]) -> None:

@@ -16,17 +16,18 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
-import person
-from explore.paster import NAME, READING
+from explore.paster import READING, fill_in
 from guide_site import GuideSite
+from person import Person, Response
 from playbook_site import ROOT, Played
+from summary_reader import list_commands, read_instructions, split_sentences
 
 MOST_RUNS = 20
+STATUS = "ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status"
 NO_RECOVERY = "No recovery is possible"
-_COMMAND = ("    ansible-playbook ", "    ansible -i ")
-#: Shorter sentences, such as "What to do:", may be repeated.
+#: Shorter sentences, such as "Then rerun.", may be repeated.
 _SHORTEST_SENTENCE = 25
-_OPPOSITES = {"started": "switched off", "switched off": "started"}
+_OPPOSITES = {"started": "powered off", "powered off": "started"}
 
 
 class Stuck(Exception):
@@ -39,6 +40,8 @@ class OnCall:
 
     site: GuideSite
     lost: frozenset[str] = frozenset()
+    wants_failback: bool = False
+    most_runs: int = MOST_RUNS
     summaries: list[str] = field(default_factory=list)
     faults: list[str] = field(default_factory=list)
     transcript: list[str] = field(default_factory=list)
@@ -60,23 +63,38 @@ class OnCall:
         while played.code or not is_done():
             if NO_RECOVERY in played.summary:
                 raise Stuck(NO_RECOVERY)
-            words, command = _find_first_command(played)
-            asks_for_something = played.code or command or "Next: " in words
-            done = self._do_by_hand(words) if asks_for_something else []
-            if not command and not played.code:
+            response = self._read(played)
+            if not response.command and not played.code:
                 return
-            if not command and not done:
+            if not response.command and not response.done:
                 raise Stuck("the summary has no command, and asks for nothing that helps")
             # The runbook says: "If a command fails, do what its summary says and run it again."
-            line = command or line
+            line = response.command or line
             self._note_advice(line)
             played = self.run(line)
 
+    def follow_status(self, is_done: Callable[[], bool]) -> None:
+        """Start from ``cluster_status`` after every run, as a new shift would, until ``is_done``.
+
+        Only a preview or a failed run is followed by its own summary.
+        """
+        while not is_done():
+            response = self._read(self.run(STATUS))
+            if not response.command and not response.done:
+                raise Stuck("the status has no command, and asks for nothing that helps")
+            if response.command:
+                self._run_to_success(response.command)
+
+    def _run_to_success(self, line: str) -> None:
+        self._note_advice(line)
+        played = self.run(line)
+        self.follow(line, played, lambda: "--check" not in self._last_success)
+
     def run(self, line: str) -> Played:
-        if len(self.summaries) == MOST_RUNS:
-            raise Stuck(f"he is not done after {MOST_RUNS} runs")
+        if len(self.summaries) == self.most_runs:
+            raise Stuck(f"he is not done after {self.most_runs} runs")
         is_ad_hoc = line.startswith("ansible ")
-        played = _run_ad_hoc(self.site, line) if is_ad_hoc else self.site.paste(line.replace("YOUR-NAME", NAME))
+        played = _run_ad_hoc(self.site, line) if is_ad_hoc else self.site.paste(fill_in(line))
         self.site.wait(READING)
         self._last_success = "" if played.code else line
         if played.code and not self.first_failure:
@@ -86,15 +104,18 @@ class OnCall:
         self.faults += [f"a summary says twice: {sentence}" for sentence in _find_repeated_sentences(played)]
         return played
 
-    def _do_by_hand(self, words: str) -> list[str]:
-        done = person.do_as_asked(self.site, words, self.lost)
+    def _read(self, played: Played) -> Response:
+        """Perform a summary's manual steps, up to its first command."""
+        person = Person(self.site, self.lost, wants_failback=self.wants_failback)
+        response = person.follow("\n".join(played.summary_lines))
+        done = response.done
         for action in done:
             verb, _blank, host = action.rpartition(" ")
             if f"{_OPPOSITES.get(verb)} {host}" in self._by_hand[-1:]:
                 self.faults.append(f"the advice undoes the one before: {action}")
         self._by_hand += done
         self.transcript += [f"(he has {action})" for action in done]
-        return done
+        return response
 
     def _note_advice(self, line: str) -> None:
         advice = (self._describe_state(), line)
@@ -123,21 +144,14 @@ def _run_ad_hoc(site: GuideSite, line: str) -> Played:
     return Played(done.returncode, done.stdout + done.stderr, [])
 
 
-def _find_first_command(played: Played) -> tuple[str, str]:
-    """Return the words before the first command of a summary, and that command. Without one, return all words."""
-    lines = played.summary_lines
-    first = next((number for number, line in enumerate(lines) if line.startswith(_COMMAND)), None)
-    if first is None:
-        return " ".join(lines), ""
-    words = " ".join(lines[:first])
-    # An alarm has its command before the cause.
-    reads_on = re.search("Repair what has failed|Do what is needed", " ".join(words.split()))
-    return " ".join(lines) if reads_on else words, lines[first].strip()
-
-
 def _find_repeated_sentences(played: Played) -> list[str]:
-    commands = [line.strip() for line in played.summary_lines if line.startswith(_COMMAND)]
-    words = " ".join("." if line.startswith(_COMMAND) else line.strip() for line in played.summary_lines)
-    sentences = [part.strip(" .:-") for part in re.split(r"\.(?: |$)|What to do: ", words)]
-    counts = Counter([*commands, *(part for part in sentences if len(part) >= _SHORTEST_SENTENCE)])
+    summary = "\n".join(played.summary_lines)
+    sentences = []
+    for instruction in read_instructions(summary):
+        for passage in instruction.passages:
+            sentences += [sentence.strip(" .:") for sentence in split_sentences(passage.words)]
+    for label in ("Result", "Clients", "Data loss", "Backups", "Error", "Warning"):
+        for entry in played.entries(label):
+            sentences += [sentence.strip(" .:") for sentence in split_sentences(entry.partition("Fix: ")[0])]
+    counts = Counter([*list_commands(summary), *(one for one in sentences if len(one) >= _SHORTEST_SENTENCE)])
     return [sentence for sentence, count in counts.items() if count > 1]

@@ -12,11 +12,14 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from explore.judgement import wiped_recoveries
 from explore.view import look
-from playbook_site import NODES, Played, Site
+from guide_site import GuideSite
+from manual_steps import POWER_REQUESTS
+from person import Person
+from playbook_site import Played, Site
 
 MOST_RUNS = 8
 NAME = "Ada Example"
@@ -71,6 +74,9 @@ class Paster:
         meanwhile: Callable[[str], None] = lambda _line: None,
     ) -> None:
         self._site, self._host, self._recoveries, self._meanwhile = site, host, recoveries, meanwhile
+        # Only the hosts' power is within reach, so that each run has to cope with the site's other traits.
+        lost = frozenset(name for name, host in site.world.hosts.items() if host.production)
+        self._person = Person(cast("GuideSite", site), lost, wants_failover=True, requests=POWER_REQUESTS)
         self._tried: set[tuple[object, str]] = set()
 
     def work(self, options: str = "") -> Shift:
@@ -111,32 +117,21 @@ class Paster:
             self._recoveries = self._recoveries.union(after.clusters.keys() - before.clusters.keys())
 
     def _next(self, last: Pasted, done: str = "") -> str:
-        """Return the first new command of a summary other than ``done``, and do what it asks of a person before."""
+        """Return the first new command of a summary other than ``done``, after the manual steps before it."""
         self._site.wait(READING)
-        read, has_acted = "", False
-        for text in last.played.summary_lines:
-            if not text.startswith("    ansible-playbook "):
-                read += f" {text.strip()}"
-                continue
-            has_acted = self._act(read) or has_acted
-            line = text.strip().replace("YOUR-NAME", NAME)
-            # He knows that he wants the failover, and reads on to the way that leads there.
-            calls_it_off = ".abort_recovery " in line and "Only if" in last.played.summary
-            if not calls_it_off and line != done and (self._state(), line) not in self._tried:
-                return line
-        # The runbook says: "If a command fails, do what its summary says and run it again."
-        has_acted = self._act(read) or has_acted
-        return last.line if has_acted and last.played.code else ""
 
-    def _act(self, text: str) -> bool:
-        """Do what a text asks of a person, and return whether that changed anything. Lost hosts cannot be started."""
-        hosts = self._site.world.hosts
-        off = set(re.findall(r"ssh (\S+) sudo poweroff", text))
-        if re.search(r"[Ss]witch (the )?old production off|the old production is off", text):
-            off.update(NODES)
-        named = " ".join(re.findall(r"\b[Ss]tart ((?:[\w-]+(?:, | and )?)+)", text))
-        on = set(re.findall(r"[\w-]+", named)) - {name for name, host in hosts.items() if host.production}
-        switched = [host for name, host in hosts.items() if name in (off if host.alive else on)]
-        for host in switched:
-            host.alive = not host.alive
-        return bool(switched)
+        def is_new(command: str) -> bool:
+            line = fill_in(command)
+            is_playbook = line.startswith("ansible-playbook ")
+            return is_playbook and line != done and (self._state(), line) not in self._tried
+
+        response = self._person.follow("\n".join(last.played.summary_lines), is_new)
+        # The runbook says: "If a command fails, do what its summary says and run it again."
+        if not response.command and response.done and last.played.code:
+            return last.line
+        return fill_in(response.command)
+
+
+def fill_in(command: str) -> str:
+    """Return a printed command with the operator's name."""
+    return command.replace("YOUR-NAME", NAME)

@@ -21,7 +21,7 @@ class ScriptedSite(Site):
 
     def paste(self, line: str) -> Played:
         lines = self.answer(line.removeprefix(BEGIN))
-        return Played(0 if self.cluster_on("dr1") else 2, "\n".join(["", "SUMMARY ***", *lines]), [])
+        return Played(0 if self.cluster_on("dr1") else 2, "\n".join(["", "SUMMARY ***", "Next:      Run:", *lines]), [])
 
     def restore(self) -> None:
         """Put a new recovery on dr1."""
@@ -62,7 +62,12 @@ def test_he_switches_production_off_when_he_is_told_and_not_before(tmp_path: Pat
         if command == "open":
             site.restore()
             site.world.service = site.cluster_on("dr1")
-        return [printed("expand"), "Then switch the old", "  production off:", printed("open")]
+        return [
+            printed("expand"),
+            "           Then power off the old",
+            "           production cluster:",
+            printed("open"),
+        ]
 
     site.answer = answer
     assert not Paster(site, "dr1").work().stuck
@@ -73,7 +78,7 @@ def test_an_action_that_does_not_help_is_no_way_on(tmp_path: Path) -> None:
     site = ScriptedSite(tmp_path)
     site.lose_production()
     site.world.hosts["store1"].alive = False
-    site.answer = lambda _command: ["What to do: ssh dc1-n1 sudo poweroff; start dc2-n1, store1: they rejoin."]
+    site.answer = lambda _command: ["Error:     Down. Fix: ssh dc1-n1 sudo poweroff; start dc2-n1, store1."]
     shift = Paster(site, "dr1").work()
     assert shift.stuck and len(shift.runs) == 2
     assert site.world.hosts["store1"].alive and not site.world.members(site.production)
