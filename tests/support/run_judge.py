@@ -21,7 +21,7 @@ HOSTS = rf"{HOST}(?:(?:, | and ){HOST})*"
 BACKUP = r"\d{8}-\d{8}T\d{6}Z"
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ|\d+ \w{3} \d{4}, \d\d:\d\d UTC"
 DURATION = r"(?: ?\d+ (?:s|min|h|days?)\b)+"
-SECONDS = {"s": 1, "min": 60, "h": 3600, "day": 86400, "days": 86400}
+SECONDS = {"s": 1, "min": 60, "minutes": 60, "h": 3600, "hours": 3600, "day": 86400, "days": 86400}
 SILENT = r"(?:do(?:es)? not respond|(?:is|are) (?:not responding|unreachable))(?! (?:to|on|or|only|from(?! both))\b)"
 #: The label of a field, which is padded to a fixed width
 LABEL = re.compile(r"(Result|Clients|Data loss|Backups|Error|Warning|Plan|Note|Report|Next): +")
@@ -204,7 +204,8 @@ def check_all_healthy(run: Run, count: str = "1") -> Objections:
 @judges(
     r"work, on (?:at least )?\d+ of (\d+) nodes",
     r"\d+ of (\d+) production nodes are",
-    r"\d+ of (\d+) nodes (?:are responding|respond)",
+    r"\d+ of (\d+) nodes are responding",
+    r"(?:\d+ of|all) (\d+) nodes respond\b",
 )
 def check_size(run: Run, count: str) -> Objections:
     site = run.after
@@ -301,7 +302,7 @@ def check_backups_are_named(run: Run) -> Objections:
     address = ((site.clusters[name]["backup"] or {}).get("scp") or {}).get("server_ip")
     is_lost = address is None or any(host["address"] == address and not host["alive"] for host in site.hosts.values())
     is_recovery = not any(site.hosts[member]["production"] for member in site.list_members(name))
-    is_reported = re.search("(?i)no backup|enable (?:the )?backups|nothing to restore", run.read())
+    is_reported = re.search("(?i)no backup|enable (?:the |its )?backups|nothing to restore", run.read())
     if is_recovery and is_lost and not is_reported:
         yield "production makes no backups, and the summary does not say so"
 
@@ -332,10 +333,10 @@ def check_nothing_to_do(run: Run) -> Objections:
 
 @judges(r"^READY\b", under=("Result",))
 @judges(r"\(status: READY\)", under=("Backups",))
-@judges(r": READY\.", r"\bReady: a backup")
+@judges(r"\bReady: a backup")
 def check_ready(run: Run) -> Objections:
     """The verdict is about a recovery, so it may stand beside a trouble that the summary tells."""
-    told = run.read_hosts(re.sub(rf"(?:Recovery|restored) on {HOST}|{HOST} would restore|{SERVED}", "", run.read()))
+    told = run.read_hosts(re.sub(rf"restored on {HOST}|{HOST} would restore|{SERVED}", "", run.read()))
     yield from (f"{name} {trouble}" for name, trouble in _list_troubles(run) if name not in told)
 
 
@@ -492,7 +493,6 @@ def check_backup_opens(run: Run, backup_id: str, line: str) -> Objections:
 @judges(
     rf"({HOST}) is (?:now|already) prepared",
     rf"({HOST}): a DR node with a backup that it can (?:open|decrypt)",
-    rf"(?:(?<!NOT )READY|AT RISK)\. Recovery on ({HOST})",
     rf"a backup can be restored on ({HOST})",
 )
 def check_some_backup_opens(run: Run, name: str) -> Objections:
@@ -555,6 +555,14 @@ def check_data_loss(run: Run, loss: str) -> Objections:
         rounding = SECONDS[loss.split()[-1]]
         if abs(age - _parse_duration(loss)) > rounding + SLACK:
             yield f"that backup is {age:.0f} s old"
+
+
+@judges(rf"taken ({TIME})\..*? The backup is ([\d.]+) (s|minutes|hours|days) old", under=("Data loss",))
+def check_restored_age(run: Run, moment: str, amount: str, unit: str) -> Objections:
+    """Hours and days are printed with one decimal place."""
+    age = run.after.world["now"] - _parse_time(moment)
+    if abs(age - float(amount) * SECONDS[unit]) > SECONDS[unit] / 10 + SLACK:
+        yield f"that backup is {age:.0f} s old"
 
 
 @judges(rf"Clients were served after [^\n]*plus({DURATION}) between runs")

@@ -1,23 +1,27 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each check of the judge lets a true claim pass, and objects to the same claim on a site where it is false."""
+"""Each check of the judge lets a true claim pass, and objects to the same claim on a site where it is false.
+
+The claims are in the product's own words (:mod:`printed_summaries`). If a test fails after a rewording, change the
+judge's pattern.
+"""
 
 from __future__ import annotations
 
 import json
 import re
+from functools import partial
 from pathlib import Path
 
+import printed_summaries as printed
 import pytest
 import run_judge
 from playbook_site import NODES, Site, deliver
+from printed_summaries import ID, NOW, NOW_TEXT
 from run_judge import list_untruths
 from run_records import DIRECTORY, record_runs
 
-NOW, NOW_TEXT = 1893456000, "2030-01-01T00:00:00Z"
-ID = "00000001-20300101T000000Z"
 STORED, DELIVERED = f"store1/srv/dsm-store/c/backups/{ID}/data/b", "store1/srv/dsm-drop/b"
-MEMBERS = ", ".join(NODES)
 
 
 @pytest.fixture(scope="module")
@@ -40,8 +44,8 @@ def saved(tmp_path_factory) -> str:
     return path.read_text().replace(site.production, "prod")
 
 
-def judge(saved: str, changes: dict) -> list[str]:
-    """Judge a run that has asked all hosts. ``changes`` has paths in its record, with blanks between their parts."""
+def change_record(saved: str, changes: dict) -> dict:
+    """Return a run that has queried all hosts. ``changes`` has paths in its record, with spaces between their parts."""
     record = json.loads(saved)
     record["asked"] = list(record["after"]["hosts"])
     for path, value in json.loads(json.dumps(changes)).items():
@@ -50,7 +54,11 @@ def judge(saved: str, changes: dict) -> list[str]:
         for parent in parents:
             place = place[parent]
         place[last] = value
-    return list_untruths(record)
+    return record
+
+
+def judge(saved: str, changes: dict) -> list[str]:
+    return list_untruths(change_record(saved, changes))
 
 
 DOWN = {"after hosts dc1-n1 alive": False}
@@ -59,52 +67,92 @@ NOT_WIPED = {"after hosts dr1 cluster": "prod"}
 UPGRADED = {f"after files {STORED} backup under dr1": "5.0"}
 GUEST = {"after clusters prod marks dc1-n1": {"kmsops-guest": "true"}}
 SEALED = {"after clusters prod opens": False}
-SERVED = "Clients reach dc1-n1. That cluster works."
 WITHOUT_BACKUPS = {
     **DOWN,
     "after clusters prod nodes": {"dr1": NOW_TEXT},
     "after clusters prod backup": {"scp": {"server_ip": NODES["dc1-n1"]}},
 }
-#: A summary, the changes with which it is true, and the further ones that make it false
+SECOND_BACKUP = {f"after files {STORED.replace(ID, printed.SECOND_ID)}": {"content": "second"}}
+SINGLE = {
+    "after clusters prod nodes": {"dc1-n1": NOW_TEXT},
+    "after hosts dc2-n1 cluster": "",
+    "after hosts dc3-n1 cluster": "",
+}
+NO_MEMBERS = {"after clusters prod nodes": {}, "before clusters prod nodes": {}}
+STORE_DOWN = {"after hosts store1 alive": False}
+DR_NODE_DOWN = {"after hosts dr1 alive": False}
+NOT_ASKED = {"asked": []}
+NOT_SEALED = {f"after files {STORED} backup sealed_for": []}
+REWRITTEN = {f"after files {STORED} content": "other"}
+EARLIER = {"after now": NOW - 3600}
+LATER = {"after now": NOW + 3 * 3600}
+AT_REPORT = {"after now": printed.REPORTED_AT}
+#: A summary, the check that must object, the changes that make the summary true, and further changes that make it false
 CLAIMS = [
-    ("All 3 nodes are healthy.", {}, DOWN),
-    ("All 3 nodes are healthy.", {}, GROWN),
-    ("The only node is healthy.", {"after clusters prod nodes": {"dc1-n1": NOW_TEXT}}, GROWN),
-    ("Reads and writes work, on 2 of 3 nodes.", DOWN, GROWN),
-    ("1 of 3 nodes are down.", DOWN, GROWN),
-    (f"Production runs on {MEMBERS}, dr2.", GROWN, {"after clusters prod nodes": {}}),
-    (f"The cluster has 4 nodes: {MEMBERS}, dr2.", GROWN, {"after clusters prod nodes": {}}),
-    ("Clients reach dc1-n1. That cluster works.", {}, {"after served_by": ""}),
-    (SERVED, {}, {"summary": [SERVED, "the cluster on dc1-n1 waits for its clients"]}),
-    ("NO BACKUPS ARE MADE.", WITHOUT_BACKUPS, {"summary": []}),
-    ("Start dr1", {}, {"after hosts dr1 module_error": "Your password has expired."}),
-    ("No response from dc1-n1: SSH timed out", DOWN, {"asked": []}),
-    ("dc1-n1 does not\n  respond", DOWN, {"after hosts dc1-n1 alive": True}),
-    (f"Production ({MEMBERS}) is silent.", {"after cut_off": True}, {"after cut_off": False}),
-    ("The store does not respond.", {"after hosts store1 alive": False}, {"asked": []}),
-    ("Next: nothing to do.", {}, DOWN),
-    ("Next: nothing to do.", {}, GUEST),
-    ("Next: nothing to do.", {"asked": []}, NOT_WIPED),
-    ("dsm: READY. Recovery on dr1", {}, NOT_WIPED),
-    ("Ready: a backup can be restored on dr1", {}, GUEST),
-    ("Nothing was changed.", {"after files store1/c/ledger.jsonl": {"content": "new"}}, GROWN),
-    ("in check mode. Nothing was changed but the value of the canary.", {}, {f"after files {STORED} content": "other"}),
-    (f"{ID}, 9 bytes, stored", {}, {"after files": {}}),
-    (f"The store keeps {ID}", {}, {"after files": {}}),
-    (f"{ID}, 9 bytes, stored, dr1 can decrypt it", {}, {f"after files {STORED} backup sealed_for": []}),
-    (f"{ID}, 9 bytes, stored, dr1 can decrypt it", {"after hosts dr1 release": "5.0"}, {"asked_release": True}),
-    (f"{ID}, 9 bytes, stored, dr1 should decrypt it", {**UPGRADED, "asked": []}, {"asked": ["dc1-n1"]}),
-    (f"{ID}  978 B  dr1 (golden)", {}, UPGRADED),
-    ("dr1 is now prepared", {}, UPGRADED),
-    ("dr1: a DR node with a backup that it can open", {}, {"after hosts dr1 machine": "dr1#2"}),
-    (f"production since {NOW_TEXT}", {}, {"after now": NOW - 3600}),
-    (f"{ID}, taken {NOW_TEXT}", {}, {f"after files {DELIVERED} time": NOW - 3600}),
-    ("from the backup of 1 Jan 2030, 00:00 UTC.\nData loss: 1 h 5 min", {"after now": NOW + 3900}, {"after now": NOW}),
+    (partial(printed.status, "FFF"), "all_healthy", {}, DOWN),
+    (partial(printed.status, "FFF"), "all_healthy", {}, GROWN),
+    (partial(printed.status, "F"), "all_healthy", SINGLE, GROWN),
+    (printed.rejoined_nodes, "all_healthy", {}, DOWN),
+    (partial(printed.status, ".DD"), "size", DOWN, GROWN),
+    (partial(printed.status, "..L"), "size", {}, GROWN),
+    (partial(printed.status, "LLL"), "size", {}, GROWN),
+    (partial(printed.status, "...", from_store="FFF"), "size", {}, GROWN),
+    (printed.finished_move, "members", {}, NO_MEMBERS),
+    (printed.declared_production, "members", {}, NO_MEMBERS),
+    (printed.outdated_inventory, "members", {}, NO_MEMBERS),
+    (printed.expanded_cluster, "members", {}, NO_MEMBERS),
+    (printed.served_clients, "clients", {}, {"after served_by": ""}),
+    (partial(printed.status, ".DD"), "needs_a_start", {}, {"after hosts dc1-n1 module_error": "Password expired."}),
+    (printed.unchanged_host, "silence", DR_NODE_DOWN, NOT_ASKED),
+    (printed.timed_out_host, "silence", DR_NODE_DOWN, NOT_ASKED),
+    (printed.timed_out_host, "silence", DR_NODE_DOWN, {"after hosts dr1 alive": True}),
+    (printed.absent_host, "silence", DR_NODE_DOWN, {"after hosts dr1 alive": True}),
+    (printed.lost_production, "silence", {"after cut_off": True}, {"after cut_off": False}),
+    (printed.absent_store, "silent_store", STORE_DOWN, NOT_ASKED),
+    (partial(printed.status, "FFF"), "nothing_to_do", {}, DOWN),
+    (partial(printed.status, "FFF"), "nothing_to_do", {}, GUEST),
+    (partial(printed.status, "FFF"), "nothing_to_do", NOT_ASKED, NOT_WIPED),
+    (printed.readiness, "ready", AT_REPORT, NOT_WIPED),
+    (printed.backup_outlook, "ready", {}, GUEST),
+    (printed.readiness_of_another_cluster, "ready", {}, GUEST),
+    (printed.unchanged_site, "nothing_changed", {"after files store1/c/ledger.jsonl": {"content": "new"}}, GROWN),
+    (partial(printed.unchanged_site, check=True, wrote_canary=True), "nothing_changed", {}, REWRITTEN),
+    (partial(printed.shipment, "golden"), "stored", {}, {"after files": {}}),
+    (printed.last_backup_of_former_production, "stored", {}, {"after files": {}}),
+    (printed.last_backup_of_recovery, "stored", {}, {"after files": {}}),
+    (partial(printed.shipment, "golden"), "backup_opens", {}, NOT_SEALED),
+    (partial(printed.shipment, "proved"), "backup_opens", {}, NOT_SEALED),
+    (partial(printed.shipment, "golden"), "backup_opens", {"after hosts dr1 release": "5.0"}, {"asked_release": True}),
+    (partial(printed.shipment, "presumed"), "backup_opens", {**UPGRADED, **NOT_ASKED}, {"asked": ["dc1-n1"]}),
+    (printed.backup_table, "backup_opens", {}, UPGRADED),
+    (printed.prepared_node, "some_backup_opens", {}, UPGRADED),
+    (printed.standby_node, "some_backup_opens", {}, {"after hosts dr1 machine": "dr1#2"}),
+    (printed.readiness_of_another_cluster, "some_backup_opens", {}, UPGRADED),
+    (printed.readiness, "chosen_backup_opens", AT_REPORT, UPGRADED),
+    (printed.backup_outlook, "chosen_backup_opens", {}, UPGRADED),
+    (printed.served_clients, "is_past", {}, EARLIER),
+    (printed.started_failover, "is_past", {}, EARLIER),
+    (printed.data_loss, "is_past", LATER, EARLIER),
+    (printed.backup_outlook, "is_past", {}, {"after now": printed.REPORTED_AT - 86400}),
+    (printed.data_loss, "backup_time", LATER, {f"after files {DELIVERED} time": NOW - 3600}),
+    (printed.data_loss, "restored_age", LATER, {"after now": NOW + 4 * 3600}),
+    (printed.readiness, "data_loss", AT_REPORT, {"after now": printed.REPORTED_AT + 3600}),
     (
-        "Clients were served after 8 s, plus 3 h between runs.",
+        printed.time_to_serve,
+        "time_to_serve",
         {"before clusters prod redirected_at": NOW + 3 * 3600},
         {"before clusters prod redirected_at": NOW + 60},
     ),
+]
+#: A summary for each of the judge's denials, in the same order
+DENIALS = [
+    printed.lost_production,
+    printed.lost_quorum,
+    partial(printed.status, "..R"),
+    partial(printed.status, "XXX"),
+    printed.waiting_cluster,
+    printed.unused_recovery,
+    printed.isolated_host,
 ]
 MOVE = {"hosts": list(NODES), "redirect_clients": True, "accepted_by_person": True, "dead_nodes": []}
 #: A playbook, the kind and the host of its goal, and what contradicts its success
@@ -126,11 +174,47 @@ GOALS = [
 ]
 
 
-@pytest.mark.parametrize(("summary", "true", "false"), CLAIMS)
-def test_a_claim_is_compared_with_the_site(saved, summary, true, false) -> None:
-    run = {"summary": summary.split("\n"), **true}
+def list_objecting_claims(saved: str, changes: dict) -> list[run_judge.Claim]:
+    run = run_judge.Run(change_record(saved, changes))
+    return [claim for claim in run_judge.CLAIMS if any(claim.list_untruths(run))]
+
+
+@pytest.mark.parametrize(("summary", "check", "true", "false"), CLAIMS)
+def test_a_claim_is_compared_with_the_site(saved, summary, check, true, false) -> None:
+    run = {"summary": summary(), **true}
     assert judge(saved, run) == []
+    objecting = [claim.check.__name__ for claim in list_objecting_claims(saved, {**run, **false})]
+    assert f"check_{check}" in objecting, "\n".join(run["summary"])
     assert judge(saved, {**run, **false})
+
+
+def test_each_pattern_detects_a_false_claim(saved) -> None:
+    objecting = list_objecting_claims(saved, {"summary": [*printed.served_clients(), *printed.lost_quorum()]})
+    for summary, _check, true, false in CLAIMS:
+        objecting += list_objecting_claims(saved, {"summary": summary(), **true, **false})
+    assert [claim.pattern for claim in run_judge.CLAIMS if claim not in objecting] == []
+
+
+@pytest.mark.parametrize(("denial", "words"), list(zip(DENIALS, run_judge.DENIALS, strict=True)))
+def test_a_summary_may_not_deny_that_clients_are_served(saved, denial, words) -> None:
+    untruths = judge(saved, {"summary": [*printed.served_clients(), *denial()]})
+    assert f"it also says '{words.format(hosts='dc1-n1')}'" in " ".join(untruths), "\n".join(denial())
+
+
+def test_missing_backups_must_be_reported(saved) -> None:
+    assert judge(saved, {**WITHOUT_BACKUPS, "summary": printed.missing_backups()}) == []
+    assert judge(saved, {**WITHOUT_BACKUPS, "summary": printed.unchanged_site(touched=True)})
+
+
+def test_a_workflow_may_leave_client_redirection_to_its_next_approval(saved) -> None:
+    plan = {"goal": {"kind": "open", "host": "dc1-n1"}, "clusters": {}}
+    run = {"arguments": ["kmsops.fortanix_dsm.fail_over"], "plans": [plan], "after served_by": ""}
+    assert judge(saved, {**run, "summary": printed.next_approval()}) == []
+    assert judge(saved, {**run, "summary": printed.next_approval(), **SEALED})
+
+
+def test_each_backup_in_a_field_is_judged_separately(saved) -> None:
+    assert judge(saved, {"summary": printed.shipment("impossible", "golden"), **NOT_SEALED, **SECOND_BACKUP}) == []
 
 
 @pytest.mark.parametrize(("playbook", "kind", "host", "false"), GOALS)
@@ -148,19 +232,6 @@ def test_the_last_plan_has_the_members_of_the_cluster(saved) -> None:
     run = {"plans": [{"clusters": {"prod": {"state": "serving", "members": list(NODES)}}}]}
     assert judge(saved, run) == []
     assert judge(saved, {**run, **GROWN})
-
-
-def test_each_pattern_has_a_row() -> None:
-    summaries = "\n".join(summary.replace("\n  ", " ") for summary, _true, _false in CLAIMS)
-    assert [pattern for pattern, _check in run_judge.CLAIMS if not re.search(pattern, summaries)] == []
-
-
-def test_the_judge_knows_the_words_that_playbooks_print() -> None:
-    outputs = Path(__file__).parents[1].glob("playbooks/outputs/*/*.txt")
-    printed = "".join(path.read_text() for path in outputs)
-    used = {check for pattern, check in run_judge.CLAIMS if re.search(pattern, printed)}
-    unused = {check for _pattern, check in run_judge.CLAIMS} - used
-    assert unused <= {run_judge.check_ready, run_judge.check_time_to_serve}, "no recorded run gets as far as these"
 
 
 def test_the_judge_imports_only_the_standard_library() -> None:
