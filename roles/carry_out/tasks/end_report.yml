@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Needs carry_out_problem, which may be empty.
+# Requires carry_out_problem, which may be empty.
 - name: Record the result
   ansible.builtin.import_tasks: record/begin_or_end_report.yml
 
@@ -16,8 +16,8 @@
     __dsm_details_are_extra: true
   when: carry_out_reported.drill.ended | default('', true) | length > 0
 
-# Clients do not wait for a page: a run that lets them in writes it afterwards.
-- name: Write the page of the rehearsal or recovery
+# Clients must not wait for the report, so a run that redirects them writes it afterwards.
+- name: Write the rehearsal or recovery report
   ansible.builtin.include_tasks: record/write_report_page.yml
   when:
     - carry_out_reported.drill.ended | default('', true) | length > 0

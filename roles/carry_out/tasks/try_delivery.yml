@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A failure is only a warning: on the first day, the rehearsal comes before the account. It puts readiness at risk.
-- name: Read which scp the nodes of a restored cluster have
+# A failure is only a warning, because the first rehearsal runs before the account exists. It does put readiness at risk.
+- name: Read the OpenSSH version on the recovery nodes
   kmsops.fortanix_dsm.lenient_command:
     argv: [sh, -c, ssh -V 2>&1]
     stdin: ''
@@ -23,7 +23,7 @@
     store: "{{ __carry_out_store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     drill: "{{ carry_out_reported.drill.id }}"
-    # Not the default of this variable: a failed login could lock the account of production.
+    # Do not fall back on this variable's default, because a failed login could lock production's account.
     scp: "{{ dsm_recovery_backup.scp | default({}, true) }}"
     sources: "{{ __carry_out_recovery_sources }}"
     clients: "{{ __carry_out_sender_options.clients }}"
@@ -43,10 +43,10 @@
     note: "{{ __carry_out_delivery.worked | default([]) + __carry_out_delivery.untried | default([]) }}"
     warning: >-
       {{ __carry_out_delivery.reasons | kmsops.fortanix_dsm.dsm_sentences if __carry_out_delivery.worked is defined
-         else 'The delivery to dsm_recovery_backup is untried, because its task has failed. check_setup finds mistakes in that variable.' }}
+         else 'Delivery to dsm_recovery_backup was not tested because the task failed. Run check_setup to find mistakes in that variable.' }}
   no_log: false
 
-- name: Write the page again
+- name: Update the report
   ansible.builtin.include_tasks: record/write_report_page.yml
   vars:
     __carry_out_document: "{{ __carry_out_delivery.drill }}"

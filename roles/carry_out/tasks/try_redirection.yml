@@ -1,21 +1,21 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Runs the task files that redirect clients in check mode, and adds the result to the record of a rehearsal that has ended.
-# No rescue follows a task whose host is unreachable, so the worst is recorded first.
-- name: Record that the redirection is tried
+# Runs the client redirection task files in check mode, and adds the result to a finished rehearsal's record.
+# Ansible does not run a rescue section for an unreachable host, so a failure is recorded in advance.
+- name: Record the start of the redirection test
   kmsops.fortanix_dsm.drill: &record
     store: "{{ __carry_out_store_path }}"
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     id: "{{ carry_out_reported.drill.id }}"
     state: redirected
-    problem: "{{ __carry_out_trial_record | default('the run has ended while it tried that, perhaps because a host was unreachable.') }}"
+    problem: "{{ __carry_out_trial_record | default('the run ended during the test, perhaps because a host was unreachable.') }}"
     findings: >-
       {{ __carry_out_findings | default({}) | kmsops.fortanix_dsm._merge_findings
          | combine({'checksums': carry_out_plan.around.facts.redirections | default([])}) }}
   delegate_to: "{{ __carry_out_store_host }}"
 
-- name: Try the redirection without moving a client
+- name: Test the redirection without moving any clients
   block:
     - name: Fail if a task file cannot run on this controller
       ansible.builtin.fail:
@@ -25,7 +25,7 @@
       vars:
         __carry_out_unusable: "{{ __carry_out_automatic_steps | kmsops.fortanix_dsm._check_redirect_steps(__carry_out_inventories) }}"
 
-    - name: Say which steps no rehearsal can try
+    - name: Report the steps that a rehearsal cannot test
       ansible.builtin.include_tasks: redirect/redirect_findings.yml
       vars:
         __carry_out_found_now: "{{ __carry_out_steps_of_service | kmsops.fortanix_dsm._list_unrehearsed_steps(__carry_out_inventories) }}"
@@ -47,10 +47,10 @@
         __carry_out_site_step: "{{ __carry_out_automatic_steps[__carry_out_number] }}"
         dsm_step: "{{ __carry_out_for_tasks | combine(carry_out_plan.around.redirection, {'trial': true}) }}"  # noqa: var-naming
 
-    - name: Run the handlers that the tasks have notified, which are in check mode, too
+    - name: Run the notified handlers in check mode
       ansible.builtin.meta: flush_handlers
 
-    - name: Save that the redirection would work
+    - name: Remember that the redirection would work
       ansible.builtin.set_fact:
         __carry_out_trial_problem: ''
         __carry_out_trial_record: ''
@@ -58,7 +58,7 @@
     - name: Save why the redirection would fail
       ansible.builtin.set_fact:
         __carry_out_trial_problem: "{{ __carry_out_failed_task }}"
-        # What a task says may have any secret, and records are shared.
+        # A task's output may contain secrets, and records are shared.
         __carry_out_trial_record: "the task '{{ (ansible_failed_task | default({})).name | default('without a name', true) }}' has failed"
 
 - name: Record whether the redirection would work
@@ -66,16 +66,16 @@
   delegate_to: "{{ __carry_out_store_host }}"
   register: carry_out_reported
 
-- name: Write the page again
+- name: Update the report
   ansible.builtin.import_tasks: record/write_report_page.yml
   vars:
     __carry_out_document: "{{ carry_out_reported.drill }}"
 
-- name: Fail if the redirection would
+- name: Fail if the redirection would fail
   ansible.builtin.fail:
     msg: >-
       REDIRECT_FAILED: the keys decrypt on {{ inventory_hostname }}, but a failover could not redirect clients: {{ __carry_out_trial_problem }}
-      No client was moved. What to do: repair that, then rehearse again.
+      No clients were moved. Fix: Correct the problem, then rehearse again.
   no_log: false
   when: __carry_out_trial_problem | length > 0
 

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The options that the calling role got, by the names of the variables that they stand for. The filter _setting prefers
-# them to these variables, also in the roles and modules that this role calls, and nowhere else.
+# The calling role's options, keyed by the variables that they stand for. The _setting filter prefers them to those
+# variables, but only in this role and in the roles and modules that it calls.
 __dsm_options: "{{ __carry_out_options | default({}) if carry_out_entry else {} }}"  # noqa: var-naming[no-role-prefix]
 
-# -- settings. tasks/settings.yml has those that most tasks need.
+# -- settings (the most frequently used are in tasks/settings.yml)
 __carry_out_api_key: "{{ 'dsm_api_key' | kmsops.fortanix_dsm._setting }}"
 __carry_out_canary_name: "{{ 'dsm_canary_name' | kmsops.fortanix_dsm._setting }}"
 __carry_out_client_host: >-
@@ -24,13 +24,13 @@ __carry_out_report_directory: "{{ 'dsm_report_directory' | kmsops.fortanix_dsm._
 __carry_out_secrets: "{{ 'dsm_secrets_content' | kmsops.fortanix_dsm._setting | string }}"
 __carry_out_start_timeout: "{{ 'dsm_start_timeout' | kmsops.fortanix_dsm._setting }}"
 
-# -- of __carry_out_site_step, a step of the site that names a task file
-# What dsm_step has besides the nodes, which the plan names
+# -- for __carry_out_site_step, a site step that specifies a task file
+# The contents of dsm_step other than the nodes, which come from the plan
 __carry_out_for_tasks:
   service_name: "{{ __carry_out_service_name }}"
   settings: "{{ __carry_out_site_step.settings | default({}, true) }}"
   trial: false
-# Ansible names no task if it could not include a file.
+# Ansible does not report a task if it could not include a file.
 __carry_out_failed_task: >-
   {{ ansible_failed_result | default({}) | kmsops.fortanix_dsm._describe_task_failure(ansible_failed_task | default({}), __carry_out_steps_of_service) }}
 __carry_out_request: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) | kmsops.fortanix_dsm._describe_manual_redirect }}"
@@ -39,7 +39,7 @@ __carry_out_restored_prefix: "{{ 'Restored. ' if __carry_out_traits.is_failover 
 
 # -- hosts
 __carry_out_store_group: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
-# While dsm_store_group names the second store, the first one is only found in its usual group.
+# If dsm_store_group specifies the second store, the first store can be found only in its default group.
 __carry_out_other_stores: >-
   {{ (groups.get('dsm_store', [])[:1] + groups.get('dsm_second_store_group' | kmsops.fortanix_dsm._setting, [])[:1])
      | reject('eq', __carry_out_store) | select('in', hostvars | kmsops.fortanix_dsm._list_own_hosts(groups)) | list }}
@@ -67,7 +67,7 @@ __carry_out_known: >-
 __carry_out_account: "{{ lookup('ansible.builtin.env', 'USER') | default(lookup('ansible.builtin.env', 'LOGNAME'), true) }}"
 __carry_out_operator: "{{ awx_user_name | default(tower_user_name | default(__carry_out_account, true), true) }}"
 __carry_out_step: "{{ carry_out_plan.next }}"
-# People accept a reason for one host and day, which only the planner can compare. Modules know bare codes.
+# An override applies to one host and day, which only the planner can check. Modules accept bare codes.
 __carry_out_accept_in_step: "{{ carry_out_accept + __carry_out_step.waived }}"
 __carry_out_traits: "{{ carry_out_goal.goal | kmsops.fortanix_dsm._read_goal_traits }}"
 __carry_out_rehearses: "{{ carry_out_goal.goal == 'rehearse' }}"
@@ -76,21 +76,21 @@ __carry_out_checks: >-
   {{ carry_out_preflight.checks | default([])
      + ('dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._check_scenario_option if __carry_out_traits.restores else []) }}
 __carry_out_new_run: "{{ __carry_out_rehearses | ternary('drill', 'recovery') ~ now(utc=true, fmt='-%Y%m%dT%H%M%SZ') }}"
-# The ID of the report that this run has begun and not ended, if there is one
+# The ID of the record that this run has started but not ended, if any
 __carry_out_report: "{{ carry_out_reported.drill.id if carry_out_reported.drill is defined and not carry_out_reported.drill.ended else '' }}"
-# The ID of the record of the recovery on the host. An earlier run may have begun it.
+# The ID of the recovery record for the host. An earlier run may have started it.
 __carry_out_recovery: "{{ carry_out_plan.host.run_id | default(__carry_out_run | default(''), true) }}"
 __carry_out_has_record: "{{ __carry_out_recovery | length > 0 and carry_out_plan.log.cluster_id is defined }}"
 __carry_out_run_time: "{{ __carry_out_began | kmsops.fortanix_dsm._measure_run_time(__carry_out_command_seconds) }}"
 __carry_out_not_recorded: >-
   NOT_RECORDED: the store has no complete record of this {{ __carry_out_rehearses | ternary('rehearsal', 'recovery') }}:
-  {{ (carry_out_reported.msg | default('its event log cannot be written')).rstrip('.') }}. What to do: check {{ __carry_out_store_path }}
+  {{ (carry_out_reported.msg | default('its event log cannot be written')).rstrip('.') }}. Fix: Check {{ __carry_out_store_path }}
   on {{ __carry_out_store | default('the store', true) }}{{ __carry_out_rehearses | ternary(', then rehearse again', ' after the recovery') }}.
-# The call that begins the report then begins that phase, too.
+# If true, the call that starts the record also starts the copy phase.
 __carry_out_begins_with_copy: "{{ ['record/begin_or_end_report', 'copy_backup'] is subset(carry_out_plan.round.files) }}"
 # What record/record_phase.yml writes, unless it records a failure
 __carry_out_phase: ''
-# The cluster that a plan takes waiting deliveries for, if two share their directory. A damaged event log may name none.
+# The cluster to which waiting deliveries are attributed if two share a directory. A damaged event log may not identify one.
 __carry_out_delivering: >-
   {{ carry_out_ledger.folded | default({}) | kmsops.fortanix_dsm._find_rival_cluster(
        inventory_hostname | kmsops.fortanix_dsm._read_reported_fingerprint if carry_out_goal.goal | default('') == 'open' else '')
@@ -118,5 +118,5 @@ __carry_out_isolation:
   production_endpoints: "{{ __carry_out_step.production }}"
 __carry_out_failure: "{{ ansible_failed_result | kmsops.fortanix_dsm._describe_step_failure(ansible_failed_task | default({})) }}"
 __carry_out_user: "{{ carry_out_push_user | default(__carry_out_login.stdout, true) }}"
-# As in _lifecycle/survey/leftover_secrets.py, which finds such lines.
+# Must match the pattern in _lifecycle/survey/leftover_secrets.py, which finds these lines.
 __carry_out_push_key_pattern: '^restrict,expiry-time="\d+",command="(internal-sftp" |.*/kmsops-sftp\.py)'

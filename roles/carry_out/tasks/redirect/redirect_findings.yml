@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Keeps and shows __carry_out_found_now, the findings of a step that redirects clients.
-# The summary has only the last message of a task, so that names those of all steps.
-- name: Save what the step leaves open
+# Saves and shows __carry_out_found_now, the findings of a client redirection step.
+# The summary keeps only a task's last message, so that message includes the findings of every step.
+- name: Save the step's findings
   ansible.builtin.set_fact:
     __carry_out_findings: "{{ __carry_out_findings | default({}) | combine({__carry_out_number | default('all') | string: __carry_out_found_now}) }}"
 
-- name: Show what the redirection leaves open
+- name: Show the redirection findings
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_all_findings.warnings }}"
     note: "{{ __carry_out_all_findings.untried | map('regex_replace', '^(.+)$', 'Not tested: \\1.') | list }}"

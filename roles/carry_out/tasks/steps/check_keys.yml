@@ -29,14 +29,14 @@
   become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   register: carry_out_proof
-  # In a recovery, the next plan says how to go on without the proof.
+  # In a recovery, the next plan explains how to continue without this check.
   failed_when: carry_out_proof is failed and __carry_out_rehearses
 
-- name: Keep the proof
+- name: Record the successful check
   when: carry_out_proof.sequence is defined
   block:
-    # The node keeps this, so that a recovery goes on without the store.
-    - name: Note on the node whether a person chose its backup, and whether it was proved
+    # Stored on the node, so that a recovery can continue without the store.
+    - name: Record the backup choice and the key check on the node
       kmsops.fortanix_dsm.node_notes:
         notes:
           restore-note.json: "{{ __carry_out_step.note }}"
@@ -49,7 +49,7 @@
           kind: proved
           data: "{{ __carry_out_step.proved | combine({'canary': carry_out_proof.sequence}) }}"
 
-- name: End a rehearsal that has fallen back beyond the target for data loss
+- name: End a rehearsal whose fallback backup misses the RPO target
   when: __carry_out_step.too_old | length > 0
   block:
     - name: Record the phase

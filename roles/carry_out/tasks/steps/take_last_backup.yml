@@ -5,7 +5,7 @@
   vars:
     __carry_out_its_sources: "{{ __carry_out_step.of_recovery | ternary('dsm_recovery_sources', 'dsm_former_sources') | kmsops.fortanix_dsm._setting }}"
   block:
-    - name: Give the recovery its own backup destination
+    - name: Give the restored cluster its own backup destination
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_config
       vars:
@@ -30,7 +30,7 @@
 
     - name: Fail unless the requested backup was recognised
       ansible.builtin.fail:
-        msg: "NO_NEW_BACKUP: no delivery is known to be the backup that was started. What to do: run this playbook again."
+        msg: "NO_NEW_BACKUP: none of the delivered backups can be identified as the one that was started. Fix: Rerun the playbook."
       no_log: false
       when: __dsm_requested_backup | length == 0
 
@@ -43,22 +43,23 @@
         why: "{{ __carry_out_step.why }}"
       delegate_to: "{{ __carry_out_store_host }}"
 
-    - name: Show which backup has the writes to the recovery
+    - name: Show which backup holds the restored cluster's writes
       kmsops.fortanix_dsm.show:
         note: "The store keeps {{ __dsm_requested_backup }} as the restored cluster's last backup. To retrieve keys from it, see docs/reference/moves.md."
         is_lasting: true
       no_log: false
       when: __carry_out_step.of_recovery
   rescue:
-    # The next plan decides whether the run may go on without it.
+    # The next plan decides whether the run may continue without the backup.
     - name: Show why the cluster has no last backup
       kmsops.fortanix_dsm.show:
         warning: >-
-          NO LAST BACKUP: that of the {{ __carry_out_step.of_recovery | ternary('recovery', 'former production') }} has failed: {{ __carry_out_failure }}
+          NO LAST BACKUP: the backup of the {{ __carry_out_step.of_recovery | ternary('restored', 'former production') }} cluster failed:
+          {{ __carry_out_failure }}
       no_log: false
 
-# If it holds, no later failover has to ask about that backup.
-- name: Check whether the isolation of the recovery still holds
+# If the cluster is still isolated, later failovers do not need confirmation for that backup.
+- name: Check whether the restored cluster is still isolated
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __carry_out_step.production }}"
     timeout: 3
