@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What tasks need to know about a run besides its plan: addresses, a healthy member, the event log. Pure."""
+"""The facts that tasks need in addition to the plan: addresses, a healthy member and the event log.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -29,24 +32,24 @@ from ..site import NONE, RECOVERY, InventoryHost, Site
 
 
 class RunSettings(t.NamedTuple):
-    """What people and the inventory say about a run, and the planner does not need."""
+    """Settings from the operator and the inventory that tasks need but the planner does not."""
 
-    store: str = ""  # its host
+    store: str = ""  # the store's host
     attested_by: str = ""
     accepted_by: str = ""
     fence_attested: Result = {}
-    production: t.Sequence[Result] = ()  # endpoints that people list
+    production: t.Sequence[Result] = ()  # the production endpoints listed by the operator
     api_port: int = 0
-    at_home: bool = False  # the hosts of the goal are at the site that production came from
-    home_commands: bool = False  # dsm_home_service_steps redirect clients to them
+    at_home: bool = False  # the goal's hosts are at the home site
+    home_commands: bool = False  # dsm_home_service_steps is used to redirect clients to them
     has_api_key: bool = False
     restore_needs_secrets: bool = False
     check_mode: bool = False
-    tried: frozenset[str] = frozenset()  # since the last step
+    tried: frozenset[str] = frozenset()  # the probes that have run since the last step
 
 
 class HostFacts(t.TypedDict):
-    """The result ``host`` of module ``plan``."""
+    """The ``host`` result of the ``plan`` module."""
 
     node: str
     address: str
@@ -56,10 +59,10 @@ class HostFacts(t.TypedDict):
 
 
 class ProductionFacts(t.TypedDict):
-    """The result ``production`` of module ``plan``."""
+    """The ``production`` result of the ``plan`` module."""
 
     hosts: list[str]
-    member: str  # a healthy one, which the next values come from
+    member: str  # a healthy member, which supplies the following values
     address: str
     version: str
     nodes: list[ReportedMember]
@@ -67,7 +70,7 @@ class ProductionFacts(t.TypedDict):
 
 
 class ObservedRun:
-    """The observation of a run, with the reports that it was made from."""
+    """The site as observed by a run, together with the reports that it was built from."""
 
     def __init__(
         self, goal: Goal, site: Site, hosts: t.Iterable[InventoryHost], reports: ModuleReports, given: RunSettings
@@ -81,51 +84,51 @@ class ObservedRun:
         self._hosts = {host.name: host for host in hosts}
 
     def report(self, host: str) -> NodeReport:
-        """Return what a host has reported, or nothing if it is silent."""
+        """Return a host's report, which is empty if the host is unreachable."""
         return self.reports["cluster_info"].get(host, NodeReport())
 
     def address(self, host: str) -> str:
-        """Return the address of a host in the cluster's network, or ""."""
+        """Return a host's address in the cluster network, or ""."""
         if host not in self._hosts:
             return ""
         return self._hosts[host].address or find_member_address(self.report(host))
 
     def service_address(self, host: str) -> str:
-        """Return ``dsm_service_address`` as a host has it, or ""."""
+        """Return a host's ``dsm_service_address``, or ""."""
         return self._hosts[host].service_address if host in self._hosts else ""
 
     def find_step_host(self, step: Step) -> str:
-        """Return the host in the inventory that a step is about, or "". A step may name a node instead."""
+        """Return the inventory host that a step applies to, or "". The step may specify a node name instead."""
         if step.subject in self.site.nodes:
             return step.subject
         return next((host for host, node in self.site.nodes.items() if node.name == step.subject), "")
 
     def find_node_host(self, node: str) -> str:
-        """Return the host in the inventory that has the name of a node, also if it is silent, or ""."""
+        """Return the inventory host for a node name, even if the host is unreachable, or ""."""
         responding = (host for host, other in self.site.nodes.items() if other.name == node)
         silent = (name for name, host in self._hosts.items() if may_be_same_node(host.node or name, node))
         return next(responding, "") or next(silent, "")
 
     def find_step_cluster(self, step: Step) -> str:
-        """Return the cluster that a step names, else the one on its host, else ""."""
+        """Return the cluster that a step specifies or, failing that, the cluster on its host, or ""."""
         if step.cluster in self.site.clusters:
             return step.cluster
         host = self.find_step_host(step)
         return self.site.nodes[host].cluster if host else ""
 
     def subject(self) -> str:
-        """Return the host of the goal. A cancellation that names none is about the first one with a recovery."""
+        """Return the goal's host. A cancellation without a host applies to the first host that has a recovery."""
         if self.goal.host or self.goal.kind != "abort":
             return self.goal.host
         return next(iter(list_recovery_hosts(self.site)), "")
 
     def host(self) -> HostFacts:
-        """Return the facts about that host."""
+        """Return the facts about the goal's host."""
         name = self.subject()
         node = self.site.nodes.get(name)
         address = self._hosts[name].address if name in self._hosts else ""
         marker = read_cluster_marker(self.report(name))
-        # An interrupted recovery goes on with its record, so that its time is counted from the beginning.
+        # An interrupted recovery continues its record, so that its duration is measured from the start.
         goes_on = marker.get("purpose") == "recovery" and not self.goal.start_over
         return HostFacts(
             node=node.name if node else name,
@@ -148,7 +151,7 @@ class ObservedRun:
         return "isolated" if node.isolated else "connected"
 
     def _requested_backup(self) -> str:
-        """Return the backup that a failover is asked for, as people write it. It is empty for the newest one."""
+        """Return the dsm_backup_id value that a failover requests, or "" for the newest backup."""
         if not self.goal.traits.is_failover or not self.goal.choice.is_recorded:
             return ""
         if named := self.site.find_backup_with(self.goal.choice.content):
@@ -156,7 +159,7 @@ class ObservedRun:
         return f"before:{self.goal.choice.before_time}" if self.goal.choice.before_time else ""
 
     def build_limits_note(self) -> dict[str, list[float]]:
-        """Return the times and the target that the DR node keeps for later runs, or nothing if they are unchanged."""
+        """Return the timestamps and RPO target that the DR node stores for later runs, or {} if unchanged."""
         site = self.site
         node = site.nodes.get(self.subject())
         if not node or node.inventory.identity_problems or site.now is None:
@@ -181,7 +184,7 @@ class ObservedRun:
         return {**earlier, **news} if news else {}
 
     def production(self) -> ProductionFacts:
-        """Return the hosts of production, and how a healthy member describes it."""
+        """Return production's hosts and a healthy member's description of the cluster."""
         cluster = self.site.production_cluster()
         members = cluster.permanent_members if cluster else NONE
         with_its_state = self.site.hosts_with(cluster.name) if cluster else []
@@ -202,7 +205,7 @@ class ObservedRun:
         return next((host for host in hosts if is_healthy_member(self.report(host))), "")
 
     def event_log(self) -> dict[str, str]:
-        """Return the options of module ``ledger`` that name the event log, or none if nothing is to be recorded."""
+        """Return the ``ledger`` module options that identify the event log, or {} if nothing should be recorded."""
         if not self.ledger or self.ledger.get("unwritable") or self.goal.kind == "test_node":
             return {}
         if self.ledger["known"]:

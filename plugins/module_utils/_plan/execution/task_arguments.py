@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The values that the tasks of a step get: its host, a member that helps, and what the event log notes. Pure."""
+"""Builds the arguments for a step's tasks: its host, a helper member and the event log data. No side effects."""
 
 from __future__ import annotations
 
@@ -39,41 +39,41 @@ Data = t.Dict[str, t.Any]
 
 
 class TaskArguments(t.TypedDict):
-    """What the tasks of every step get as ``__carry_out_step``."""
+    """The values that every step's tasks receive in ``__carry_out_step``."""
 
     # Fields of the step
     name: str
-    listed_node: str  # its ``node``
+    listed_node: str  # the step's ``node``
     backup_id: str
     generation: int
     purpose: Purpose | None
     source: str
     copies: int
-    copies_in: str  # its ``datacenter``
-    # Its host
-    host: str  # as the inventory calls it
-    node: str  # as Kubernetes does
+    copies_in: str  # the step's ``datacenter``
+    # The step's host
+    host: str  # the inventory name
+    node: str  # the Kubernetes name
     address: str
     machine: str
     release: str
-    datacenter: str  # the label that it gets
-    # Its cluster
+    datacenter: str  # the label to give the node
+    # The step's cluster
     cluster: str
-    others: list[str]  # the other hosts that have it
-    member: str  # the first of them that is healthy
+    others: list[str]  # the cluster's other hosts
+    member: str  # the first healthy host in ``others``
     member_node: str
-    peer: str  # the address of that member
-    marker: ReportedMarker  # of that member
+    peer: str  # that member's address
+    marker: ReportedMarker  # that member's marker
     nodes: list[str]  # addresses and names of all members
     down: list[str]
     version: str
-    leaving: list[str]  # addresses of the members that a move leaves behind
-    gets_clients: bool  # a redirection brings them from another cluster, and not only to other members of this one
-    for_event: Data  # what the event of a join or a removal says about the goal
+    leaving: list[str]  # addresses of the members that are leaving in a move
+    gets_clients: bool  # a redirection brings clients from another cluster, not just between members
+    for_event: Data  # information on the goal for the event that records a join or removal
 
 
 def build_task_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the :class:`TaskArguments` of a step, and those that only its kind has."""
+    """Return a step's :class:`TaskArguments`, plus the arguments specific to its kind."""
     own = _OF_KIND.get(step.kind)
     return {**_build_common_arguments(run, step), **(own(run, step) if own else {})}
 
@@ -83,7 +83,7 @@ def _build_common_arguments(run: ObservedRun, step: Step) -> TaskArguments:
     host = run.find_step_host(step)
     node = site.nodes.get(host) or Node(step.node, machine="")
     cluster = run.find_step_cluster(step)
-    # A production that moves must work without the nodes that leave, so the others help.
+    # In a move, production must work without the leaving nodes, so prefer the other members as helpers.
     others = sorted(set(site.hosts_with(cluster)) - {host}, key=lambda other: (other not in run.goal.hosts, other))
     member = run.healthy_member(others)
     view = read_cluster_view(run.report(member or host))
@@ -127,7 +127,7 @@ def _describe_replacement(goal: Goal) -> Data:
 
 
 def _choose_datacenter_label(node: Node, members: t.Iterable[ReportedMember]) -> str:
-    """Return the label of a node if all others have one. A mixture breaks local quorums."""
+    """Return a node's data centre label if all other members have one. Partial labelling breaks local quorums."""
     all_have_one = all(member.get("datacenter") for member in members if member["name"] != node.name)
     return node.inventory.datacenter if all_have_one else ""
 
@@ -145,20 +145,20 @@ def _list_addresses_and_names(members: t.Iterable[ReportedMember]) -> list[str]:
 def _build_removal_arguments(run: ObservedRun, step: Step) -> Data:
     can_lower_copies = run.goal.traits.exchanges_members and "dsm_replication_steps" not in run.site.unset
     found: Data = {
-        # A guest leaves production as large as it was, and the size of a move is judged before it begins.
+        # Removing a guest restores production's original size, and a move's size is checked before it starts.
         "minimum_size": int(run.goal.traits.judges_size),
-        # After a removal that fails, the next plan lowers the copies and tries once more.
+        # If the removal fails, the next plan lowers the replica count and tries once more.
         "may_fail": can_lower_copies and step not in run.goal.done,
     }
     node = run.site.nodes.get(run.find_step_host(step))
     if node and node.cluster != step.cluster:
-        # A member whose host has lost its state may have been another machine.
+        # If the host has lost the cluster's state, the member may have been a different machine.
         found["machine"] = f"former {node.name}"
     return found
 
 
 def _build_member_record_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return what the event log notes about production."""
+    """Return the description of production for the event log."""
     view = read_cluster_view(run.report(run.healthy_member(run.site.hosts_with(step.cluster))))
     observed = {
         "fingerprint": view.get("fingerprint") or "",
@@ -186,7 +186,7 @@ def _build_wanted_move(goal: Goal, site: Site) -> Move:
 
 
 def _build_move_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the event that says that a move begins, or that it is over."""
+    """Return the event that records the start or end of a move."""
     return {"moving": _build_move_event(run, _build_wanted_move(run.goal, run.site) if step.nodes else None)}
 
 
@@ -198,14 +198,14 @@ def _build_move_event(run: ObservedRun, move: Move | None) -> Data:
 
 
 def _build_derived_config_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return where the config.yaml of a recovery is written, and which address takes the place of which."""
+    """Return the path of the recovery config.yaml, the address to replace and its replacement."""
     configs = run.site.nodes[step.host].configs
     old = configs.find_address_to_replace(run.site.nodes[step.source].configs.of_node)
     return {"path": configs.recovery_path, "old_address": old, "new_address": configs.address}
 
 
 def _build_wipe_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the events of a wipe, and which of the data on its host exists elsewhere."""
+    """Return the events for a wipe, and which of the host's data also exists elsewhere."""
     cluster = run.site.cluster_on(step.host)
     return {
         **_build_wipe_events(run, step),
@@ -220,7 +220,7 @@ def _build_wipe_events(run: ObservedRun, step: Step) -> Data:
     node = run.site.nodes[step.host]
     cluster = run.site.cluster_on(step.host)
     if cluster and cluster.stage is Stage.RESTORED and run.goal.kind == "abort":
-        # Noted first, so that an interrupted cancellation can be completed.
+        # Recorded before the wipe, so that an interrupted cancellation can be completed.
         data = {"fingerprint": cluster.name, "called_off": True, "by": run.given.attested_by}
         data.update(_build_idle_backup_record(run, cluster))
         return {"before": {"kind": "trial_reset", "subject": run.goal.host or node.name, "data": data}, "after": {}}
@@ -228,7 +228,10 @@ def _build_wipe_events(run: ObservedRun, step: Step) -> Data:
 
 
 def _build_idle_backup_record(run: ObservedRun, cluster: Cluster) -> Data:
-    """Return the last backup of a recovery that never had clients. Only the first wipe still sees all of its nodes."""
+    """Return the last backup of a restored cluster that never served clients.
+
+    This can be determined only at the first wipe, while all of the cluster's nodes still exist.
+    """
     backup = last_copies.find_last_backup(run.goal, cluster, run.site)
     is_idle = cluster.name not in run.goal.wiped and never_had_clients(cluster, run.site)
     return {"idle_backup": backup} if backup and is_idle else {}
@@ -278,7 +281,7 @@ def _build_lifting_arguments(run: ObservedRun, step: Step) -> Data:
 
 
 def _build_recovery_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the endpoints of ``production``, the ``backup``, the ``note`` for the host, and the data of two events."""
+    """Return the ``production`` endpoints, the ``backup``, the host's ``note`` and the data for two events."""
     node = run.site.nodes[step.host]
     cluster = run.site.cluster_on(step.host)
     content = cluster.restored if cluster else ""
@@ -298,7 +301,7 @@ def _build_recovery_arguments(run: ObservedRun, step: Step) -> Data:
 
 
 def _choose_catalogue_entry(run: ObservedRun, host: str, backup: Backup) -> Data:
-    """Return the copy of a backup to use. If the store has it twice, an interrupted restore goes on with the same."""
+    """Return the copy of a backup to use. If there are several, an interrupted restore resumes with the same one."""
     if backup.staged_on:
         return dict(_read_staged_note(run, backup.staged_on)["copy"])
     catalogue = run.reports["backup_info"][run.given.store]["backups"]
@@ -311,7 +314,7 @@ def _choose_catalogue_entry(run: ObservedRun, host: str, backup: Backup) -> Data
 
 
 def _read_staged_note(run: ObservedRun, host: str) -> Data:
-    """Return what ``copy_backup.yml`` has noted on a host, or nothing."""
+    """Return the record that ``copy_backup.yml`` wrote on a host, or {}."""
     return dict(run.report(host).get("staged") or {})
 
 
@@ -326,7 +329,7 @@ def _build_restore_event(run: ObservedRun, host: str, backup: str) -> Data:
 
 
 def _build_restore_note(run: ObservedRun, step: Step, cluster: Cluster) -> Data:
-    """Return what the node notes about its restore, so that a recovery goes on without the store."""
+    """Return the restore record kept on the node, which lets a recovery continue without the store."""
     return {
         "fingerprint": cluster.name,
         **_build_choice_note(run, step, cluster),
@@ -336,7 +339,7 @@ def _build_restore_note(run: ObservedRun, step: Step, cluster: Cluster) -> Data:
 
 
 def _build_choice_note(run: ObservedRun, step: Step, cluster: Cluster) -> Data:
-    """Return how the backup was chosen, and what was known then. A run that only goes on leaves that as it is."""
+    """Return how the backup was chosen and what was known at the time. A resumed run keeps the existing record."""
     choice = run.goal.choice
     backup = run.site.find_numbered_backup(step.backup)
     if not backup or (cluster.restoring and not choice.is_given):
@@ -357,7 +360,7 @@ def _build_choice_note(run: ObservedRun, step: Step, cluster: Cluster) -> Data:
 
 
 def _build_key_check_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the arguments of a restore, and why a rehearsal fails although its keys work."""
+    """Return the restore arguments, plus any reason for a rehearsal to fail even though its keys work."""
     cluster = run.site.cluster_on(step.host)
     is_rehearsal = run.goal.kind == "rehearse"
     too_old = check_rehearsal_fallback(run.goal, cluster, run.site) if cluster and is_rehearsal else ""
@@ -368,8 +371,8 @@ def _list_production_endpoints(run: ObservedRun) -> list[Data]:
     """Return the endpoints that an isolated host must not reach."""
     site = run.site
     members = site.production().members
-    # After a recovery was started over, its other nodes are empty. If the host itself is all that is left, it is
-    # named all the same, and does not count as reachable from itself.
+    # After a recovery has been started over, its other nodes are empty. If only the host itself is left, it is still
+    # listed, but does not count as reachable from itself.
     emptied = {node.name for node in site.nodes.values() if not node.cluster}
     members = (members - emptied) or (members & {site.nodes[run.goal.host].name}) or members
 
@@ -385,7 +388,7 @@ def _list_production_endpoints(run: ObservedRun) -> list[Data]:
 
 
 def _build_last_backup_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return why it is pinned, and whether it is of a recovery, which may lack a destination."""
+    """Return the reason for pinning the backup, and whether its cluster is a recovery that needs a destination."""
     cluster = run.site.clusters[step.cluster]
     is_on_this_host = bool(step.source) and step.source == run.goal.host
     can_probe_isolation = cluster.stage is Stage.RESTORED and run.site.production_with_quorum() is not None
@@ -393,9 +396,9 @@ def _build_last_backup_arguments(run: ObservedRun, step: Step) -> Data:
     return {
         "why": LAST_BACKUP,
         "of_recovery": bool(step.source),
-        # Its config.yaml has the destination of production, where its backup could be taken for one of production's.
+        # Its config.yaml has production's destination, where its backup could be mistaken for a production backup.
         "needs_destination": is_on_this_host and not cluster.makes_backups,
-        # What its nodes cannot reach while their isolation holds
+        # The endpoints that its nodes cannot reach while they are isolated
         "production": [{**endpoint, "name": endpoint["address"]} for endpoint in production],
     }
 
@@ -404,7 +407,7 @@ def _build_last_backup_arguments(run: ObservedRun, step: Step) -> Data:
 
 
 def _build_approval_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the events of a cluster that becomes production or gets the clients. Each may be empty."""
+    """Return the events for a cluster that becomes production or receives clients. Each may be empty."""
     cluster = run.site.cluster_on(step.host)
     if not cluster:
         return {}
@@ -422,7 +425,7 @@ def _build_approval_arguments(run: ObservedRun, step: Step) -> Data:
 
 
 def _build_redirection_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return those events, and the one that says that clients have followed a move. No run sees that in a balancer."""
+    """Return the approval events, plus the event that records a move's redirection, which a load balancer hides."""
     move = run.site.move if run.goal.kind == "move" else None
     followed = _build_move_event(run, move._replace(redirected=True)) if move and not move.redirected else {}
     return {
@@ -458,7 +461,7 @@ def _build_approval_event(run: ObservedRun, step: Step, cluster: Cluster, by: st
     data: Data = {"fingerprint": cluster.name, "by": by, "generation": step.generation}
     if run.given.at_home:
         data["home"] = True
-    # The event log has no restore of a cluster that people have restored by hand.
+    # The event log has no restore event for a cluster that was restored manually.
     if is_declared or (cluster.purpose and not cluster.restored):
         data["declared"] = True
         data["after"] = str((run.ledger.get("head") or {}).get("sequence") or 0)
@@ -466,7 +469,7 @@ def _build_approval_event(run: ObservedRun, step: Step, cluster: Cluster, by: st
 
 
 def _build_fence_event(run: ObservedRun, cluster: Cluster) -> Data:
-    """Return the evidence that the production before a cluster is stopped, if there was one."""
+    """Return the evidence that the previous production cluster, if there was one, is stopped."""
     old = next((accepted for accepted in run.site.accepted() if accepted.cluster != cluster.name), None)
     if not old:
         return {}
@@ -479,11 +482,11 @@ def _build_fence_event(run: ObservedRun, cluster: Cluster) -> Data:
     return {"kind": "fenced", "subject": old.cluster[:16], "data": data}
 
 
-# -- what the store has missed -----------------------------------------------------------------------------------------
+# -- missed events -----------------------------------------------------------------------------------------------------
 
 
 def _build_catch_up_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the ``events`` to record, in their order."""
+    """Return the ``events`` to record, in order."""
     cluster = run.site.clusters.get(step.cluster)
     if not cluster:
         data = {"fingerprint": step.cluster, "called_off": True}
@@ -502,7 +505,7 @@ def _build_missed_restore_event(run: ObservedRun, step: Step) -> Data:
 
 
 def _build_missed_approval_events(run: ObservedRun, step: Step, cluster: Cluster) -> list[Data]:
-    """Return the events of a cluster that has become production. Only its own failover knows who said so."""
+    """Return the events for a cluster that has become production. Only its own failover knows who approved it."""
     is_opening = run.goal.kind == "open"
     was_production_before = run.site.store is not None and run.site.store.knows(cluster.name)
     by = run.given.accepted_by if is_opening else ""

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Facts that goals and rules derive from a site: which cluster clients use, and what became of the others. Pure."""
+"""Facts that goals and rules derive from a site: which cluster clients use, and the state of the others.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -31,9 +34,9 @@ def any_cluster_serves_clients(site: Site) -> bool:
 
 
 def list_writers_without_login(site: Site) -> frozenset[str]:
-    """Return the members of production whose API says that writes work, while this run can log in to none.
+    """Return the production members whose API reports working writes, if this run cannot log in to any member.
 
-    What the store reaches is not down: only the connection of the controller may be.
+    A node that the store can reach is not down; the problem may be the controller's connection.
     """
     if site.production_cluster():
         return NONE
@@ -42,7 +45,7 @@ def list_writers_without_login(site: Site) -> frozenset[str]:
 
 
 def production_works(site: Site) -> bool:
-    """Return whether its nodes or its API say that production can write."""
+    """Return whether production can write, according to its nodes or its API."""
     cluster = site.production_cluster()
     return cluster.has_quorum or cluster.writes_unlisted if cluster else bool(list_writers_without_login(site))
 
@@ -59,14 +62,14 @@ def list_read_only_survivors(site: Site) -> frozenset[str]:
 
 
 def is_production_inaccessible(site: Site) -> bool:
-    """Return whether the members that may be up are a majority, and this run could ask none of them."""
+    """Return whether this run could not query any member, although a majority of them may be up."""
     members = site.production().members
     may_be_up = members.intersection(site.inaccessible)
     return bool(may_be_up) and not site.production_cluster() and is_majority(len(may_be_up), len(members))
 
 
 def is_production_silent(site: Site) -> bool:
-    """Return whether the records name a production, and neither SSH nor the API of any member responds."""
+    """Return whether production is on record but none of its members responds over SSH or the API."""
     members = site.production().members
     if site.production_cluster() or is_production_inaccessible(site):
         return False
@@ -74,7 +77,7 @@ def is_production_silent(site: Site) -> bool:
 
 
 def list_guests(site: Site) -> list[str]:
-    """Return the hosts that have joined a working production to be prepared, and have not left it again."""
+    """Return the hosts that joined an operational production cluster to be prepared and have not left yet."""
     production = site.production_with_quorum()
     if not production:
         return []
@@ -85,9 +88,9 @@ def list_guests(site: Site) -> list[str]:
 
 
 def find_current_recovery(site: Site) -> Cluster | None:
-    """Return the cluster that grows after a failover: a recovery that is under way, else one that became production.
+    """Return the cluster to expand after a failover: a recovery in progress, or else one that became production.
 
-    Of several recoveries, it is the one that clients use, else the one with the newest data.
+    If there are several, prefer the one that clients use, and then the one with the newest data.
     """
     restored = [cluster for cluster in site.clusters.values() if is_recovery_with_data(cluster)]
     usable = [cluster for cluster in restored if cluster.state != NO_MAJORITY and not is_abandoned(cluster, site)]
@@ -104,30 +107,30 @@ def find_current_recovery(site: Site) -> Cluster | None:
 
 
 def is_recovery_with_data(cluster: Cluster) -> bool:
-    """Return whether a run has restored a recovery, or a person has made it production after a restore by hand."""
+    """Return whether a recovery has data, because a run restored it or an operator approved a manual restore."""
     return cluster.purpose == RECOVERY and cluster.stage in (Stage.RESTORED, Stage.ACCEPTED)
 
 
 def is_starting_recovery(cluster: Cluster) -> bool:
-    """Return whether a cluster is a restored recovery without a quorum, which may get one by itself soon."""
+    """Return whether a restored cluster has no quorum yet but may soon gain one without intervention."""
     return is_recovery_with_data(cluster) and cluster.state in (STARTING, UNKNOWN)
 
 
 def is_abandoned(recovery: Cluster, site: Site) -> bool:
-    """Return whether another cluster has become production since a recovery was restored, and clients do not use it."""
+    """Return whether a restored cluster has no clients and another cluster has become production since its restore."""
     if not is_recovery_with_data(recovery) or site.is_production(recovery) or serves_clients(recovery, site):
         return False
-    # Any recovery replaces the first production at least.
+    # Every recovery replaces at least the first production cluster.
     return max(recovery.generation, recovery.replaces, 1) < site.production().generation
 
 
 def was_taken_back(recovery: Cluster, site: Site) -> bool:
-    """Return whether a recovery was accepted, and the cluster that it replaced has become production again."""
+    """Return whether a recovery was approved but the cluster that it replaced has become production again."""
     return recovery.stage is Stage.ACCEPTED and recovery.replaces == site.production().generation
 
 
 def find_replaced_production(recovery: Cluster, site: Site) -> Cluster | None:
-    """Return the production that a recovery was restored for, if that has a quorum."""
+    """Return the production cluster that a recovery was meant to replace, if it has a quorum."""
     for cluster in site.clusters.values():
         was_replaced = bool(cluster.generation) and cluster.generation == recovery.replaces
         if was_replaced and cluster.has_quorum and cluster != recovery:
@@ -135,7 +138,7 @@ def find_replaced_production(recovery: Cluster, site: Site) -> Cluster | None:
     return None
 
 
-# -- former productions ------------------------------------------------------------------------------------------------
+# -- former production clusters ----------------------------------------------------------------------------------------
 
 
 def is_former_production(cluster: Cluster, site: Site) -> bool:
@@ -153,12 +156,12 @@ def has_last_backup(cluster: Cluster, site: Site, after: int = 0) -> bool:
 
 
 def lacks_last_backup(cluster: Cluster, site: Site) -> bool:
-    """Return whether a cluster is a former production, and no run has saved it yet."""
+    """Return whether a cluster is a former production cluster whose last backup has not been taken."""
     return is_former_production(cluster, site) and not has_last_backup(cluster, site)
 
 
 def list_known_members(cluster: Cluster, site: Site) -> frozenset[str]:
-    """Return the members of a cluster with those that the event log has. Without a quorum, it cannot list them."""
+    """Return a cluster's members, including those in the event log, which it cannot list without a quorum."""
     recorded = [accepted.members for accepted in site.accepted() if accepted.cluster == cluster.name]
     return cluster.members.union(*recorded)
 
@@ -178,12 +181,12 @@ def list_running_clusters(site: Site) -> list[str]:
 
 
 def store_takes_backups(site: Site) -> bool:
-    """Return whether the store can be written, and is no empty directory where its disk should be."""
+    """Return whether the store is writable and is not just an empty mount point."""
     return site.store is not None and site.can_record and bool(site.store.accepted or site.store.backups)
 
 
 def store_knows_members(site: Site) -> bool:
-    """Return whether the event log has the present production with its present members."""
+    """Return whether the event log records the current production cluster with its current members."""
     production = site.production()
     return (
         site.store is not None and production in site.store.accepted and not site.store.has_missed(production.cluster)

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds out which nodes respond, and which ones clients reach through the service name. Pure.
+"""Determines which nodes respond and which of them clients reach through the service name. No side effects.
 
-The service name leads to a node, or to an address of none, such as that of a load balancer. A load balancer is not a
-node: that it responds says nothing about the cluster that was behind it.
+The service name points either to a node or to another address, such as a load balancer's. A response from a load
+balancer says nothing about the cluster that was behind it.
 """
 
 from __future__ import annotations
@@ -16,15 +16,15 @@ from .node_identities import NodeIdentities
 
 #: States of an endpoint that answers read requests.
 READS = frozenset(("full", "degraded", "read_only"))
-#: States of one that also writes.
+#: States of an endpoint that also accepts writes.
 WRITES = frozenset(("full", "degraded"))
 
 
 class ObservedServiceName:
-    """What a run has seen of the service name.
+    """A run's observations of the service name.
 
-    :param endpoints: as ``health_info`` returns them, from all hosts that were asked
-    :param canaries: results of ``canary``, by the address or name that it was sent to
+    :param endpoints: as returned by ``health_info`` on all queried hosts
+    :param canaries: ``canary`` results, keyed by target address or name
     """
 
     def __init__(
@@ -38,9 +38,9 @@ class ObservedServiceName:
         self._spellings |= {str(endpoint["name"]) for endpoint in self._of_service}
 
     def added_to(self, site: Site, redirected: frozenset[str]) -> Site:
-        """Return an observation with the nodes that respond, and those that clients use.
+        """Return the site with the responding nodes and the nodes that clients use filled in.
 
-        :param redirected: clusters whose nodes have noted that clients were redirected to them
+        :param redirected: the clusters whose nodes have recorded a client redirection
         """
         resolved = frozenset(
             self._known.name(str(endpoint["address"])) for endpoint in self._of_service if self._is_node(endpoint)
@@ -85,13 +85,13 @@ class ObservedServiceName:
         return tuple(sorted(found, key=lambda entry: (entry.host, entry.address)))
 
     def _assumed(self, site: Site, redirected: frozenset[str]) -> frozenset[str]:
-        """Return the nodes that the records name, unless they work and the load balancer says that it has none."""
+        """Return the recorded service nodes, unless they are operational and the load balancer reports having none."""
         recorded = _find_recorded_service_nodes(site, redirected)
         would_serve = any(cluster.has_quorum and recorded & cluster.up for cluster in site.clusters.values())
         return NONE if self._has_no_node() and would_serve else recorded
 
     def _has_no_node(self) -> bool:
-        """Return whether something responds under the service name, and only to say that it is down."""
+        """Return whether the service name responds, but only to report that it is down."""
         is_down = any(endpoint["state"] == "down" for endpoint in self._of_service)
         return is_down and not any(map(_may_serve, self._of_service))
 
@@ -103,15 +103,14 @@ class ObservedServiceName:
         return frozenset(map(self._known.name, written))
 
     def _was_looked_for(self) -> bool:
-        """Return whether the run has written a value on a host, and looked for it as clients do."""
+        """Return whether the run has written a canary value on a host and tried to read it as a client."""
         was_read = not self._spellings.isdisjoint(self._canaries)
         return was_read and any(result["wrote"] for result in self._canaries.values())
 
     def _writers(self) -> tuple[frozenset[str], bool]:
-        """Return the node whose new canary value clients read, and whether they read another cluster's.
+        """Return the nodes whose new canary value clients read, and whether clients read another cluster's value.
 
-        Production and a cluster that was restored from its backup have the same keys. Only a new value tells which
-        one responds.
+        Production and a cluster restored from its backup have the same keys. Only a new value shows which one responds.
         """
         readings = (result.get("writing") for address, result in self._canaries.items() if address in self._spellings)
         read = next(filter(None, readings), "")
@@ -136,9 +135,9 @@ def find_responding_nodes(endpoints: t.Iterable[ReportedEndpoint], known: NodeId
 def find_nodes_silent_to_store(
     from_store: t.Sequence[ReportedEndpoint], from_all: t.Sequence[ReportedEndpoint], known: NodeIdentities
 ) -> frozenset[str]:
-    """Return the nodes whose API port answers others, and not the store.
+    """Return the nodes whose API port responds to other hosts but not to the store.
 
-    Silence alone shows nothing: the store may reach no API at all. So another node has to answer it, if only to refuse.
+    The store may be unable to reach any API, so another node must respond to it, even if only to refuse the connection.
     """
 
     def answering(endpoints: t.Sequence[ReportedEndpoint]) -> frozenset[str]:
@@ -154,7 +153,7 @@ def find_nodes_silent_to_store(
 def find_cut_off_nodes(
     probes: t.Mapping[str, HealthReport], from_others: t.Sequence[ReportedEndpoint], known: NodeIdentities
 ) -> frozenset[str]:
-    """Return the nodes that got no connection to any address that they have tried, although other hosts got one."""
+    """Return the nodes that could not connect to any address that they probed, although other hosts could."""
     open_to_others = {endpoint["address"] for endpoint in from_others if _is_connected(endpoint)}
     found = set()
     for host, probe in probes.items():
@@ -165,7 +164,7 @@ def find_cut_off_nodes(
 
 
 def _find_recorded_service_nodes(site: Site, redirected: frozenset[str]) -> frozenset[str]:
-    """Return the nodes that clients were led to last: those of a recovery that was opened, else of production."""
+    """Return the nodes that clients were last sent to: a restored cluster after a redirection, or else production."""
     production = site.production()
     for cluster in site.clusters.values():
         if cluster.name in redirected and cluster.stage is Stage.RESTORED and cluster.replaces >= production.generation:
@@ -173,7 +172,7 @@ def _find_recorded_service_nodes(site: Site, redirected: frozenset[str]) -> froz
     living = site.clusters.get(production.cluster)
     if living and living.purpose and living.name not in redirected:
         return NONE
-    # A host that has another cluster by now does not inherit the clients.
+    # A host that now belongs to another cluster does not inherit the clients.
     return production.members - site.nodes_without(production.cluster)
 
 
@@ -186,7 +185,7 @@ def _has_answered(endpoint: ReportedEndpoint) -> bool:
 
 
 def _may_serve(endpoint: ReportedEndpoint) -> bool:
-    """Return whether an endpoint serves requests, or hides that behind a certificate that is not trusted."""
+    """Return whether an endpoint serves requests, or may do so behind an untrusted certificate."""
     answers = endpoint["answers"].values()
     return endpoint["state"] in READS or any(
         answer.get("status") == 204 or answer["failure"] == "tls" for answer in answers

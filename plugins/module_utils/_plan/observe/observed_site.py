@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns what modules reported in this run into a :class:`Site`. Pure.
+"""Builds a :class:`Site` from the module results of this run. No side effects.
 
-Hosts speak for themselves and for their cluster. The event log of the store tells what they do not know, such as the
-members of a cluster that is silent. Little is concluded: what no answer shows stays unknown.
+Each host reports on itself and its cluster. The store's event log supplies the rest, such as the members of an
+unreachable cluster. Very little is inferred: anything that was not reported remains unknown.
 """
 
 from __future__ import annotations
@@ -66,21 +66,21 @@ def build_observed_site(
     production: t.Iterable[Result] = (),
     this_run: RunIdentity = NO_RUN,
 ) -> Site:
-    """Return the observation.
+    """Return the observed site.
 
-    :param hosts: the hosts that were asked what they are
-    :param store: the host of the store
-    :param unset: variables without a value
-    :param production: endpoints that people list as nodes of production, each with its ``name`` or ``address``
+    :param hosts: the hosts that were queried
+    :param store: the store's host
+    :param unset: the variables that have no value
+    :param production: the production endpoints listed by the operator, each with a ``name`` or ``address``
     """
     return _SiteBuilder(tuple(hosts), reports, store, times, this_run).site(frozenset(unset), production)
 
 
 def build_site_from_store(folded: FoldedLog, backups: t.Iterable[Result], times: TimeSettings = NO_TIMES) -> Site:
-    """Return what the store knows while no host is asked.
+    """Return the site according to the store alone, without querying any host.
 
-    :param folded: the state of its event log
-    :param backups: as ``backup_info`` returns them
+    :param folded: the state of the store's event log
+    :param backups: as returned by ``backup_info``
     """
     reports = ModuleReports(
         cluster_info={},
@@ -189,7 +189,7 @@ class _SiteBuilder:
             target.machine,
             target.release,
             cluster=self._cluster_on[host.name],
-            # A port that is closed to the store is no isolation, so only the note on the host counts.
+            # A port that is closed to the store does not prove isolation, so only the marker on the host counts.
             isolated=bool(report.get("isolated")),
             inventory=host,
             hostname=str((report.get("host") or {}).get("name") or ""),
@@ -221,12 +221,12 @@ class _SiteBuilder:
         return ObservedCluster(name, reports, self._sources).build_cluster()
 
     def _missing_files(self) -> set[str]:
-        """Return the config.yaml of the hosts that have looked for it in vain."""
+        """Return an entry for each host that reported a missing config.yaml."""
         looked = {host: report for host, report in self._sources.reports.items() if "schedule" in report}
         return {f"{CONFIG} on {host}" for host, report in looked.items() if report["schedule"] is None}
 
     def _redirected(self) -> frozenset[str]:
-        """Return the clusters whose nodes have noted that clients were redirected to them."""
+        """Return the clusters whose nodes have recorded a completed client redirection."""
         markers = {host: read_cluster_marker(report) for host, report in self._sources.reports.items()}
         opened = {self._cluster_on[host] for host, marker in markers.items() if marker.get("opened")}
         unfinished = {self._cluster_on[host] for host, marker in markers.items() if marker.get("redirecting")}
@@ -255,7 +255,7 @@ class _SiteBuilder:
         )
 
     def _list_other_store(self) -> t.Iterator[Backup]:
-        """Yield the backups of this site that the store of the run lacks, or has only damaged."""
+        """Yield this site's backups from the other store that are missing or damaged in the run's store."""
         good_here = {backup.content for backup in self._sources.backups if not backup.is_damaged}
         cluster_id = self._sources.ledger.get("cluster_id")
         for host, result in self._reports["backup_info"].items():
@@ -265,14 +265,14 @@ class _SiteBuilder:
                 yield from (backup for backup in there if backup.content not in good_here)
 
     def _staged(self, clusters: t.Mapping[str, Cluster]) -> t.Iterator[Backup]:
-        """Yield the backups that wait on hosts. Any wipe deletes them, so they only count where none comes first."""
+        """Yield the backups staged on hosts. A wipe deletes them, so they count only if no wipe is needed first."""
         for host, report in self._sources.reports.items():
             note = report.get("staged")
             cluster = clusters.get(self._cluster_on[host])
             if not note or (cluster and cluster.stage not in (Stage.EMPTY, Stage.RESTORING)):
                 continue
             name = note["copy"]["id"]
-            # The run that has copied it has found that it should open there.
+            # The run that copied the backup had determined that this host should be able to decrypt it.
             target = frozenset({self._known.seal_target(self._known.name_node_of_host(host))})
             yield Backup(
                 number=int(name.partition("-")[0]),
@@ -287,24 +287,24 @@ class _SiteBuilder:
             )
 
     def _accepted(self, name: str, living: Cluster | None) -> ProductionGeneration:
-        """Return a cluster that became production as the store knows it. If it responds, its own labels count."""
+        """Return the store's record of a production cluster. If the cluster responds, its own labels take priority."""
         recorded = self._log.members() if name == self._log.production else self._log.generation(name).get("members")
         guests = self._sources.recorded_guests(name)
         if living:
-            # An old copy of the store may have missed that a guest has become a permanent member.
+            # An outdated copy of the store may not show that a guest has become a permanent member.
             guests = (guests - living.permanent_members) | living.guests
         generation = living.generation if living else self._sources.generations[name]
         return ProductionGeneration(generation, name, self._known.names(recorded or ()) - guests)
 
     # -- the canary ---------------------------------------------------------------------------------------------------
     def _canary_since(self) -> str:
-        """Return since when backups have the canary. Check mode reports the number that the next value would get."""
+        """Return when the canary was first included in backups. Check mode reports the next value's number."""
         tried = next((result for result in self._canaries.values() if result["checked"]), {})
         return NEVER if tried.get("sequence") == 1 else str(tried.get("created_at") or "")
 
     def _canary_problems(self, site: Site) -> tuple[Reason, ...]:
         """Return why the canary could not be written or checked, in production or in a recovery."""
-        # A former production, or the cluster of somebody else, has other API keys.
+        # A former production cluster or an unrelated cluster has different API keys.
         with_other_keys: set[str] = set()
         for cluster in site.clusters.values():
             if not site.is_production(cluster) and cluster.stage is not Stage.RESTORED:
@@ -322,7 +322,7 @@ class _SiteBuilder:
 
 
 def _read_noted_limits(reports: t.Iterable[NodeReport]) -> tuple[NotedLimit, ...]:
-    """Return the last limit of each name that any node has noted. People may go on with another DR node."""
+    """Return the latest limit of each name recorded on any node, because the operator may switch DR nodes."""
     notes = [report.get("limits") or {} for report in reports]
     limits = [NotedLimit(name, *note[name]) for note in notes for name in t.get_args(LimitName) if name in note]
     last_by_name = {limit.name: limit for limit in sorted(limits, key=lambda limit: limit.given_at)}
@@ -344,12 +344,12 @@ def _parse_timestamp(text: str) -> float | None:
 
 
 def _read_cluster_name(host: str, report: NodeReport) -> str:
-    """Return the cluster whose state is on a host. Data of an unknown one does not make an empty host."""
+    """Return the cluster whose state is on a host. A host with data from an unknown cluster is not empty."""
     if fingerprint := report.get("fingerprint"):
         return str(fingerprint)
     return "" if report["membership"] == "none" else f"{UNKNOWN_CLUSTER}{host}"
 
 
 def _read_reasons(result: Result) -> tuple[Reason, ...]:
-    """Return what a module has found in check mode."""
+    """Return the problems that a module found in check mode."""
     return tuple(Reason.from_dict(reason) for reason in result.get("reasons") or ())
