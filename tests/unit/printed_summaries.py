@@ -77,9 +77,9 @@ def _find_values(node: Any, key: str) -> Iterator[Any]:
             yield from _find_values(child, key)
 
 
-def _read_task_text(path: str, option: str, *values: str) -> str:
-    """Return the last value of an option in a task file, with ``values`` in place of its templates."""
-    *_earlier, found = _find_values(yaml.safe_load((ROOT / path).read_text()), option)
+def _read_task_text(path: str, option: str, *values: str, occurrence: int = 0) -> str:
+    """Return one value of an option in a task file, with ``values`` in place of its templates."""
+    found = list(_find_values(yaml.safe_load((ROOT / path).read_text()), option))[occurrence]
     text = " ".join(found) if isinstance(found, list) else found
     remaining = iter(values)
     return re.sub(r"(?s)\{\{.*?\}\}", lambda _template: next(remaining, ""), text)
@@ -147,7 +147,7 @@ def waiting_cluster() -> Lines:
 
 def isolated_host() -> Lines:
     path = "playbooks/private/tasks/clean_up_failed_test.yml"
-    return _render(error=_read_task_text(path, "__dsm_test_problem", "", "p1"))
+    return _render(error=_read_task_text(path, "__dsm_test_problem", "", "p1", occurrence=-1))
 
 
 def next_approval() -> Lines:
