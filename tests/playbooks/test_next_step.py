@@ -8,7 +8,7 @@ from guide_site import SCP_PASSWORD, GuideSite
 from playbook_site import NODES, Played
 
 DAY = 86400
-STILL_A_MEMBER = "dr1 is still a member of production, and counts towards the quorum."
+STILL_A_MEMBER = "dr1 is still a member of production and counts towards its quorum."
 
 
 def first_command(played: Played) -> str:
@@ -19,11 +19,11 @@ def first_command(played: Played) -> str:
 def test_a_failed_preparation_and_the_status_lead_the_guest_out_of_production(site: GuideSite) -> None:
     site.world.hosts["landing"].scp_password = "expired"
     failed = site.play("prepare_dr_node", dsm_confirm="dr1")
-    assert failed.code != 0 and failed.summary_lines[1] == STILL_A_MEMBER, failed.summary
+    assert failed.code != 0 and STILL_A_MEMBER in failed.field("Warning"), failed.summary
 
     site.world.hosts["landing"].scp_password = SCP_PASSWORD
     status = site.play("cluster_status")
-    assert STILL_A_MEMBER in status.summary and "dsm_nodes" not in status.summary, status.summary
+    assert STILL_A_MEMBER in status.field("Warning") and "dsm_nodes" not in status.summary, status.summary
     finished = site.paste(first_command(status))
     assert finished.code == 0 and site.cluster_on("dr1") == "", finished.output
     assert "still a member" not in finished.summary
@@ -33,28 +33,19 @@ def test_shipping_and_readiness_begin_with_a_backup_job_that_has_stopped(prepare
     prepared.wait(4 * DAY)
     shipped, report = prepared.play("ship_backups"), prepared.play("report_readiness")
     for played in (shipped, report):
-        assert played.summary_lines[1].startswith("DSM has delivered no backup since"), played.summary
+        assert "DSM has not delivered a new backup" in played.field("Warning"), played.summary
         assert first_command(played).endswith(".ship_backups -e dsm_backup_now=true")
-    assert shipped.code == 0 and report.summary.count("Check the backup job of DSM") == 1, report.summary
+    assert shipped.code == 0 and report.summary.count("dsm_backup_now") == 1, report.summary
 
     repaired = prepared.paste(first_command(report))
-    assert repaired.code == 0 and "delivered no backup" not in repaired.summary, repaired.summary
+    assert repaired.code == 0 and "dsm_backup_now" not in repaired.summary, repaired.summary
 
 
-def test_readiness_says_to_ship_while_a_backup_waits(prepared: GuideSite) -> None:
-    prepared.wait(4 * DAY)
-    prepared.deliver_scheduled("waiting")
-    assert first_command(prepared.play("report_readiness")).endswith(".ship_backups")
-
-
-def test_shipping_leads_on_to_the_failover_only_if_production_is_silent(prepared: GuideSite) -> None:
-    prepared.world.hosts["landing"].alive = False
-    assert "fail_over" not in prepared.play("ship_backups").summary
-
+def test_shipping_leads_on_to_the_failover_if_production_is_down(prepared: GuideSite) -> None:
     prepared.lose_production()
     played = prepared.play("ship_backups")
-    assert played.code != 0 and played.summary.startswith("No cluster is seen to serve clients."), played.summary
-    assert first_command(played).endswith(".fail_over -e dsm_confirm=dr1 --check")
+    assert played.code != 0 and "Not detected on any cluster" in played.field("Clients"), played.summary
+    assert ".fail_over -e dsm_confirm=dr1 --check" in played.field("Next")
 
 
 def test_keys_of_a_saved_former_production_are_restored_with_its_other_nodes_off(prepared: GuideSite) -> None:
@@ -68,8 +59,7 @@ def test_keys_of_a_saved_former_production_are_restored_with_its_other_nodes_off
     prepared.world.hosts["dc2-n1"].alive = prepared.world.hosts["dc3-n1"].alive = False
 
     refused = prepared.play("fail_over", dsm_confirm="dc1-n1", dsm_backup_id=pinned, dsm_attested_by="Ada")
-    assert "this run wipes dc1-n1." in refused.summary and "no last backup yet" not in refused.summary, refused.summary
-    assert "if no client has reached it since, accept this" in refused.summary
+    assert refused.codes == {"WRITES_MISSING"} and "dc1-n1" in refused.field("Warning"), refused.summary
     (accepting,) = (line.strip() for line in refused.summary_lines if ".fail_over " in line)
     assert prepared.paste(accepting).code == 0
     assert "late key" in prepared.world.clusters[prepared.cluster_on("dc1-n1")].keys

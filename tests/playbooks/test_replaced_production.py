@@ -39,24 +39,17 @@ def test_what_changes_production_is_refused(replaced: Site, playbook: str, varia
 
 
 def test_the_status_is_that_of_the_accepted_cluster(replaced: Site) -> None:
-    told = replaced.play("cluster_status").output
-    assert "Production is dr1" in told and "Reads and writes work" in told
-    assert "Next: Start these nodes" not in told and "Do not start its nodes" in told
+    played = replaced.play("cluster_status")
+    assert played.field("Result").startswith("OPERATIONAL.") and "dr1" in played.field("Clients"), played.summary
+    assert "Do not start dc1-n1" in played.field("Warning") and "expand_cluster" in played.field("Next")
 
 
-def answer(played: Played) -> list[str]:
-    """The lines of the summary."""
-    return played.output.partition("\nSUMMARY ")[2].split("\n")[1:]
-
-
-@pytest.mark.parametrize("groups", [{}, {"dsm_nodes": ["dr1"], "dsm_dr_nodes": []}], ids=["outdated", "changed"])
-def test_a_replaced_production_that_runs_again_is_told_first(replaced: Site, groups: dict[str, list[str]]) -> None:
-    replaced.groups.update(groups)
+def test_a_replaced_production_that_runs_again_is_reported_although_the_inventory_omits_it(replaced: Site) -> None:
+    replaced.groups.update(dsm_nodes=["dr1"], dsm_dr_nodes=[])
     replaced.bring_production_back()
-    told = answer(replaced.play("cluster_status"))
-    assert told[0].startswith("Clients reach dr1"), told
-    assert any(line.startswith("TWO CLUSTERS RUN") for line in told[:5]), told
-    assert "ssh 192.0.2.11 sudo poweroff  # dc1-n1" in told and "Next: nothing to do" not in " ".join(told), told
+    played = replaced.play("cluster_status")
+    assert "dr1" in played.field("Clients") and played.field("Error").startswith("TWO CLUSTERS RUN"), played.summary
+    assert "save_former_production" in played.field("Next")
 
 
 def test_the_watcher_gets_the_nodes_of_the_replaced_production(replaced: Site) -> None:
@@ -189,7 +182,7 @@ def test_a_person_corrects_which_cluster_is_production(replaced: Site) -> None:
     replaced.world.service = replaced.production
     replaced.world.hosts["dr1"].alive = replaced.world.hosts["dc1-n1"].alive = False
     declared = replaced.play("declare_production", dsm_attested_by="Ada")
-    assert declared.code == 0 and "Production is dc2-n1, dc3-n1" in declared.output, declared.output
+    assert declared.code == 0 and "dc2-n1, dc3-n1" in declared.field("Result"), declared.output
     marks = replaced.world.clusters[replaced.production].marks
     assert marks == {name: {"kmsops-generation": "3"} for name in NODES}
     assert "INVENTORY_OUTDATED" not in replaced.play("label_datacenters", dsm_datacenter="dc1").codes

@@ -81,7 +81,7 @@ def build_status_summary(
         fields = fields.extended(SummaryFields(next=[more]))
     fields = fields._replace(
         result=[f"{_STATE_WORDS[found.state]}. {status_report.format_headline(found)}"],
-        table=status_report.format_node_rows(found) if of_nodes and not found.nothing_responds else (),
+        table=status_report.format_node_table(found) if of_nodes else (),
         next=fields.next or [_NOTHING.capitalize()],
         severity=_rate_status(found, items),
     )
@@ -112,15 +112,20 @@ def _rate_status(found: ClusterStatus, items: t.Sequence[Work]) -> str:
     return CAUTION if items else GOOD
 
 
+def _format_on_one_line(entry: str) -> str:
+    """Return an entry of a summary as running text, in which a full stop separates each command from what follows."""
+    return " ".join(line if line.endswith((".", ":")) else f"{line}." for line in entry.splitlines())
+
+
 def _describe_cluster(
     found: ClusterStatus, declared: t.Sequence[status.DeclaredNode], causes: t.Sequence[Work], steps: t.Sequence[Work]
 ) -> dict[str, t.Any]:
     """Return the released form of a status, which has its cause and its next steps as one text each."""
     findings = [finding for work in causes for finding in work.findings]
     cautions = [caution for work in steps for caution in work.cautions]
-    instructions = " ".join(dict.fromkeys([*format_next_steps(steps), *cautions]))
+    instructions = " ".join(map(_format_on_one_line, dict.fromkeys([*format_next_steps(steps), *cautions])))
     cause = " ".join(findings) or _NO_CAUSE
-    following = instructions.replace("\n", " ") or _NOTHING
+    following = instructions or _NOTHING
     headline = status_report.format_headline(found)
     report = [headline, "", *status_report.format_node_rows(found), "", f"Cause: {cause}", f"Next: {following}"]
     return {

@@ -10,7 +10,7 @@ import typing as t
 
 from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, SummaryFields
 from ...module_utils._base.settings.variables import THREE_DAYS
-from ...module_utils._plan.next_steps.work import Work, select_next_work, sort_by_harm
+from ...module_utils._plan.next_steps.work import select_next_work, sort_by_harm
 from ...module_utils._plan.next_steps.work_results import parse_work
 from ...module_utils._plan.observe.host_reports import Result
 from ...module_utils._readiness import wording
@@ -31,14 +31,17 @@ def build_readiness_summary(found: Result, planned: Result, recorded: RecordedPr
     state = read_site_state(planned)
     of_site = parse_work(state["work"]) if state else []
     fields = SummaryFields(warning=state["warnings"] if state else recorded["compared"])
-    if any(work.is_emergency for work in of_site):
+    is_emergency = any(work.is_emergency for work in of_site)
+    if is_emergency:
         fields = read_standing(planned).extended(fields)
     if "reports" not in found:
         verdict = SummaryFields(["NOT READY"], backups=[found["problem"]], severity=BAD)
         return verdict.extended(build_work_fields(of_site, select_next_work(of_site))).extended(fields).as_result()
 
     report, *others = found["reports"]
-    items = sort_by_harm([*of_site, *list_readiness_work(report["facts"], of_site)])
+    of_report = list_readiness_work(report["facts"], of_site)
+    # The site's other steps depend on how the operator resolves an emergency.
+    with_steps = select_next_work(of_site) if is_emergency else of_site
     verdict = SummaryFields(
         result=[f"{_format_verdict(report)} ({wording.name_cluster(report)})", *_describe_recovery_time(report)],
         data_loss=_describe_data_loss(report),
@@ -46,23 +49,22 @@ def build_readiness_summary(found: Result, planned: Result, recorded: RecordedPr
         severity=_SEVERITIES[report["verdict"]],
     )
     remarks = SummaryFields(result=list(map(wording.format_verdict_line, others)), warning=_list_untested_needs(report))
-    of_work = build_work_fields(items, _select_steps(items))
+    of_work = build_work_fields(sort_by_harm([*of_site, *of_report]), sort_by_harm([*with_steps, *of_report]))
     return verdict.extended(of_work).extended(fields).extended(remarks).as_result()
 
 
 def build_backup_outlook(found: Result, store: str) -> dict[str, t.Any]:
     """Return the Backups field of the status. ``found``: the result of role ``readiness``, empty without a store."""
     if "report" not in found:
-        problem = found.get("problem") or f"Cannot query {store} for restorable backups."
-        return SummaryFields(backups=[f"{problem.rstrip('. ')} (status: NOT READY)."]).as_result()
+        problem = (
+            f"Cannot list any restorable backups on {store}"
+            if found
+            else f"Cannot query {store} for restorable backups"
+        )
+        return SummaryFields(backups=[f"{problem} (status: NOT READY)."]).as_result()
     report = found["report"]
     backup = _describe_chosen_backup(report) or ["No DR node can restore a stored backup."]
     return SummaryFields(backups=[f"{backup[0].rstrip('.')} (status: {_format_verdict(report)})."]).as_result()
-
-
-def _select_steps(items: t.Sequence[Work]) -> t.Sequence[Work]:
-    """Return the items whose steps are printed: all of them, unless a decision between clusters must come first."""
-    return select_next_work(items) if any(work.forbids_start for work in items) else items
 
 
 def _format_verdict(report: Result) -> str:

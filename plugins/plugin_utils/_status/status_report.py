@@ -24,11 +24,8 @@ WORKS = {
 
 
 def format_node_rows(found: ClusterStatus) -> list[str]:
-    """Return a table of the responding nodes, followed by a line for each group of unreachable nodes."""
-    return [
-        *_format_node_table([node for node in found.nodes if not node.silent]),
-        *_format_silent_nodes([node for node in found.nodes if node.silent]),
-    ]
+    """Return the table of responding nodes, followed by a line for each group of unreachable nodes."""
+    return [*format_node_table(found), *_format_silent_nodes([node for node in found.nodes if node.silent])]
 
 
 def format_headline(found: ClusterStatus) -> str:
@@ -51,10 +48,7 @@ def format_headline(found: ClusterStatus) -> str:
         at_least = "at least " if any(node.finding.is_unchecked for node in found.nodes) else ""
         return f"Reads and writes work, on {at_least}{len(writing)} of {total} nodes."
     if found.state == READ_ONLY:
-        return (
-            f"Read-only mode: only reads work, in {format_datacenters(found.working(READ_ONLY))}. "
-            "Nothing can be written."
-        )
+        return f"Only reads work, in {format_datacenters(found.working(READ_ONLY))}. Nothing can be written."
     if found.state == LIKELY:
         return f"Read-only mode is likely in {format_datacenters(reading)}. Nothing can be written."
     if found.state == DOWN:
@@ -75,8 +69,9 @@ def _format_cut_off_headline(found: ClusterStatus) -> str:
     return f"Production works: {share} nodes respond to {others}. Only {who} cannot reach them."
 
 
-def _format_node_table(nodes: t.Sequence[NodeStatus]) -> list[str]:
-    """Return the lines of a table. Nodes of one data centre with the same state and reason share a row."""
+def format_node_table(found: ClusterStatus) -> list[str]:
+    """Return a table of the responding nodes. Nodes in one data centre with the same state and reason share a row."""
+    nodes = [node for node in found.nodes if not node.silent]
     alike: dict[tuple[str, str, str], list[str]] = {}
     for node in sorted(nodes, key=lambda node: node.datacenter):
         alike.setdefault((node.datacenter or "not set", WORKS[node.works], node.why), []).append(node.name)

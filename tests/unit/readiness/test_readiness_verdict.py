@@ -412,7 +412,7 @@ def test_a_command_that_repairs_several_things_is_shown_once() -> None:
     newer = backup(3, "2026-12-22T01:43:00Z", NEW)
     found = readiness_verdict.judge_readiness(replace(READY, backups=(SCHEDULED, newer), data_loss_target=600))
     prepare = "ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=dr1"
-    again = f"Install DSM {NEW} on dr1, unless it has that by now. Then: {prepare}"
+    again = f"Install DSM {NEW} on dr1, unless you have already done so. Then: {prepare}"
     assert [one["remedy"] for one in found["facts"][:2]] == [again] * 2
     assert wording.format_readiness_report([found]).count(f"  {again}") == 1
 

@@ -1,20 +1,42 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What ``cluster_status`` and the readiness report are told about a site, and what people are advised to do."""
+"""Tests the list of open work, and the state of standby hosts, on sites that are built by hand."""
 
 from __future__ import annotations
 
 import itertools
+from pathlib import Path
 from typing import Any
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import build_host_state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_overview import build_site_overview
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import advance_plans, open_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.plan_steps import add_open_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.site_state import build_site_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.situation import Situation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
+    Action,
+    Groups,
+    Harm,
+    Kind,
+    Way,
+    When,
+    Work,
+    select_next_work,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_results import (
+    parse_work,
+    serialise_work,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_wording import format_next_steps
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan, predict_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
@@ -30,13 +52,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Store,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.advice import (
-    StandbyHosts,
-    add_next_step,
-    build_status_advice,
-    format_site_standing,
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.site_summary import (
+    build_site_outlook,
+    build_site_status,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.production_hosts import DISCOVER
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.standby_report import format_standby_report
 
 HOME, STANDBY = ("a1", "a2", "a3"), ("dr1", "dr2", "spare")
@@ -55,8 +74,10 @@ WAITING = cluster("new", "dr1", purpose=RECOVERY, restored="b1", replaces=1, key
 NEW = WAITING._replace(generation=2, makes_backups=True)
 GROWN = NEW._replace(members=frozenset(STANDBY), up=frozenset(STANDBY))
 ABANDONED = cluster("other", "dr2", purpose=RECOVERY, restored="b1", replaces=1, keys_proved=True)
-OPEN = "fail_over -e dsm_confirm=dr1 -e dsm_open_service=true"
-ABORT = "abort_recovery -e dsm_confirm=dr1"
+OPEN = "fail_over dr1 open"
+ABORT = "abort_recovery dr1"
+#: The inventory after ``discover`` has followed a failover
+DISCOVERED = Groups(STANDBY, home_nodes=HOME, store="store")
 
 
 def site(*living: Cluster, service: str = "a1", recorded: tuple[Cluster, ...] | None = None) -> Site:
@@ -72,7 +93,9 @@ def site(*living: Cluster, service: str = "a1", recorded: tuple[Cluster, ...] | 
         for one in recorded or (OLD, *living)
         if one.generation
     }
-    store = Store((BACKUP,), tuple(sorted(accepted)))
+    own = [BACKUP._replace(number=2, cluster="new", content="b2")]
+    delivered = own if any(one.name == "new" and one.makes_backups for one in living) else []
+    store = Store((BACKUP, *delivered), tuple(sorted(accepted)))
     found = Site(nodes, {one.name: one for one in living}, store, api_responds=frozenset(held))
     led = frozenset({service}) if service else found.production().members
     return found._replace(service=led, is_balanced=not service, service_is_assumed=not service)
@@ -82,20 +105,66 @@ def changed(seen: Site, name: str, **changes: Any) -> Site:
     return seen._replace(nodes={**seen.nodes, name: seen.nodes[name]._replace(**changes)})
 
 
-def advised(seen: Site, listed: tuple[str, ...] = HOME, address: str = "", **compared: Any) -> dict[str, Any]:
-    """The advice for an inventory with the ``listed`` production. ``text`` has all of it."""
+def without(seen: Site, *hosts: str) -> Site:
+    """Return the site with these hosts powered off."""
+    nodes = {name: node for name, node in seen.nodes.items() if name not in hosts}
+    clusters = {name: one._replace(up=one.up.difference(hosts)) for name, one in seen.clusters.items()}
+    return seen._replace(nodes=nodes, clusters=clusters, api_responds=seen.api_responds.difference(hosts))
+
+
+def with_last_backup(seen: Site, verified: bool = True) -> Site:
+    last = BACKUP._replace(number=3, content="last", is_last=True, verified=verified)
+    return seen._replace(store=seen.store._replace(backups=(*seen.backups, last)))
+
+
+def situation(seen: Site, groups: Groups | tuple[str, ...] = HOME, address: str = "") -> Situation:
+    """Return the site with its inventory. A plain tuple lists production beside the usual standby hosts."""
+    if not isinstance(groups, Groups):
+        groups = Groups(groups, ("dr1", "dr2"), ("spare",), store="store")
     address = address or (BALANCER if seen.is_balanced else ADDRESSES[min(seen.service)])
     endpoints = [{"service": False, "name": name, "address": one} for name, one in ADDRESSES.items()]
     endpoints.append({"service": True, "address": address})
-    told = {"cluster_info": {}, "health_info": {"localhost": {"endpoints": endpoints}}}
-    seen = seen._replace(silent=seen.silent | (set(listed) - set(seen.nodes)))
+    reports = {"cluster_info": {}, "health_info": {"localhost": {"endpoints": endpoints}}}
+    listed = {*groups.nodes, *groups.dr_nodes, *groups.spare_nodes, *groups.home_nodes}
+    seen = seen._replace(silent=frozenset(listed - seen.nodes.keys()))
     hosts = [InventoryHost(name, address=one) for name, one in ADDRESSES.items() if name in (*seen.nodes, *seen.silent)]
-    overview = build_site_overview(seen, hosts, told, log=EventLog(None), listed=listed)
-    recorded = {"hosts": list(listed), "compared": [], **compared}
-    recorded.setdefault("compared_briefly", recorded["compared"])
-    found = build_status_advice(recorded, overview.as_result(), ["dr1", "dr2"], ["spare"])
-    standing = format_site_standing({"state": overview.as_result(), "standing": [""]}, ["dr1", "dr2"])
-    return {**found, "failover": standing[0], "text": " ".join([*found["told"], found["urgent"]]).strip()}
+    return Situation(seen, hosts, reports, EventLog(None), groups)
+
+
+def work_on(seen: Site, groups: Groups | tuple[str, ...] = HOME, address: str = "") -> list[Work]:
+    items = open_work.list_work_for_summary(situation(seen, groups, address))
+    assert [work.findings for work in items if work.harm is Harm.CHORE and work.kind is Kind.UNDETERMINED] == []
+    assert parse_work(serialise_work(items)) == items
+    assert "dsm_accept=" not in "\n".join(format_next_steps(items))
+    return items
+
+
+def outline(way: Way) -> str:
+    """Return a way's manual steps, playbook and main options, such as ``START a1; recover_nodes``."""
+    parts = [" ".join([step.action.name, *step.hosts]) for step in way.first]
+    if way.command:
+        options = way.command.variables
+        words = [options.get(name, "") for name in ("dsm_confirm", "dsm_broken_node", "dsm_backup_id")]
+        words.append("open" if options.get("dsm_open_service") else "")
+        parts.append(" ".join(filter(None, [way.command.playbook, *words])))
+    return "; ".join(parts)
+
+
+def next_ways(seen: Site, groups: Groups | tuple[str, ...] = HOME) -> list[str]:
+    """Return the outlines of the ways that the status prints."""
+    return [outline(way) for work in select_next_work(work_on(seen, groups)) for way in work.ways]
+
+
+def status_plan(seen: Site, groups: Groups | tuple[str, ...] = HOME) -> dict[str, Any]:
+    return {"state": build_site_state(situation(seen, groups), SummaryFields(), ())}
+
+
+def status(seen: Site, listed: tuple[str, ...] = HOME) -> dict[str, Any]:
+    return build_site_status({"hosts": list(listed), "compared": []}, status_plan(seen, listed))
+
+
+def steps_after(goal: Goal, seen: Site, groups: Groups | tuple[str, ...] = HOME) -> PlanDigest:
+    return add_open_work(PlanDigest(), goal, build_plan(goal, seen), situation(seen, groups))
 
 
 def described(seen: Site, host: str = "dr1") -> dict[str, Any]:
@@ -111,208 +180,390 @@ def codes(reasons: list[dict[str, Any]]) -> list[str]:
 # -- which cluster the status is about ---------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize(
-    "seen", [site(OLD), site(OLD, service=""), site(GROWN, service="dr1"), site(GROWN, service="")]
-)
-def test_nothing_is_advised_while_clients_use_the_only_cluster(seen: Site) -> None:
-    assert advised(seen, tuple(seen.production().members))["text"] == ""
+@pytest.mark.parametrize("service", ["a1", ""])
+def test_a_protected_site_has_no_open_work(service: str) -> None:
+    assert work_on(site(OLD, service=service)) == []
 
 
 @pytest.mark.parametrize("listed", [HOME, (*HOME, "dr1")], ids=["outdated", "half changed"])
 @pytest.mark.parametrize("store", [None, site(OLD).store], ids=["silent", "old copy"])
-def test_living_nodes_know_production_better_than_the_inventory(store: Store | None, listed: tuple[str, ...]) -> None:
-    found = advised(site(NEW, service="dr1")._replace(store=store), listed)
-    assert found["hosts"] == ["dr1"] and "a1, a2, a3 is the former production. Do not start" in found["text"]
+def test_running_nodes_identify_production_better_than_the_inventory(
+    store: Store | None, listed: tuple[str, ...]
+) -> None:
+    found = status(site(NEW, service="dr1")._replace(store=store), listed)
+    assert found["hosts"] == ["dr1"]
+    assert any(warning.startswith("Do not start a1, a2, a3") for warning in found["fields"]["warning"])
 
 
-def test_the_first_production_does_not_count_only_because_the_present_one_is_silent() -> None:
-    seen = site(OLD, service="dr1")._replace(store=None)
-    found = advised(seen._replace(nodes={name: seen.nodes[name] for name in HOME}), ("dr1",))
-    assert found["hosts"] == ["dr1"] and "former production" not in found["text"]
+def test_the_first_production_does_not_count_only_because_the_present_one_is_unreachable() -> None:
+    seen = without(site(OLD, service="dr1")._replace(store=None), *STANDBY)
+    assert status(seen, ("dr1",))["hosts"] == ["dr1"]
 
 
-def test_people_are_warned_if_nothing_tells_which_cluster_is_production() -> None:
-    assert "after a failover, start none of its nodes" in advised(site()._replace(store=None))["urgent"]
+def test_nodes_are_only_started_conditionally_if_nothing_identifies_production() -> None:
+    (outage,) = work_on(site()._replace(store=None))
+    assert outage.ways[0].condition.when is When.NO_FAILOVER and "DO NOT start" in outage.cautions[-1]
 
 
 def test_without_an_observation_the_event_log_counts() -> None:
-    found = build_status_advice({"hosts": ["dr1"], "compared": ["outdated"]}, {}, [])
-    assert (found["hosts"], found["told"]) == (["dr1"], ["outdated"])
+    found = build_site_status({"hosts": ["dr1"], "compared": ["outdated"]}, {"failed": True})
+    assert (found["hosts"], found["fields"]) == (["dr1"], {"warning": ["outdated"]})
 
 
 @pytest.mark.parametrize("listed", [("a1",), HOME, (*HOME, "spare")])
 def test_the_members_are_those_of_the_cluster_whatever_the_inventory_lists(listed: tuple[str, ...]) -> None:
     for state in (OLD.state, NO_MAJORITY):
-        assert advised(site(OLD._replace(state=state)), listed)["hosts"] == list(HOME)
+        assert status(site(OLD._replace(state=state)), listed)["hosts"] == list(HOME)
 
 
-def test_the_inventory_stands_in_for_silent_hosts_that_nothing_else_knows() -> None:
+def test_the_inventory_stands_in_for_unreachable_hosts_that_nothing_else_knows() -> None:
     alone = cluster("old", "a1", generation=1, state=NO_MAJORITY)
-    assert advised(site(alone)._replace(store=None), (*HOME, "spare"))["hosts"] == list(HOME)
+    assert status(site(alone)._replace(store=None), (*HOME, "spare"))["hosts"] == list(HOME)
 
 
-def test_listed_hosts_that_are_no_members_are_named_and_not_started() -> None:
+def test_without_records_a_host_that_looks_empty_is_reported_if_its_api_responds() -> None:
+    nodes = {name: Node(name, name, "5.4", "") for name in ("a1", "a2")}
+    seen = site()._replace(store=None, nodes=nodes, api_responds=frozenset({"a1"}))
+    assert status(seen)["hosts"] == ["a1", "a3"]
+
+
+def test_listed_hosts_that_are_not_members_are_reported_and_not_started() -> None:
     two = cluster("old", "a1", "a2", generation=1)
-    found = advised(site(two, recorded=(two,)), (*HOME, "spare"))
-    assert found["hosts"] == ["a1", "a2"] and found["urgent"].endswith("replace_node -e dsm_broken_node=spare")
-    assert [note.split()[0] for note in found["notes"]] == ["spare", "a3"]
+    seen = site(two, recorded=(two,))
+    found = status(seen, (*HOME, "spare"))
+    assert found["hosts"] == ["a1", "a2"] and next_ways(seen, (*HOME, "spare")) == ["replace_node spare"]
+    assert [note.split()[0] for note in found["fields"]["note"]] == ["spare", "a3"]
 
 
-@pytest.mark.parametrize("listed", [HOME, (*HOME, "spare")])
-@pytest.mark.parametrize(("host", "command"), [("spare", "dsm_broken_node=spare"), ("dr1", "prepare_dr_node")])
-def test_a_removed_node_that_runs_is_named(listed: tuple[str, ...], host: str, command: str) -> None:
-    found = advised(changed(site(OLD), host, cluster="old"), listed)
-    assert found["hosts"] == list(HOME) and command in found["urgent"]
+def test_a_failover_is_only_ruled_out_if_nothing_points_to_one() -> None:
+    assert status(site())["fields"]["clients"] == ["No failover to dr1, dr2 has been detected."]
+    lost_again = site(recorded=(OLD, NEW))
+    for seen in (changed(site(), "dr1", isolated=True), site(WAITING), site(NEW, service="dr1"), lost_again):
+        assert "clients" not in status(seen)["fields"]
 
 
-def test_a_dead_spare_leads_to_another_one() -> None:
-    seen = site(NEW, service="dr1")
-    seen = seen._replace(nodes={"dr1": seen.nodes["dr1"]}, silent=frozenset({"spare"}))
-    assert "Start spare, or put another empty node into dsm_spare_nodes" in advised(seen)["urgent"]
+# -- the order, and planning in advance --------------------------------------------------------------------------------
+
+
+def test_work_is_sorted_by_harm() -> None:
+    seen = site(OLD, NEW._replace(makes_backups=False), service="dr1")
+    kinds = [work.kind for work in work_on(changed(seen, "spare", isolated=True))]
+    assert kinds == [
+        Kind.UNSAVED_CLUSTER, Kind.UNFINISHED_FAILOVER, Kind.TOO_FEW_NODES, Kind.NO_DR_NODE, Kind.LEFTOVER_ISOLATION
+    ]  # fmt: skip
+
+
+def test_a_blocked_command_says_what_it_needs_and_does_not_hide_the_next_item() -> None:
+    problem = InventoryHost(
+        "spare", identity_problems=(Reason("WRONG_HOST", "it is another machine", "fix the address"),)
+    )
+    seen = changed(without(site(NEW, service="dr1"), "dr2"), "spare", inventory=problem)
+    growth, following = select_next_work(work_on(seen))
+    assert [blocker.code for blocker in growth.ways[0].blocked] == ["WRONG_HOST", "NODE_UNREADABLE"]
+    assert following.kind is Kind.NO_DR_NODE
+    assert "Fix: fix the address" in format_next_steps([growth])[0]
+
+
+@pytest.mark.parametrize(("release", "steps"), [("5.6", ""), ("5.4", "INSTALL dr1; ")])
+def test_after_an_upgrade_the_dr_node_gets_productions_version_and_not_its_backups(release: str, steps: str) -> None:
+    seen = changed(without(site(OLD._replace(release="5.6")), "dr2"), "dr1", release=release)
+    (work,) = work_on(seen)
+    assert outline(work.ways[-1]) == f"{steps}prepare_dr_node dr1" and not work.ways[-1].blocked
+    assert {step.detail for step in work.ways[-1].first} <= {"5.6"}
+
+
+def test_the_playbooks_that_need_a_current_inventory_refuse_an_outdated_one() -> None:
+    playbooks = Path(__file__).resolve().parents[3] / "playbooks"
+    offered = {"abort_recovery", "declare_production", "expand_cluster", "fail_over", "move_production"}
+    offered |= {"recover_nodes", "save_former_production", "ship_backups", *advance_plans.NEED_CURRENT_INVENTORY}
+    refusing = {name for name in offered if "dsm_if_outdated: refuse" in (playbooks / f"{name}.yml").read_text()}
+    assert refusing == advance_plans.NEED_CURRENT_INVENTORY
+
+
+def test_an_error_in_the_advice_does_not_fail_the_run(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(open_work, "find_missing_dr_node", lambda _situation: 1 / 0)
+    digest = steps_after(Goal("abort", "dr1"), site(OLD))
+    assert "ZeroDivisionError" in digest.fields.warning[0] and "runbook" in digest.following[0]
 
 
 # -- a second cluster --------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("service", ["a1", "dr1", "dr2", ""])
-def test_what_the_service_name_leads_to_or_may_lead_to_is_never_switched_off(service: str) -> None:
+def test_no_way_powers_off_the_cluster_that_the_service_name_points_to(service: str) -> None:
     def conditions(one: Cluster) -> list[tuple[Cluster, ...]]:
         return [(), (one,), (one._replace(state=NO_MAJORITY),)]
 
-    for old, new, other in itertools.product(
-        conditions(OLD), conditions(NEW) + conditions(WAITING), [(), (ABANDONED,)]
-    ):
+    clusters = itertools.product(conditions(OLD), conditions(NEW) + conditions(WAITING), [(), (ABANDONED,)])
+    for old, new, other in clusters:
         seen = site(*old, *new, *other, service=service)
-        text = advised(seen)["text"]
-        used = next((one.members for one in (OLD, NEW, ABANDONED) if service in one.members), ADDRESSES)
-        assert [name for name in used if f"poweroff  # {name}" in text] == [], seen
-        if seen.production().generation == 2:
-            assert "fail_over -e dsm_confirm=dr2" not in text, seen
+        ways = [way for work in work_on(seen) for way in work.ways]
+        for way in ways:
+            used = {service}
+            for step in way.first:
+                used = set(step.hosts) if step.action is Action.POINT_DNS else used
+                assert step.action is not Action.POWER_OFF or used.isdisjoint(step.hosts), seen
+        if seen.production().generation == 2 and seen.production_cluster():
+            assert not any("fail_over dr2" in outline(way) for way in ways if not way.preview), seen
 
 
 @pytest.mark.parametrize("service", ["a1", "dr1", ""])
-@pytest.mark.parametrize("new", [NEW, NEW._replace(state=NO_MAJORITY), WAITING], ids=["accepted", "down", "waiting"])
-def test_switching_off_a_cluster_that_works_comes_after_another_command(new: Cluster, service: str) -> None:
-    before, switch_off, after = advised(site(OLD, new, service=service))["text"].lower().partition("switch off ")
-    if switch_off:
-        assert "ansible-playbook" in before and "abort_recovery" not in after
+@pytest.mark.parametrize("new", [NEW, NEW._replace(state=NO_MAJORITY), WAITING], ids=["approved", "down", "waiting"])
+def test_powering_off_an_operational_cluster_is_never_the_first_way(new: Cluster, service: str) -> None:
+    assert "_OFF" not in next_ways(site(OLD, new, service=service))[0]
 
 
-def test_a_replaced_production_that_clients_have_left_is_switched_off() -> None:
-    found = advised(site(OLD, NEW, service="dr1"))
-    assert found["told"][0].startswith("TWO CLUSTERS RUN") and "ssh 192.0.2.1 sudo poweroff  # a1" in found["told"]
-    assert ABORT not in found["text"] and not found["alone"]
+@pytest.mark.parametrize("verified", [True, False])
+def test_a_replaced_cluster_is_saved_before_it_is_wiped_or_powered_off(verified: bool) -> None:
+    seen = with_last_backup(site(OLD, GROWN, service="dr1"), verified)
+    after_saving = ["fail_back dr1,dr2,spare", "POWER_OFF a1 a2 a3"]
+    assert next_ways(seen, DISCOVERED) == (after_saving if verified else ["save_former_production"])
 
 
-def test_after_a_redirection_that_failed_there_are_two_ways() -> None:
-    found = advised(site(OLD, NEW), compared=["Change the inventory."])
-    assert "the service name points to a1 (192.0.2.1)" in found["text"] and found["alone"]
-    assert ABORT in found["text"] and OPEN in found["text"] and "Change the inventory" not in found["text"]
+def test_the_failback_is_previewed_and_the_power_off_commands_are_printed() -> None:
+    failback, power_off = format_next_steps(work_on(with_last_backup(site(OLD, GROWN, service="dr1")), DISCOVERED)[:1])
+    assert failback.endswith("fortanix_dsm.fail_back --check") and "\nssh 192.0.2.1 sudo poweroff  # a1" in power_off
 
 
-def test_a_production_that_the_inventory_has_is_not_wiped_to_go_back() -> None:
-    text = advised(site(OLD, NEW), ("dr1",))["text"]
-    assert "declare_production" in text and ABORT not in text
+def test_saving_the_old_cluster_ends_with_the_failback() -> None:
+    seen = with_last_backup(site(OLD, GROWN, service="dr1"))
+    digest = add_open_work(PlanDigest(), Goal("save_former"), Plan(()), situation(seen, DISCOVERED))
+    assert digest.following[0].endswith("fail_back --check")
 
 
-def test_clients_that_come_home_before_the_failback_are_sent_back_first() -> None:
-    before_the_command = advised(site(OLD, NEW), ("dr1",))["text"].partition("ansible-playbook")[0]
-    way_back, _only, loss = before_the_command.partition("Only to give up")
-    assert "Point the service name to dr1" in way_back and "all that clients wrote to dr1" in loss
+def test_after_a_failed_redirection_the_operator_chooses_a_cluster_before_anything_else() -> None:
+    seen = changed(site(OLD, NEW), "dr1", isolated=True)
+    assert next_ways(seen) == [ABORT, f"POINT_DNS dr1; POWER_OFF a1 a2 a3; {OPEN}"]
+    (work,) = work_on(seen)
+    assert work.forbids_start and all(way.loss for way in work.ways)
+
+
+def test_clients_that_return_home_before_the_failback_are_sent_back_first() -> None:
+    assert next_ways(site(OLD, NEW), ("dr1",)) == ["POINT_DNS dr1", "LIST_AS_PRODUCTION a1 a2 a3; declare_production"]
 
 
 @pytest.mark.parametrize("production", [OLD, NEW], ids=["the first production", "after a failover"])
 def test_a_service_name_that_points_to_an_empty_host_is_corrected_first(production: Cluster) -> None:
-    urgent = advised(site(production, service="spare"))["urgent"]
-    assert f"point the service name to {min(production.members)}" in urgent and "It points to spare" in urgent
-    assert "fail_over" not in urgent
+    assert next_ways(site(production, service="spare")) == [f"POINT_DNS {' '.join(sorted(production.members))}"]
 
 
-def test_a_failover_that_has_begun_is_not_hidden_by_an_early_change_of_dns() -> None:
-    found = advised(changed(site(service="dr1"), "dr1", isolated=True))
-    assert found["urgent"].startswith("A failover to dr1 has begun") and OPEN in found["urgent"]
+@pytest.mark.parametrize("new", [NEW, WAITING], ids=["approved", "not approved"])
+def test_behind_a_load_balancer_nothing_is_assumed(new: Cluster) -> None:
+    (work,) = work_on(site(OLD, new, service=""))
+    assert "cannot tell which cluster clients are using" in work.cautions[0]
+    assert work.ways[0].condition and outline(work.ways[0]) == ABORT
 
 
-@pytest.mark.parametrize("new", [NEW, WAITING], ids=["accepted", "not accepted"])
-def test_behind_a_load_balancer_it_does_not_guess(new: Cluster) -> None:
-    text = advised(site(OLD, new, service=""), compared=["Change the inventory."])["text"]
-    assert "Change the inventory" not in text
-    assert "cannot tell which cluster clients use" in text and ABORT in text and OPEN in text
-
-
-@pytest.mark.parametrize(("service", "switched_off"), [("dr1", True), ("", False)])
-def test_a_host_that_only_the_event_log_knows_counts_by_its_address(service: str, switched_off: bool) -> None:
+def test_a_host_that_only_the_event_log_knows_counts_by_its_address() -> None:
     running = frozenset({"dr1", "a1"})
-    seen = site(NEW, service=service)._replace(api_responds=running, api_writes=running)
-    text = advised(seen, ("dr1",), ADDRESSES[service or "a1"])["text"]
-    assert text.startswith("TWO CLUSTERS RUN") and "cannot tell" not in text and ("poweroff" in text) == switched_off
+    seen = site(NEW, service="dr1")._replace(api_responds=running, api_writes=running)
+    work = work_on(seen, ("dr1",))[0]
+    assert work.findings[0].startswith("TWO CLUSTERS RUN") and outline(work.ways[-1]) == "POWER_OFF a1"
 
 
-def test_production_is_not_started_while_clients_use_a_recovery_without_a_name() -> None:
-    found = advised(site(WAITING, service="dr1"))
-    assert found["alone"] and "Accept it" in found["urgent"] and OPEN in found["urgent"]
+def test_production_is_not_started_while_clients_use_an_unapproved_recovery() -> None:
+    assert next_ways(site(WAITING, service="dr1")) == [f"KEEP_OFF a1 a2 a3; {OPEN}"]
 
 
-@pytest.mark.parametrize("service", ["dr1", "dr2"])
-def test_an_abandoned_recovery_is_only_to_be_wiped(service: str) -> None:
-    seen, wipe = site(NEW, ABANDONED, service=service), "abort_recovery -e dsm_confirm=dr2"
-    text, found = advised(seen)["text"], described(seen, "dr2")
-    assert wipe in text and "fail_over" not in text and "declare_production" not in text
-    assert "abandoned" in found["why"] and wipe in found["wipe"] and "fail_over" not in " ".join(found["lines"])
-    assert "create a cluster on dr2" in " ".join(found["lost"]["lines"])
+@pytest.mark.parametrize(("service", "first"), [("dr1", ""), ("dr2", "POINT_DNS dr1; ")])
+def test_an_abandoned_recovery_is_only_wiped(service: str, first: str) -> None:
+    seen = site(NEW, ABANDONED, service=service)
+    found = described(seen, "dr2")
+    assert next_ways(seen)[0] == f"{first}abort_recovery dr2"
+    assert "abandoned" in found["why"] and "abort_recovery -e dsm_confirm=dr2" in found["wipe"]
+    assert "fail_over" not in " ".join(found["lines"])
 
 
-# -- a failover that is not finished -----------------------------------------------------------------------------------
+# -- an outage ---------------------------------------------------------------------------------------------------------
 
 
-def test_a_recovery_without_data_is_called_off_if_production_works() -> None:
-    empty = cluster("other", "dr2", purpose=RECOVERY)
-    assert "abort_recovery -e dsm_confirm=dr2" in advised(site(GROWN, empty, service="dr1"))["urgent"]
+def test_in_an_outage_the_nodes_are_started_or_a_failover_is_previewed() -> None:
+    seen = changed(site(), "dr1", machine="exchanged")
+    restart, failover = work_on(seen)[0].ways
+    assert outline(restart) == "START a1 a2 a3; recover_nodes"
+    assert outline(failover) == "KEEP_OFF a1 a2 a3; fail_over dr2 open" and failover.preview.check
 
 
-def test_a_production_that_only_the_store_reaches_works() -> None:
-    text = advised(site(WAITING)._replace(api_writes=frozenset(HOME)))["text"]
-    assert text.index(ABORT) < text.index(OPEN) and "stays down" not in text
+def test_a_preview_ends_with_the_failover_itself() -> None:
+    fence, failover = steps_after(Goal("fail_over", "dr1", only_checks=True), site()).following
+    assert "(a1, a2, a3) is powered off" in fence and "dsm_confirm=dr1 -e dsm_open_service=true" in failover
+    assert steps_after(Goal("fail_over", "dr1", only_checks=True), site(OLD)).following == ()
 
 
-def test_of_two_recoveries_only_one_goes_on() -> None:
-    found = advised(site(WAITING, ABANDONED._replace(state=NO_MAJORITY), service=""))
-    assert OPEN in found["urgent"] and found["text"].count("ansible-playbook") == 1
-    assert "dr2 has a second recovery" in found["text"]
+def test_a_read_only_survivor_keeps_running_until_the_restore_has_finished() -> None:
+    survivor = cluster("old", "a1", generation=1, state=NO_MAJORITY)
+    (step,) = steps_after(Goal("fail_over", "dr1", only_checks=True), site(survivor, recorded=(OLD,))).following
+    assert step.startswith("Leave a1 running") and step.endswith("fail_over -e dsm_confirm=dr1")
+    assert next_ways(site(survivor, WAITING, recorded=(OLD,)))[0] == f"KEEP_OFF a1 a2 a3; {OPEN}"
 
 
-def test_the_backup_that_was_asked_for_stays_in_the_command() -> None:
-    seen = changed(site(), "dr1", isolated=True, requested_backup="before:2026-11-22T12:00:00Z")
-    assert "dsm_confirm=dr1 -e dsm_backup_id=before:2026-11-22T12:00:00Z" in advised(seen)["urgent"]
+def test_a_job_leads_to_the_failover_only_if_production_is_down() -> None:
+    assert "next" not in build_site_outlook(None, status_plan(site(OLD)))["fields"]
+    steps = build_site_outlook(None, status_plan(site()))["fields"]["next"]
+    assert steps[-1].endswith("fail_over -e dsm_confirm=dr1 --check")
 
 
-def test_a_recovered_production_grows_only_if_a_host_waits_for_that() -> None:
-    seen = site(NEW, service="dr1")
-    assert advised(seen)["urgent"].endswith("expand_cluster")
-    assert advised(seen._replace(nodes={"dr1": seen.nodes["dr1"]}))["urgent"] == ""
+def test_a_failed_run_is_not_told_to_do_its_own_work() -> None:
+    planned = status_plan(changed(site(), "dr1", isolated=True))
+    assert "next" in build_site_outlook(None, planned)["fields"]
+    assert "next" not in build_site_outlook(None, planned, failed_goal="open")["fields"]
 
 
-@pytest.mark.parametrize(("listed", "finish"), [(HOME, OPEN), (("dr1", "spare"), "declare_production")])
-def test_a_spare_that_is_still_isolated_is_named_with_a_command(listed: tuple[str, ...], finish: str) -> None:
-    both = frozenset({"dr1", "spare"})
-    seen = changed(site(NEW._replace(members=both, up=both), service="dr1"), "spare", isolated=True)
-    urgent = advised(seen, listed)["urgent"]
-    assert "lift the isolation of spare" in urgent and finish in urgent
-    assert "still isolated" in described(seen, "spare")["why"]
+# -- an unfinished failover --------------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize(
-    ("seen", "step"),
-    [(site(NEW), "redirect clients"), (site(NEW._replace(makes_backups=False), service="dr1"), "backups")],
-)
-def test_other_steps_that_are_left_are_named_too(seen: Site, step: str) -> None:
-    urgent = advised(seen)["urgent"]
-    assert step in urgent and OPEN in urgent
+def test_a_begun_failover_is_not_hidden_by_an_early_change_of_dns() -> None:
+    assert next_ways(changed(site(service="dr1"), "dr1", isolated=True))[0] == f"KEEP_OFF a1 a2 a3; {OPEN}"
+
+
+def test_a_recovery_without_data_is_cancelled_if_production_is_operational() -> None:
+    assert next_ways(site(OLD, cluster("other", "dr2", purpose=RECOVERY))) == ["abort_recovery dr2"]
+
+
+def test_a_production_that_only_the_store_reaches_is_operational() -> None:
+    assert next_ways(site(WAITING)._replace(api_writes=frozenset(HOME)))[0] == ABORT
+
+
+def test_only_one_of_two_recoveries_continues() -> None:
+    first, second, _outage = work_on(site(WAITING, ABANDONED._replace(state=NO_MAJORITY), service=""))
+    assert outline(first.ways[0]).endswith(OPEN) and (second.hosts, second.ways) == (("dr2",), ())
+
+
+def test_the_requested_backup_stays_in_the_command() -> None:
+    choice = "before:2026-11-22T12:00:00Z"
+    seen = changed(site(), "dr1", isolated=True, requested_backup=choice)
+    assert next_ways(seen)[0].endswith(f"fail_over dr1 {choice} open")
+
+
+@pytest.mark.parametrize("production", [(), (OLD,)], ids=["lost", "operational"])
+def test_a_chosen_backup_is_reported_and_no_pasted_command_makes_it_final(production: tuple[Cluster, ...]) -> None:
+    choice = "before:2026-11-22T12:00:00Z"
+    seen = changed(site(*production, WAITING._replace(chosen=choice)), "dr1", isolated=True, requested_backup=choice)
+    work = work_on(seen)[0]
+    assert f"chose the backup on dr1 ({choice})" in work.findings[-1]
+    # While production is operational, the command is refused until the operator has powered it off.
+    assert (choice in outline(work.ways[0])) == bool(production)
+
+
+@pytest.mark.parametrize(("listed", "finish"), [(HOME, OPEN), (("dr1", "dr2", "spare"), "declare_production")])
+def test_a_spare_that_is_still_isolated_has_a_command(listed: tuple[str, ...], finish: str) -> None:
+    seen = changed(site(GROWN, service="dr1"), "spare", isolated=True)
+    (work,) = (work for work in work_on(seen, listed) if work.kind is Kind.UNFINISHED_FAILOVER)
+    assert outline(work.ways[0]) == finish and "still isolated" in described(seen, "spare")["why"]
+
+
+def test_an_expansion_ends_with_the_backups_that_the_failover_has_not_enabled() -> None:
+    digest = steps_after(Goal("expand", "spare"), site(GROWN._replace(makes_backups=False), service="dr1"))
+    assert digest.fields.warning[0].startswith("NO BACKUPS ARE MADE.") and "dsm_open_service" in digest.following[0]
+
+
+def test_behind_a_load_balancer_a_failover_records_clients_that_it_did_not_redirect() -> None:
+    proved = site(NEW, service="")._replace(service_is_assumed=False)
+    planned = build_plan(Goal("open", "dr1"), proved)
+    assert [step.kind.name for step in planned.steps] == ["note_clients"] and not planned.refusals
+    assert build_plan(Goal("open", "dr1"), predict_site(planned.steps, proved)).steps == ()
 
 
 @pytest.mark.parametrize("service", ["dr1", "a1", ""])
-def test_only_what_the_service_name_leads_to_serves_clients(service: str) -> None:
+def test_only_the_cluster_that_the_service_name_points_to_serves_clients(service: str) -> None:
     assert ("serves clients" in described(site(NEW, service=service))["why"]) == (service == "dr1")
+
+
+def test_a_command_never_names_a_member_that_is_down() -> None:
+    seen = without(site(GROWN._replace(makes_backups=False), service="dr2"), "dr1")
+    assert next_ways(seen) == ["fail_over dr2 open"]
+
+
+# -- protection --------------------------------------------------------------------------------------------------------
+
+
+def test_a_restored_cluster_grows_with_the_hosts_that_can_be_had() -> None:
+    seen = site(NEW, service="dr1")
+    assert next_ways(seen) == ["expand_cluster"]
+    assert next_ways(without(seen, "dr2", "spare")) == [
+        "START dr2 spare; expand_cluster",
+        "ADD_HOST NEW-HOST; expand_cluster",
+    ]
+
+
+@pytest.mark.parametrize(("production", "is_due"), [(NEW, False), (GROWN, True)])
+def test_discover_waits_for_three_nodes(production: Cluster, is_due: bool) -> None:
+    assert next_ways(site(production, service="dr1"))[0].endswith("discover") == is_due
+
+
+def test_a_member_that_is_down_comes_before_the_inventory() -> None:
+    assert next_ways(without(site(GROWN, service="dr2"), "dr1"))[0] == "START dr1; recover_nodes"
+
+
+def test_after_discover_its_summary_no_longer_asks_for_it() -> None:
+    steps = build_site_outlook(None, status_plan(site(GROWN, service="dr1")), wrote_inventory=True)["fields"]["next"]
+    assert "save_former_production" in steps[0] and "discover" not in " ".join(steps)
+
+
+def test_after_a_failover_the_home_site_leads_to_a_dr_node() -> None:
+    seen = site(GROWN, service="dr1")
+    new_host = "ADD_HOST NEW-HOST; prepare_dr_node NEW-HOST"
+    assert next_ways(seen, DISCOVERED) == ["START_APART a1 a2 a3; save_former_production", new_host]
+    assert next_ways(with_last_backup(seen), DISCOVERED) == [
+        "START_APART a1 a2 a3; fail_back dr1,dr2,spare",
+        "START_APART a1; ADD_TO_GROUP a1; prepare_dr_node a1",
+        new_host,
+    ]
+
+
+def test_on_the_first_day_the_dr_node_is_tested_and_prepared_before_any_shipment() -> None:
+    seen = site(OLD)
+    assert next_ways(seen._replace(store=seen.store._replace(backups=()))) == [
+        "test_dr_node dr1",
+        "prepare_dr_node dr1",
+    ]
+
+
+@pytest.mark.parametrize(("waiting", "takes_backup"), [((), True), ((Backup(0, "old"),), False)])
+def test_late_backups_are_shipped_if_one_is_waiting_and_taken_otherwise(
+    waiting: tuple[Backup], takes_backup: bool
+) -> None:
+    seen = site(OLD)._replace(unshipped=waiting)
+    (work,) = work_on(seen._replace(store=seen.store._replace(backups=(BACKUP._replace(is_old=True),))))
+    command = work.ways[0].command
+    assert (command.playbook, "dsm_backup_now" in command.variables) == ("ship_backups", takes_backup)
+
+
+def test_without_the_store_it_is_started_and_nothing_is_claimed_about_backups() -> None:
+    (work,) = work_on(site(OLD)._replace(store=None))
+    assert (work.kind, outline(work.ways[0])) == (Kind.STORE_UNUSABLE, "START store")
+
+
+@pytest.mark.parametrize(("host", "way"), [("spare", "replace_node spare"), ("dr1", "prepare_dr_node dr1")])
+def test_a_removed_node_that_is_still_running_is_wiped(host: str, way: str) -> None:
+    assert next_ways(changed(site(OLD), host, cluster="old")) == [way]
+
+
+@pytest.mark.parametrize(("dead", "first"), [((), "START a2; "), (("a2",), "")], ids=["off", "given up"])
+def test_a_move_waits_for_a_member_that_is_off(dead: tuple[str, ...], first: str) -> None:
+    moving = GROWN._replace(members=GROWN.members.union(HOME), up=GROWN.up.union(HOME))
+    move = Move(tuple(host for host in HOME if host not in dead), dead=frozenset(dead))
+    seen = without(site(moving, service="dr1"), "a2")._replace(move=move)
+    assert next_ways(seen, DISCOVERED)[0].startswith(f"{first}fail_back ")
+
+
+@pytest.mark.parametrize(
+    ("step", "found", "runs"),
+    [
+        ("create", (), True),
+        ("restore", (cluster("trial", "dr1", purpose="rehearsal"),), True),
+        ("clean up", (cluster("unknown, on dr1", "dr1"),), True),
+        ("restore", (), False),
+        ("restore", (WAITING,), False),
+        ("clean up", (cluster("foreign", "dr1"),), False),
+    ],
+)
+def test_a_rehearsal_is_left_alone_if_its_node_is_as_recorded(step: str, found: tuple[Cluster], runs: bool) -> None:
+    recorded = RunningRehearsal("drill-1", step, "2030-01-01T12:00:00Z")
+    seen = changed(site(OLD, *found), "dr1", isolated=True, recorded_rehearsal=recorded)
+    assert (next_ways(seen) == ["WAIT dr1"]) == described(seen).get("is_rehearsing", False) == runs
+    if runs:
+        assert described(seen)["lost"]["reasons"] == []
 
 
 # -- if production were lost now ---------------------------------------------------------------------------------------
@@ -345,103 +596,7 @@ def test_a_member_is_lost_with_production_and_a_guest_is_not(guests: set[str], r
     assert codes(described(site(grown, recorded=(OLD,)))["lost"]["reasons"]) == refused
 
 
-def test_a_failover_is_only_denied_if_nothing_points_to_one() -> None:
-    assert advised(site())["failover"] == "No failover is seen to have begun."
-    lost_again = site(recorded=(OLD, NEW))
-    for seen in (changed(site(), "dr1", isolated=True), site(WAITING), site(NEW, service="dr1"), lost_again):
-        assert advised(seen)["failover"] == ""
-
-
 def test_warnings_about_a_dr_node_need_no_v() -> None:
     state = {**described(site(OLD)), "warnings": ["dr1 can only decrypt golden backups."]}
     report = format_standby_report({"dr1": {"state": state}, "dr2": {"failed": True}}, ["dr1", "dr2"], verbosity=0)
-    assert "dr1 can only decrypt golden backups." in report["notes"] and report["details"] == []
-
-
-def test_without_records_a_host_that_looks_empty_is_reported_if_its_api_answers() -> None:
-    nodes = {name: Node(name, name, "5.4", "") for name in ("a1", "a2")}
-    seen = site()._replace(store=None, nodes=nodes, api_responds=frozenset({"a1"}))
-    assert advised(seen)["hosts"] == ["a1", "a3"]
-
-
-@pytest.mark.parametrize("production", [(), (OLD,)], ids=["lost", "works"])
-def test_the_choice_of_a_backup_comes_first_and_no_pasted_command_makes_it_final(
-    production: tuple[Cluster, ...],
-) -> None:
-    choice = "before:2026-11-22T12:00:00Z"
-    seen = site(*production, WAITING._replace(chosen=choice))
-    found = advised(changed(seen, "dr1", isolated=True, requested_backup=choice))
-    assert f"A person chose the backup on dr1 ({choice})" in found["urgent"]
-    assert found["text"].index("chose") < found["text"].index(" off")
-    # While production works, the command is refused until a person has switched that off.
-    assert (f"-e dsm_backup_id={choice}" in found["text"]) == bool(production)
-    assert "chose" not in advised(site(*production, WAITING))["text"]
-
-
-@pytest.mark.parametrize("dead", [(), ("a2",)], ids=["off", "given up"])
-def test_a_move_comes_after_a_member_that_is_off(dead: tuple[str, ...]) -> None:
-    moving = GROWN._replace(members=GROWN.members | {"a1", "a2"}, up=GROWN.up | {"a1"})
-    seen = site(moving, service="dr1")
-    seen = seen._replace(
-        nodes={name: node for name, node in seen.nodes.items() if name != "a2"},
-        move=Move(HOME, dead=frozenset(dead)),
-    )
-    found = advised(seen)
-    assert "fail_back" in found["lasting"]
-    assert ("fail_back" in found["urgent"], "fail_back" in " ".join(found["notes"])) == (bool(dead), not dead)
-
-
-@pytest.mark.parametrize(
-    ("production", "service", "is_due"), [(NEW, "a1", False), (NEW, "dr1", False), (GROWN, "dr1", True)]
-)
-def test_discover_waits_for_the_failover_and_three_nodes(production: Cluster, service: str, is_due: bool) -> None:
-    found = advised(site(production, service=service), compared=["outdated", DISCOVER])
-    assert found["told"] == ["outdated"] and (found["urgent"] == DISCOVER) == is_due
-
-
-def test_discover_does_not_stand_before_an_outage() -> None:
-    assert advised(site(recorded=(OLD, NEW), service="dr1")._replace(nodes={}), compared=[DISCOVER])["text"] == ""
-
-
-def test_an_expansion_ends_with_the_backups_that_the_failover_still_owes() -> None:
-    seen = site(GROWN._replace(makes_backups=False), service="dr1")
-    hosts = [InventoryHost(name) for name in STANDBY]
-    overview = build_site_overview(seen, hosts, {"cluster_info": {}, "health_info": {}}, log=EventLog(None), listed=())
-    summary = add_next_step(
-        {"is_reached": True, "warning": ""}, overview.as_result(), StandbyHosts(["dr1"], []), "open"
-    )
-    assert summary["following"][0].startswith("Next: NO BACKUPS ARE MADE.") and OPEN in summary["following"][0]
-
-
-def test_who_decided_is_left_to_the_first_lines_unless_production_is_silent() -> None:
-    sentences = {"compared": ["dr1, by Ada"], "compared_briefly": ["dr1"]}
-    assert advised(site(GROWN, service="dr1"), **sentences)["told"] == ["dr1"]
-    assert advised(site(recorded=(OLD, GROWN))._replace(nodes={}), **sentences)["told"] == ["dr1, by Ada"]
-
-
-@pytest.mark.parametrize("verified", [True, False])
-def test_keys_are_to_be_saved_until_the_store_has_an_intact_last_backup(verified: bool) -> None:
-    seen = site(OLD, GROWN, service="dr1")
-    last = BACKUP._replace(number=2, is_last=True, verified=verified)
-    text = advised(seen._replace(store=seen.store._replace(backups=(BACKUP, last))))["text"]
-    assert ("has its last backup" in text, "save its keys" in text) == (verified, not verified)
-
-
-@pytest.mark.parametrize(
-    ("step", "found", "runs"),
-    [
-        ("create", (), True),
-        ("restore", (cluster("trial", "dr1", purpose="rehearsal"),), True),
-        ("clean up", (cluster("unknown, on dr1", "dr1"),), True),
-        ("restore", (), False),
-        ("restore", (WAITING,), False),
-        ("clean up", (cluster("foreign", "dr1"),), False),
-    ],
-)
-def test_a_rehearsal_is_left_alone_if_its_node_is_as_recorded(step: str, found: tuple[Cluster], runs: bool) -> None:
-    recorded = RunningRehearsal("drill-1", step, "2030-01-01T12:00:00Z")
-    seen = changed(site(OLD, *found), "dr1", isolated=True, recorded_rehearsal=recorded)
-    advice = advised(seen)["text"]
-    assert advice.startswith("Let the rehearsal on dr1 finish") == described(seen).get("is_rehearsing", False) == runs
-    if runs:
-        assert "ansible-playbook" not in advice and described(seen)["lost"]["reasons"] == []
+    assert report["warnings"] == ["dr1 can only decrypt golden backups."] and report["details"] == []

@@ -60,9 +60,9 @@ ALL = dict.fromkeys(("rack-a", "b", "c", "dr1"), "full")
     [
         (REPLACED, ALL, {"rack-a": OLD}, "TWO CLUSTERS RUN", "rack-a (192.0.2.1), b (192.0.2.2), c (192.0.2.3)"),
         (REPLACED, {**ALL, "dr1": "down"}, {}, "THE REPLACED PRODUCTION RUNS", "b (192.0.2.2)"),
-        (REPLACED, {"dr1": "full", "b": "read_only"}, {}, "Hosts of the replaced", "Look at b (192.0.2.2)."),
-        ((*REPLACED, BACK, FIRST), ALL, {"dr1": NEW}, "TWO CLUSTERS RUN", "Look at dr1 (203.0.113.11)."),
-        ((FIRST, RESTORED), ALL, {"dr1": NEW}, "TWO CLUSTERS RUN: production is back", "dr1 (203.0.113.11)"),
+        (REPLACED, {"dr1": "full", "b": "read_only"}, {}, "Hosts of the replaced", "b (192.0.2.2)"),
+        ((*REPLACED, BACK, FIRST), ALL, {"dr1": NEW}, "TWO CLUSTERS RUN", "replaced (dr1 (203.0.113.11))"),
+        ((FIRST, RESTORED), ALL, {"dr1": NEW}, "TWO CLUSTERS RUN", "restored cluster on dr1 (203.0.113.11)"),
     ],
 )
 def test_a_second_cluster_is_told_with_its_hosts(

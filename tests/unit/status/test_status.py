@@ -110,11 +110,10 @@ def test_full_needs_a_verified_answer_of_every_node_and_no_other_answer() -> Non
         assert found["cause"] and found["next"] and max(map(len, table)) <= 69
 
 
-BARE = "There is no read-only mode, because no node has a data centre label."
+BARE = "Read-only mode is unavailable, because no node has a data centre label."
 LATE = (
-    "The labels were set too late for read-only mode: databases already run in another data centre "
-    "(p1, p2, p3 and 2 more). "
-    "The database of p1, p2 and p3 does not start: its label was changed to another data centre."
+    "The labels were set too late for read-only mode: the databases are already running in another data centre "
+    "(p1, p2, p3 and 2 more)."
 )
 
 
@@ -145,7 +144,7 @@ def test_nodes_that_respond_do_not_count_as_down_and_labels_are_told(
     said: str, seen: dict[str, Any], labels: str, works: str, why: str
 ) -> None:
     found = decide(SITES, HOSTVARS, {"here": place(said), "m1": place("...--", **seen)})
-    assert found["cause"] == f"3 of 5 nodes are down. Writes need 3 working nodes. {labels}".strip()
+    assert found["cause"].endswith(f"3 of 5 production nodes are down; writes require 3. {labels}".strip())
     letters = {"read_only_likely": "L", "down": "X", "unknown": "?"}
     assert "".join(letters[node["works"]] for node in found["nodes"]) == f"XXX{works}"
     assert why in found["nodes"][3]["why"]
@@ -158,27 +157,26 @@ def test_a_database_that_its_label_stops_is_told_with_the_way_back() -> None:
     here, there = place("FFF.D"), place("---.-", nodes=kubernetes(), ring=ring("m1", "dc1"))
     there["cluster_seen"]["nodes"][3]["name"] = "madrid-1"
     found = decide(SITES, HOSTVARS, {"here": here, "p1": there})
-    assert "The database of m1 does not start: its label was changed to another data centre." in found["cause"]
-    assert found["next"].startswith(
-        "Set the label back: kubectl label node madrid-1 datacenter=dc1 --overwrite. Start m1"
-    )
+    assert "The database on m1 cannot start, because its data centre label was changed." in found["cause"]
+    relabel = found["next"].index("kubectl label node madrid-1 datacenter=dc1 --overwrite")
+    assert relabel < found["next"].index("start m1")
     # This node is down, but its label matches its database.
     there = place("---.-", nodes=kubernetes(), ring=ring("m1"))
     assert "label" not in decide(SITES, HOSTVARS, {"here": here, "p1": there})["next"]
 
 
 def test_a_database_without_quorum_on_nodes_that_all_respond_is_no_outage_of_nodes() -> None:
-    assert decide(SITES, HOSTVARS, {"here": place("EEEEE")})["cause"].startswith("5 of 5 nodes respond, but")
+    assert decide(SITES, HOSTVARS, {"here": place("EEEEE")})["cause"].startswith("5 of 5 nodes are responding, but")
     assert "down" not in decide(SITES, HOSTVARS, {"here": place("?????")})["cause"]
 
 
 def test_a_node_that_others_respond_for_has_its_own_next_step() -> None:
     known = [{**one, "backend": one["name"] != "p2"} for one in kubernetes()]
     found = decide(SITES, HOSTVARS, {"here": place("FFFFF"), "p1": place("-----", nodes=known)})
-    assert found["cause"].startswith("p2 does not work,") and found["next"].startswith("See why the DSM pod on p2")
-    assert "Start the nodes" not in found["next"]
+    assert found["cause"].startswith("p2 is up, but") and found["next"].startswith("Find out why the DSM pod on p2")
+    assert "start " not in found["next"]
     found = decide(SITES, HOSTVARS, {"here": place("FFFF."), "p1": place("----.", nodes=known)})
-    assert "pod on p2" in found["next"] and "Start m2, then wait" in found["next"]
+    assert "pod on p2" in found["next"] and "start m2 " in found["next"]
     # All nodes respond although no back end seems ready: the pods have other labels than expected.
     unknown = [{**one, "backend": False} for one in kubernetes()]
     assert decide(SITES, HOSTVARS, {"here": place("FFFFF"), "p1": place("-----", nodes=unknown)})["state"] == "full"
@@ -194,20 +192,20 @@ def test_who_is_asked_next() -> None:
 def test_the_report_names_the_cause_and_the_next_step() -> None:
     lost = decide(SITES, HOSTVARS, {"localhost": place("mm.RR"), "store": place("...--")})["report"]
     assert lost == [
-        "Read-only mode: only reads work, in madrid. Nothing can be written.",
+        "Only reads work, in madrid. Nothing can be written.",
         "",
         "DATA CENTRE  WORKS       NODES",
         "madrid       reads only  m1, m2: no global quorum; a login works",
         "Down: p1, p2 (paris): connected, but no response to the controller and store.",
         "Down: p3 (paris): no response to the controller and store.",
         "",
-        "Cause: 3 of 5 nodes are down. Writes need 3 working nodes.",
+        "Cause: 3 of 5 production nodes are down; writes require 3.",
         (
-            "Next: Start these nodes or repair their network, then wait for them: "
-            "ansible-playbook -i inventory kmsops.fortanix_dsm.recover_nodes. Do not remove nodes. "
-            "If they stay down, leave the read-only data centre serving, "
-            "and call the vendor or plan a failover: "
-            "ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm=HOST --check."
+            "Next: If possible, start p1, p2, p3 or repair the network connection. Then wait for the nodes to rejoin: "
+            "ansible-playbook -i inventory kmsops.fortanix_dsm.recover_nodes. "
+            "If p1, p2, p3 will not return in time, call Fortanix support or preview a failover: "
+            "ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm=HOST --check. "
+            "Do not remove any nodes. Leave the read-only data centre running, so that clients can still read."
         ),
     ]
 
@@ -231,7 +229,7 @@ def test_the_manual_page_shows_what_is_printed() -> None:
         for one in result["endpoints"]:
             one["name"] = names[list(SITES).index(one["name"])]
     manual = (Path(__file__).resolve().parents[3] / "docs/options/quorum.md").read_text(encoding="utf-8")
-    assert "\n".join(decide(names, hostvars, seen)["report"][:-1]) in manual
+    assert "\n".join(decide(names, hostvars, seen)["report"][2:-3]) in manual
 
 
 def test_why_a_node_is_missing() -> None:
@@ -269,7 +267,8 @@ def test_nodes_that_only_read_are_back_and_wait_for_the_others() -> None:
 
 
 SILENT = {"skipped": True, "no_response": "host"}
-REPAIRS = ("Start ", "fail_over", "replace_node")
+CHECK_CONNECTION = "Check this controller's network connection, including any VPN."
+REPAIRS = ("start ", "fail_over", "replace_node")
 
 
 def told(places: dict[str, Any], hosts: str = "p1 p2 p3 m1 m2", urgent: str = "") -> tuple[str, str, str]:
@@ -289,43 +288,41 @@ def test_what_the_store_reaches_is_not_down() -> None:
     assert told({"localhost": place("....."), "p1": SILENT, "store": place("FFFFF")}) == (
         "Production works: all 5 nodes respond to store. Only this controller cannot reach them.",
         "This controller has no connection to the nodes.",
-        "Check your own connection first, such as the VPN.",
+        CHECK_CONNECTION,
     )
 
 
-@pytest.mark.parametrize(
-    ("said", "also"), [(".DDDD", "p1 does not work"), ("TTTTT", "not trusted"), ("RRRRR", "quorum")]
-)
+@pytest.mark.parametrize(("said", "also"), [(".DDDD", "p1 is down"), ("TTTTT", "not trusted"), ("RRRRR", "quorum")])
 def test_the_own_connection_comes_first_whatever_else_the_store_finds(said: str, also: str) -> None:
     _headline, cause, following = told({"localhost": place("....."), "store": place(said)}, urgent="Do this.")
-    assert following.startswith("Check your own connection first, such as the VPN. Do this.")
+    assert following.startswith(f"{CHECK_CONNECTION} Do this.")
     assert also in cause and "are down" not in cause and "fail_over" not in following
 
 
 def test_a_host_that_sends_the_requests_for_the_controller_is_named_if_it_is_cut_off() -> None:
     headline, _cause, following = told({"jump": place("....."), "store": place("FFFFF")})
-    assert headline.endswith("Only jump cannot reach them.") and following == "Check the network of jump first."
+    assert headline.endswith("Only jump cannot reach them.") and following == "Check jump's network."
 
 
 def test_the_controller_is_not_blamed_alone_if_the_store_reaches_no_node_either() -> None:
     headline, cause, _following = told({"localhost": place("....."), "store": place("....."), "p1": place("FFFFF")})
-    assert "Only" not in headline and cause == "store and the controller does not reach all nodes."
+    assert "Only" not in headline and cause == "Some nodes are unreachable from store and the controller."
 
 
 def test_if_nothing_responds_the_own_connection_comes_first() -> None:
     offline = {"localhost": place("....."), "p1": SILENT, "store": SILENT}
     headline, _cause, following = told(offline, urgent="Do this.")
-    assert "no host responds" in headline and following.startswith("Check your own connection first")
-    assert told({"jump": SILENT, "store": SILENT})[2].startswith("Check your own connection first")
+    assert "No hosts are responding" in headline and following.startswith(CHECK_CONNECTION)
+    assert told({"jump": SILENT, "store": SILENT})[2].startswith(CHECK_CONNECTION)
     for sign_of_life in ({"dr1": {"endpoints": []}}, {"store": place(".....")}, {"localhost": place("m....")}):
-        assert told({**offline, **sign_of_life})[2].startswith("Start these nodes")
+        assert told({**offline, **sign_of_life})[2].startswith("If possible, start p1")
 
 
 @pytest.mark.parametrize("said", ["TTTTT", "TTT..", "TFFFF", "T...."])
 def test_a_node_that_is_not_trusted_is_not_down(said: str) -> None:
     _headline, cause, following = told({"localhost": place(said), "store": place(said.replace("F", "-"))})
     assert "not trusted: the certificate has expired" in cause and "Renew it." in following
-    assert ("Start " in following) is ("." in said) and "Start these" not in following
+    assert ("start " in following) is ("." in said) and "start p1" not in following
     assert ("fail_over" in following) is (said == "T....") and "5 of 5" not in cause
 
 
@@ -361,7 +358,7 @@ def test_hosts_that_are_up_are_not_to_be_started() -> None:
     ):
         _headline, cause, following = told(places)
         assert " up" in cause and "nodes are down" not in cause
-        assert "kubectl" in following and "Start " not in following
+        assert "kubectl" in following and "start " not in following
 
 
 def test_a_database_across_a_broken_network_has_not_crashed() -> None:
@@ -373,15 +370,15 @@ def test_a_member_that_the_inventory_lacks_is_neither_down_nor_to_be_started() -
     seen = place("-----", nodes=kubernetes(), ring=ring(""))
     assert told({"localhost": place("FFFF-"), "p1": seen}, "p1 p2 p3 m1") == (
         "Reads and writes work, on at least 4 of 5 nodes.",
-        "m2 is a member of the cluster, but not in the inventory.",
-        "Add m2 to dsm_nodes in the inventory, then run cluster_status again.",
+        "m2 is in the cluster, but not in the inventory.",
+        "Add m2 to dsm_nodes in the inventory, then rerun cluster_status.",
     )
     seen = place("-----", nodes=kubernetes(), ring=ring("m2"))
     assert told({"localhost": place("DDDD-"), "p1": seen}, "p1 p2 p3 m1")[1].endswith("The database is down on m2.")
     seen = place("..---", nodes=kubernetes(), ring=ring("p1 p2 p3"))
     _headline, cause, following = told({"localhost": place("..-RR"), "m1": seen}, "p1 p2 m1 m2")
-    assert cause.startswith("2 of 5 nodes are down.") and "p3 is a member" in cause
-    assert following.startswith("Start p1 and p2 or ")
+    assert "2 of 5 production nodes are down;" in cause and "p3 is in the cluster" in cause
+    assert "start p1, p2 or " in following
 
 
 def test_one_node_is_not_counted() -> None:

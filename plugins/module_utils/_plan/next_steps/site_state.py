@@ -58,7 +58,7 @@ def _describe_absent_failover(situation: Situation) -> str:
         return ""
     if unseen := [host for host in situation.groups.dr_nodes if host not in situation.site.nodes]:
         return f"A failover to {join_hosts(unseen)} would not be visible."
-    return "No failover has been detected."
+    return f"No failover to {join_hosts(situation.groups.dr_nodes)} has been detected."
 
 
 def _list_inventory_warnings(situation: Situation) -> list[str]:
