@@ -18,7 +18,7 @@ from .client import ApiClient
 _SIGN = {"hash_alg": "SHA256"}
 _MAC = {"alg": "SHA256"}
 _GCM = {"alg": "AES", "mode": "GCM"}
-#: Statuses that mean a wrong key, so that the proof failed. 403 is about permissions or approvals instead.
+#: Statuses that indicate a wrong key, and so a failed proof. 403 indicates missing permissions or approvals.
 _NOT_HELD = (400, 404, 409, 422)
 
 _OTHER_BACKUP = "The restored data does not match the canary. Restore another backup."

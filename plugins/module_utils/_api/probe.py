@@ -28,7 +28,7 @@ class ProbePhaseResult(NamedTuple):
 
     changed: bool
     rows: list[dict[str, Any]]
-    #: Names of probe objects that are in the account before and after.
+    #: Names of the probe objects in the account before and after the phase.
     before: list[str]
     after: list[str]
 
@@ -41,7 +41,7 @@ class ProbeRunner:
         self._params = params
         self._record = ProbeStateFile(params["state_file"])
         self._objects = ProbeObjects(access, self._record.run, self._record.objects)
-        #: The global quorum after the last attempt. For a read, that is also the check before it.
+        #: The global quorum state after the last attempt. For a read, it also serves as the check before the attempt.
         self._quorum = ""
         #: Why no more writes are tried.
         self._stopped = ""

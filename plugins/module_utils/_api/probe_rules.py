@@ -29,7 +29,7 @@ RESULTS = (LAXER, STRICTER, AS_DOCUMENTED, READY, NOT_PROBED)
 THERE = "there"
 LOST = "lost"
 UNKNOWN = "unknown"
-#: Leaves room for the quotes and the indentation of ansible.builtin.debug, with which people may print the report
+#: Leaves room for the quotes and indentation that ansible.builtin.debug adds if it is used to print the report
 WIDTH = 88
 _NAME = re.compile(rf"^{PREFIX}-([0-9a-f]{{8}})-")
 _MARK = re.compile(r"^kmsops probe ([0-9a-f]{8})\b")

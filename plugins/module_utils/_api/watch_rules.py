@@ -53,7 +53,7 @@ _PLACEHOLDER = re.compile(r"(?<![$%])\{(state|previous|message|next_step)\}")
 _REFERENCE = re.compile(r"(?:\[(?P<bracketed>[^\[\]]+)\]|(?P<host>[\w.-]+)):(?P<port>\d{1,5})", re.ASCII)
 #: The option of a shell that is followed by a script
 _RUNS_A_SCRIPT = re.compile(r"-[a-z]*c")
-#: Characters with which text that a host has sent could end the quotes in such a script, or run in them
+#: Characters that would let text from a host escape the quotes in such a script, or be executed inside them
 _LEAVES_QUOTES = re.compile(r"""[$`\\'"]""")
 
 
@@ -185,7 +185,7 @@ def find_revived_hosts(replaced: t.Sequence[t.Mapping[str, t.Any]], states: t.Se
     for cluster in dict.fromkeys(endpoint["cluster"] for endpoint in replaced):
         nodes = [(endpoint, state) for endpoint, state in zip(replaced, states) if endpoint["cluster"] == cluster]
         writing = [f"{endpoint['name']} ({endpoint['address']})" for endpoint, state in nodes if state in WRITES]
-        # The watcher is installed without _cluster/quorum.py. A test holds both to the same count.
+        # The watcher is installed without _cluster/quorum.py. A test checks that both calculate the same majority.
         has_majority = len(writing) * 2 > len(nodes)
         if has_majority:
             found += writing

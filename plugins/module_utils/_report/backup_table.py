@@ -29,7 +29,7 @@ from .._store.retention.retention_wording import describe_retention_reasons, des
 from .formatting import UNKNOWN, format_count, format_size
 
 HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "DECRYPTS ON", "KEPT BECAUSE")
-#: The newest rows of a store, which the summary never folds. Its clusters share them.
+#: Number of recent rows that the summary never collapses, shared among the store's clusters
 NEWEST_ROWS = 12
 _NO_BACKUP = f"The backup store has no backups. Fix: Ship the delivered backups: {format_command('ship_backups')}"
 
@@ -66,11 +66,11 @@ class ClusterBackups(t.NamedTuple):
     state: EventLogState
     log_remedy: str  # "" unless the event log is damaged
     plan: RetentionPlan
-    #: IDs of the backups of which a file is missing or has another size now
+    #: IDs of the backups with a file that is now missing or has the wrong size
     truncated: t.Collection[str]
-    #: whether the plan follows from the variables of retention, which it does not if they are wrong
+    #: whether the plan is based on the retention variables. False if they are invalid.
     has_policy: bool
-    history: str  # how far back it reaches
+    history: str  # how far back the backup history goes
     warnings: t.Sequence[str]
 
 

@@ -13,7 +13,7 @@ import typing as t
 
 from .markup import Html, join_html, render_tag
 
-#: SVG paths in a square of 16: a filled shape and a line on it. They also tell states apart in black-and-white print.
+#: SVG paths in a 16 by 16 square: a filled shape and a line. They also distinguish states in black-and-white print.
 _ICONS = {
     "good": ("M8 1a7 7 0 1 1 0 14A7 7 0 0 1 8 1z", "M4.8 8.3l2.2 2.2 4.3-4.8"),
     "at_risk": ("M8 1.2 15.4 14.6H.6z", "M8 6v4M8 12.2v.3"),

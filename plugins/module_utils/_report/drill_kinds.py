@@ -23,7 +23,7 @@ def is_rehearsal(drill: Record) -> bool:
 def is_restored_unchecked(drill: Record) -> bool:
     """Return whether a real recovery restored successfully, but an operator vouched for the keys without proof."""
     last = (coerce_records(drill.get("steps")) or [{}])[-1]
-    # A check of the keys that was accepted counts as a step that has ended well, and proves nothing.
+    # An overridden key check is recorded as a successful step, but proves nothing.
     has_ended_well = last.get("name") in ("restore", "prove") and last.get("result") == "ok"
     is_only_unproved = has_ended_well and drill.get("result") == "failed" and not drill.get("differences")
     return is_only_unproved and not is_rehearsal(drill)

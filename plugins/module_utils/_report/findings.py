@@ -31,7 +31,7 @@ from .markup import Child, Html, join_html, render_tag, render_wrappable_name
 SOURCES = {"observed": "observed by this run", "proved": "proved by a restore", "attested": "attested by a person"}
 MOST = 100
 HISTORY = "Rehearsals and recoveries"
-#: What came of trying something -> its icon, and its words
+#: Test result -> icon and label
 _RESULTS = {
     "worked": ("good", "worked"),
     "failed": ("bad", "failed"),

@@ -17,7 +17,7 @@ from .markup import Html, render_tag
 
 UNKNOWN = "unknown"
 Record = t.Mapping[str, t.Any]
-#: First words of messages that can be capitalised. Any other one may be the name of a host or of a variable.
+#: First words that are safe to capitalise. Any other word may be a host or variable name.
 _ORDINARY_BEGINNING = re.compile(
     r"(after|all|an?|backups|canary|cannot|check|clients|could|each|every|from|if|its?|no|nothing|one|only"
     r"|production|pruning|retention|some|that|the|there|this|too|without)\s"

@@ -35,12 +35,12 @@ SCENARIOS = {
     "unreachable": "Production unreachable",
     "corrupted": "Data corrupted",
 }
-#: What the two figures mean, here, in the terminal and in the documentation
+#: Definitions of the two figures, shared with the terminal output and the documentation
 DATA_LOSS = "Age of the restored backup at the start of the recovery."
 RECOVERY_TIME = (
     "Time from the start of the restore until the keys work on one node, excluding time spent waiting for operators."
 )
-#: What a page says if a release ends like this
+#: DSM version suffix -> the notice shown on the page
 _NO_DSM = {
     "-standin": "This run used the lab's DSM stand-in, not a real DSM.",
     "-simulated": "This run used a simulated site, not a real DSM.",

@@ -10,7 +10,7 @@ import html
 import typing as t
 import unicodedata
 
-#: Longer messages are cut, so that the page opens quickly.
+#: Longer messages are truncated, so that the page opens quickly.
 LONGEST = 2000
 #: Unicode categories to replace: direction marks could reverse the rest of a line, control characters are invalid HTML.
 _HARMFUL = ("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp")

@@ -13,7 +13,7 @@ from .._store.retention.large_expiry import LARGE_EXPIRY, ExpiryRecord
 from .._store.retention.retention_policy import RetentionPlan, RetentionPolicy
 from .formatting import format_count, format_seconds, format_time
 
-#: By this factor, two backups may be further apart than their schedule says.
+#: The interval between two backups may exceed the scheduled interval by this factor.
 _DRIFT = 1.1
 
 

@@ -34,7 +34,7 @@ SPENT = {
     "people": "Waiting for operators",
     "waiting": "Waiting for DSM",
 }
-#: Whose time it was until clients were served
+#: The categories of the time until clients were served
 SHARES = {"vendor": "DSM", "site": "Your commands", "own": "The playbook"}
 _WHAT_COUNTS = (
     "DSM: cluster creation, backup restore and startup. Your commands: isolation, client redirection and waiting for "
@@ -86,7 +86,7 @@ def render_timeline(document: Record) -> Html | None:
         intro = f"{format_seconds(total)} in total, including {format_seconds(spent['waiting'])} waiting for DSM."
     shares = _draw_time_shares(spent, SPENT, always=["waiting"]) if total else None
     if coerce_record(document.get("served")):
-        # A step includes the checks around it, so its shares would contradict those that were measured.
+        # A step's duration includes its checks, so shares calculated from steps would contradict the measured shares.
         shares = None
         intro = "These steps ran before the keys were usable. Each duration includes the step's checks."
         steps = [{**step, "spent_on": "people" if step.get("spent_on") == "people" else "step"} for step in steps]
@@ -122,7 +122,7 @@ def _render_steps(steps: list[Record], document: Record) -> Html | None:
     at = begins or 0.0
     for step in steps:
         began = parse_timestamp(step.get("began"))
-        # A beginning is recorded in whole seconds, so it can seem to lie within the step before.
+        # Start times are recorded in whole seconds, so a step can appear to start before the previous step ends.
         start = at if began is None or 0 < at - began < 2 else began
         length = max(coerce_number(step.get("seconds")) or 0.0, 0.0)
         placed.append((start, length, step))

@@ -33,10 +33,10 @@ _CODES = {
     errno.EACCES: _DENIED,
     errno.EPERM: _DENIED,
 }
-#: Flags of a request to open a file, and their meaning here
+#: SFTP open flags and their local equivalents
 _WRITING = {0x02: os.O_RDWR, 0x04: os.O_APPEND, 0x08: os.O_CREAT, 0x10: os.O_TRUNC, 0x20: os.O_EXCL}
 _EXTENSIONS = (b"statvfs@openssh.com", b"2", b"fsync@openssh.com", b"1")
-#: Bytes of a packet as in OpenSSH, and of the data in it
+#: Maximum packet size (as in OpenSSH) and maximum payload size, in bytes
 _LONGEST_PACKET, _LONGEST_DATA = 256 << 10, 255 << 10
 _NAMES_IN_A_PACKET = 100
 
@@ -134,7 +134,7 @@ def _open_entry(name: bytes, parent: int, flags: int) -> int:
         mode = os.lstat(name, dir_fd=parent).st_mode
         if not (stat.S_ISREG(mode) or stat.S_ISDIR(mode)):
             raise _denied("opens neither symbolic links nor special files")
-    # These flags also hold if the entry has just been replaced.
+    # These flags protect against an entry that was replaced after it was checked.
     return os.open(name, flags | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600, dir_fd=parent)
 
 
@@ -145,9 +145,9 @@ class Requests:
         self._directory = directory
         self._handles = (b"%d" % number for number in itertools.count())
         self._descriptors: dict[bytes, int] = {}
-        #: the names that the client has not got yet, by the handle of their directory
+        #: the names not yet sent to the client, keyed by directory handle
         self._listings: dict[bytes, t.Iterator[bytes]] = {}
-        #: by the type of a request, or the name of an extension
+        #: keyed by request type or extension name
         self._methods: dict[int | bytes, t.Callable[[_Fields], Response]] = {
             3: self._open,
             4: self._close,

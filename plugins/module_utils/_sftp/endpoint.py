@@ -60,7 +60,7 @@ class TransferEndpoint(t.Protocol):
     host: str
     place: str
     label: str
-    #: bytes that take as long as asking for another file; 0 if a session asks for many at once
+    #: the cost of requesting another file, in equivalent bytes; 0 if the session pipelines its requests
     cost_of_a_file: int
 
     @property
@@ -186,7 +186,7 @@ class ReconnectingLink:
                 self.close()
                 failures = failures + 1 if progress() == before else 1
                 before = progress()
-                # A host that responded before may need a moment until it accepts another connection.
+                # A host that responded earlier may need a moment before it accepts another connection.
                 again = isinstance(error, ConnectionLost) or (self.responded and error.code in ssh.TRANSIENT)
                 if not again or failures == attempts:
                     raise

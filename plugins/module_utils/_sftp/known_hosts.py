@@ -66,7 +66,7 @@ class PinnedHostKeys:
                 key = self._library.PKey.from_type_string(kind, base64.b64decode(content))
             except Exception:
                 key = None
-            # paramiko fills up a key that is cut off.
+            # paramiko pads a truncated key instead of rejecting it.
             if key is None or key.get_base64() != content:
                 self.unread.append(f"line {number} is truncated or is not a key of the form 'ssh-ed25519 AAAA...'")
             else:

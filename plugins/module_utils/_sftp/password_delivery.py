@@ -20,11 +20,11 @@ from . import ssh
 from .known_hosts import PinnedHostKeys
 from .sftp import ConnectionLost, SftpSession, format_host_output
 
-#: Shipping passes over this name, because it is hidden, and because it ends like that of an unfinished file.
+#: Shipping ignores this name, because it is hidden and has the suffix of an unfinished file.
 TRIAL_FILE = ".kmsops-trial.tmp"
-#: It needs a block of the disk: some file systems keep shorter contents in the inode.
+#: Large enough to need a disk block: some file systems store small files in the inode.
 _CONTENT = b"A test of kmsops.fortanix_dsm, and no backup. It can be deleted.\n".ljust(8192, b"\n")
-#: The public keys of the host that this runs on
+#: This host's public host keys
 OWN_HOST_KEYS = "/etc/ssh/ssh_host_*_key.pub"
 
 PASSWORD, ACCOUNT, DIRECTORY, HOST, SPACE = "password", "account", "directory", "host", "space"
@@ -87,12 +87,12 @@ def _normalise_directory(directory: str) -> str:
 
 def _write_and_remove(session: WriteSession, directory: str, needed: int) -> bool:
     path = posixpath.join(directory, TRIAL_FILE)
-    # A file that an earlier run has left could be overwritten even if the directory takes no new one.
+    # Remove any file left by an earlier run. It could be overwritten even if new files cannot be created.
     _remove(session, path)
     try:
         session.write(path, [_CONTENT])
     except OSError as error:
-        # SFTP has one error for a full disk, a quota and a file system that is read-only.
+        # SFTP returns the same error for a full disk, an exceeded quota and a read-only file system.
         cause = DIRECTORY if error.errno in (errno.ENOENT, errno.EACCES) else SPACE
         raise UndeliverableError(cause, f"a file cannot be written to {directory} ({error.strerror})") from None
     finally:
@@ -125,7 +125,7 @@ def _open_login(target: ssh.SshTarget, password: str) -> t.Iterator[ssh.SshConne
     with contextlib.ExitStack() as connections:
         connection = connections.enter_context(_connect(target))
         methods = _list_methods(connection)
-        # paramiko requests the login service again for each attempt. OpenSSH allows that, and others hang up.
+        # paramiko requests the authentication service for every attempt. OpenSSH allows this; other servers disconnect.
         if methods and "OpenSSH" not in connection.transport.remote_version:
             connections.close()
             connection = connections.enter_context(_connect(target))
@@ -269,7 +269,7 @@ class _Scp:
             "rm", "-f", _escape_leading_dash(path)
         ) as channel:
             channel.shutdown_write()
-            # If sshd runs scp in place of any command, that responds, and ends without an error.
+            # If sshd forces scp for every command, scp sends a response and exits successfully.
             if not channel.recv(1) and channel.recv_exit_status() == 0:
                 return
         raise OSError(errno.EACCES, "the account cannot run rm")

@@ -24,7 +24,7 @@ _USUAL = "Use a private key of type Ed25519, ECDSA or RSA ('ssh-keygen -t ed2551
 _AGAIN = "Copy the whole file again from its original location, and check it with 'ssh-keygen -y -f KEY'."
 _OWN = b"openssh-key-v1\0"
 _PUBLIC = ("is a public key", "Use the private key, which usually has the same name without .pub.")
-#: Files that are often mistaken for a private key: how they begin, what they are, and what to do.
+#: Files that are often mistaken for a private key: prefix -> description and fix
 _MISTAKEN = {
     "PuTTY-User-Key-File": ("is a PuTTY key", "Convert it: 'puttygen KEY -O private-openssh -o NEW'."),
     "ssh-": _PUBLIC,
@@ -115,7 +115,7 @@ def _is_complete(key: pem.PemBlock) -> bool:
         return len(key.content) % (8 if "DES" in key.cipher else 16) == 0
     if key.content.startswith(_OWN):
         end = len(_OWN)
-        # Five fields begin with their length. The number of keys stands before the fourth.
+        # There are five length-prefixed fields. The number of keys precedes the fourth.
         for gap in (0, 0, 0, 4, 0):
             end += gap + 4 + int.from_bytes(key.content[end + gap : end + gap + 4], "big")
         # Ciphers with authentication (AEAD) append a tag of 16 bytes.

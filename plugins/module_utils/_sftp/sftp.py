@@ -25,13 +25,13 @@ _INIT, _OPEN, _CLOSE, _READ, _WRITE, _LSTAT, _OPENDIR, _READDIR, _REMOVE = 1, 3,
 _MKDIR, _RMDIR, _REALPATH, _STAT, _RENAME, _EXTENDED = 14, 15, 16, 17, 18, 200
 _VERSION, _STATUS, _HANDLE, _DATA, _NAME, _ATTRS, _EXTENDED_REPLY = 2, 101, 102, 103, 104, 105, 201
 _EOF = 1
-#: Status codes that have an errno of their own. Even a full disk is a general failure.
+#: Status codes that map to a specific errno. A full disk is reported only as a general failure.
 _ERRORS = {2: errno.ENOENT, 3: errno.EACCES}
-#: Bytes of one request: what fits into the largest packet of OpenSSH, and what every server returns in one response.
+#: Request sizes: the most that fits in OpenSSH's largest packet, and the most that every server returns at once
 LONGEST, SHORTEST = 255 << 10, 32 << 10
-#: Limits for what a session has requested and not received yet: bytes, and pieces.
+#: Limits on a session's outstanding requests, in bytes and in pieces
 AHEAD, TOGETHER = 10 * LONGEST, 64
-#: Limit for the names in one directory, in bytes with 64 more for each: endless listings must not fill the memory.
+#: Size limit for one directory listing (name bytes plus 64 per entry), so that an endless one cannot exhaust memory
 LONGEST_LISTING = 128 << 20
 #: Bytes that a login shell may print before it starts the server
 _LONGEST_BANNER = 64 << 10
@@ -131,11 +131,11 @@ class _PendingReads:
     def __init__(self) -> None:
         #: the handle of each file; empty while the server has not responded
         self.handles: dict[str, bytes] = {}
-        #: the pieces that were begun, with their bytes so far
+        #: the pieces in progress, with the bytes received so far
         self.received: dict[FilePiece, bytes] = {}
-        #: the piece that each unanswered request is for, by the number of the request
+        #: the piece for each outstanding request, keyed by request number
         self.requests: dict[int, FilePiece] = {}
-        #: files that were asked for while no other one could be open
+        #: files that were requested while no other file could be open
         self.opened_alone: set[str] = set()
 
     def is_open(self, path: str) -> bool:
@@ -160,7 +160,7 @@ class SftpSession:
         self._number = 0
         #: bytes that the server returns for one request: ``sftp-server`` before OpenSSH 8.6 has a limit of 64 KiB
         self._longest = LONGEST
-        #: whether the server has refused to open a file, which may be because another one was open
+        #: whether the server has refused to open a file, possibly because another file was open
         self._one_at_a_time = False
         channel.sendall(struct.pack(">IBI", 5, _INIT, 3))
         self._skip_banner()
@@ -191,7 +191,7 @@ class SftpSession:
     def _skip_banner(self) -> None:
         """Discard any text that the user's shell prints before starting the server. Packets start with a zero byte."""
         self._fill(1)
-        # If the session ends or stalls instead, that text says why.
+        # If the session ends or stalls instead, the banner text explains why.
         with contextlib.suppress(Exception):
             while 0 not in self._data and len(self._data) < _LONGEST_BANNER:
                 self._fill(len(self._data) + 1)
@@ -262,7 +262,7 @@ class SftpSession:
         above, name = posixpath.split(path.rstrip("/"))
         if stat.S_IFMT(found.mode) or not name:
             return found
-        # Such a server tells the type of a file only when it lists the directory.
+        # This server reports file types only in directory listings.
         return next((attributes for entry, attributes in self.listdir(above or ".") if entry == name), found)
 
     def realpath(self, path: str) -> str:
@@ -297,12 +297,12 @@ class SftpSession:
                 size += 64 + len(name)
                 attributes = body.attributes()
                 if not stat.S_IFMT(attributes.mode):
-                    # Some servers tell the type of a file only in the line for people.
+                    # Some servers report the file type only in the human-readable long name.
                     attributes = attributes._replace(mode=attributes.mode | _TYPES.get(line[:1], 0))
                 found.append((name.decode("utf-8", "surrogateescape"), attributes))
             if size > LONGEST_LISTING:
                 raise OSError(errno.EFBIG, f"the directory listing is larger than {LONGEST_LISTING >> 20} MiB", path)
-        # The response is not awaited: an error would change nothing.
+        # Do not wait for the response, because an error would make no difference.
         self._send(_CLOSE, encode_string(handle))
         # Some servers list names without any attributes.
         return sorted(
@@ -395,7 +395,7 @@ class SftpSession:
             if reached == piece.end:
                 yield piece, reads.received.pop(piece)
             else:
-                # The server sends less than was asked for, so later pieces are cut to that length.
+                # The server returned less than was requested, so limit later pieces to that length.
                 self._longest = max(SHORTEST, len(data))
                 self._request_data(reads, piece)
 

@@ -92,7 +92,7 @@ def load_paramiko() -> t.Any:
         raise Refused(what, "NO_PARAMIKO", _VENV, cause=str(error)) from None
     if tuple(int(part) for part in paramiko.__version__.split(".")[:2]) < MINIMUM_PARAMIKO:
         raise Refused(f"paramiko {paramiko.__version__} is too old; 3.5 or later is required.", "NO_PARAMIKO", _VENV)
-    # Without a handler, warnings of paramiko would go to stderr, into the result of the module.
+    # Without a handler, paramiko's warnings would go to stderr and appear in the module's result.
     logging.getLogger("paramiko").addHandler(logging.NullHandler())
     return paramiko
 
@@ -153,7 +153,7 @@ class SshConnection:
             remedy = "Check the address and port, and that sshd is running on that host."
             raise Refused(f"No SSH server is listening at {target.place}.", "SSH_REFUSED", remedy) from None
         except (OSError, UnicodeError) as error:
-            # Python raises UnicodeError for a host name with an empty or a too long part.
+            # Python raises UnicodeError for a host name with an empty or overlong label.
             remedy = "Start that host if it is down, or check its name and the route and firewall from the store."
             raise Refused(f"{target.place!r} cannot be reached: {error}.", "SSH_UNREACHABLE", remedy) from None
         self.transport = library.Transport(self.socket)
@@ -215,7 +215,7 @@ class SshConnection:
                     continue
                 if target.key_file:
                     raise self._lost(socket.timeout() if late else error) from None
-                # One attempt too many (MaxAuthTries), or an agent that does not sign.
+                # Either MaxAuthTries was exceeded or the agent failed to sign.
                 why = (
                     "authentication was aborted while using a key from the agent at "
                     f"{os.environ.get('SSH_AUTH_SOCK')} ({type(error).__name__})"
@@ -317,7 +317,7 @@ def _read_agent_keys(target: SshTarget) -> list[t.Any]:
     found: list[t.Any] = []
 
     def ask() -> None:
-        # An invalid response of the agent can raise any kind of exception.
+        # An invalid response from the agent can raise any type of exception.
         with contextlib.suppress(Exception):
             found.extend(load_paramiko().Agent().get_keys())
 

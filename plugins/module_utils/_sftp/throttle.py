@@ -15,11 +15,11 @@ import sys
 import threading
 import time
 
-#: Seconds of the rate that one connection may have asked for at a time. Eight of them make a burst of a second.
+#: How much data one connection may request at a time, in seconds at the limit. Eight connections burst for 1 s.
 BURST = 1 / 8
-#: Bytes that it may always ask for, or round trips would hold it up. A low rate has fewer connections instead.
+#: Minimum request size, so that round trips do not limit a connection. At low rates, fewer connections are used.
 SMALLEST_BURST = 256 << 10
-#: Seconds that a transfer may catch up after it was held up
+#: Maximum delay, in seconds, that a transfer may make up after a stall
 CATCHING_UP = 0.1
 
 
@@ -29,7 +29,7 @@ class Throttle:
     def __init__(self, rate: int | None = None) -> None:
         self._rate = rate
         self._lock = threading.Lock()
-        #: when the rate allows all bytes that were asked for so far
+        #: the time at which the rate limit will have allowed all bytes requested so far
         self._due = -math.inf
 
     def begin(self) -> None:

@@ -26,7 +26,7 @@ from .meter import TransferMeter
 from .sftp import LONGEST, TOGETHER, FilePiece
 from .ssh import TRANSIENT
 
-#: Bytes for which another connection is worth its login, and attempts without progress before one is given up
+#: Bytes that justify opening another connection, and attempts without progress before a connection is abandoned
 WORTH, ATTEMPTS = 4 << 20, 8
 #: Seconds between two entries in the journal.
 JOURNAL_EVERY = 5.0
@@ -41,7 +41,7 @@ class _IncomingFile:
         self.at = self.noted = 0
         self.sha256 = hashlib.sha256()
         self._is_flushed = False
-        #: start and end of the pieces behind the first gap
+        #: start and end offsets of the pieces received after the first gap
         self._beyond: dict[int, int] = {}
         path.parent.mkdir(0o700, parents=True, exist_ok=True)
         with self._open(os.O_CREAT) as file:
@@ -70,7 +70,7 @@ class _IncomingFile:
         with self._open() as file:
             while written < len(data):
                 written += os.pwrite(file, data[written:], start + written)
-            # Many small files are flushed faster by all threads at once than by the one that hashes.
+            # Flushing many small files is faster in all threads at once than in the hashing thread alone.
             if written == self.size:
                 os.fsync(file)
                 self._is_flushed = True
@@ -92,7 +92,7 @@ class _IncomingFile:
                 if not data:
                     raise OSError(errno.EIO, "the file was truncated during the transfer", str(self.path))
                 self.sha256.update(data)
-                # This makes the kernel write the data to the disk now, and not all of it at the end.
+                # Make the kernel start writing the data to disk now, instead of all at once at the end.
                 with contextlib.suppress(OSError):
                     os.posix_fadvise(file, self.at, len(data), os.POSIX_FADV_DONTNEED)
                 self.at += len(data)
@@ -122,7 +122,7 @@ class Transfer:
             with contextlib.suppress(ValueError, TypeError, KeyError):
                 mark = json.loads(line)
                 self.copies[mark["path"]].resume(mark["bytes"], mark["sha256"])
-        #: what no connection has taken yet, in order
+        #: the pieces not yet assigned to a connection, in order
         self.todo: collections.deque[FilePiece] = collections.deque()
         for item, copy in zip(items, self.copies.values()):
             meter.resent += copy.noted - copy.at
@@ -131,7 +131,7 @@ class Transfer:
             else:
                 copy.hash_to(copy.size)
         self.missing = sum(piece.end - piece.start for piece in self.todo)
-        #: guards what is left to do, and signals that a connection has ended its work
+        #: protects the work queue, and signals when a connection has finished
         self.lock = threading.Condition()
         self.noted = time.monotonic()
         self.unhashed: collections.deque[_IncomingFile] = collections.deque()
@@ -213,7 +213,7 @@ class Transfer:
     def _take(self, longest: int, taken: set[FilePiece]) -> FilePiece | None:
         """Return the next piece, when the rate limit allows it."""
         throttle = self.meter.throttle
-        # A session that takes long pieces asks for one at a time.
+        # A session that fetches long pieces requests only one at a time.
         allowed = throttle.size_request(together=1 if longest > LONGEST else TOGETHER)
         with self.lock:
             if not self.todo or self.ended:

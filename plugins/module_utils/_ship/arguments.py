@@ -129,7 +129,7 @@ def build_sources(options: Options) -> list[Source]:
         if source["bucket"]:
             path = bucket_settings.normalize_bucket_path(path)
         if is_local and not check_absolute_path(path):
-            # Links above the first wildcard are the operator's. Delivered ones are refused later, one by one.
+            # Links above the first wildcard are the operator's own. Delivered links are refused individually later.
             top, below = split_glob_pattern(path)
             real = os.path.realpath(top)
             path = os.path.join(real, *below)

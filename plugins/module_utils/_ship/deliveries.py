@@ -29,7 +29,7 @@ from .screening import backup_owners, copied_deliveries, split_deliveries
 from .screening.other_clusters import read_recorded_cluster
 from .sources import UNSEEN, Delivery, Source
 
-#: Additional age (s) that a file needs to count as complete if the clock of its host is unknown.
+#: Additional age (s) required before a file counts as complete if its host's clock skew is unknown
 SURELY_OLD = 3600
 
 
@@ -69,7 +69,7 @@ class DeliveryCollector:
         self.listed: dict[Source, list[Delivery]] = {}
         #: the keys of new deliveries whose source has a newer one
         self.superseded: set[str] = set()
-        #: new deliveries that have the time of a copy, by source and name, each with the date in its name if it counts
+        #: new deliveries whose timestamps come from a copy, keyed by source and name, with the name's date if usable
         self.copies: dict[tuple[Source, str], float | None] = {}
         #: the delivery of the backup that was started for this run
         self.requested: Delivery | None = None
@@ -92,10 +92,10 @@ class DeliveryCollector:
         self.created = {
             str(event.data.get("fingerprint")): event.data.get(ORIGIN, {}).get("time", event.time) for event in restores
         }
-        #: what was last recorded of a cluster
+        #: returns a cluster's last recorded facts
         self.recall = functools.lru_cache(None)(functools.partial(read_recorded_cluster, summary))
         resets = [event for event in log if event.kind == "trial_reset" and event.data.get("called_off")]
-        #: when each recovery was called off
+        #: when each recovery was cancelled
         self.called_off = {
             str(event.data.get("fingerprint")): event.data.get(ORIGIN, {}).get("time", event.time) for event in resets
         }
@@ -199,7 +199,7 @@ class DeliveryCollector:
         excluded = [path for source in own for path in source.excluded]
         hint = f" ({len(excluded)} skipped by exclude, starting with {excluded[0]})" if excluded else ""
         message = f"No backup was found at {', '.join(source.label for source in own or self.sources)}{hint}."
-        # A recovery makes no backups until clients are redirected to it.
+        # A restored cluster does not make backups until clients are redirected to it.
         has_begun = any(manifest.fingerprint == self.mine for manifest in self.history.manifests)
         if not has_begun and any(map(self._is_active, foreign)):
             self.run.notes.append(f"SOURCE_EMPTY: {message}")
@@ -229,7 +229,7 @@ class DeliveryCollector:
         self.history.look_up({delivery.name for delivery in found})
         capacity = self.run.store.capacity()
         for delivery in sorted(found, key=lambda delivery: -delivery.size):
-            # Earlier releases counted checksum files for the key.
+            # Earlier releases included checksum files in the key.
             if delivery.identity(delivery.items) in self.history.complete:
                 delivery.key = delivery.identity(delivery.items)
             largest = self._largest(source.endpoint.host, delivery.name, delivery.size)
@@ -329,7 +329,7 @@ class DeliveryCollector:
         """Wait until the deliveries have not changed for ``quiet`` seconds. Returns them as they are then."""
         quiet = self.options["quiet"]
         complete = set(self.options["complete"])
-        # Even after a long wait for a backup, there must be time to see that it does not change.
+        # Even after a long wait for the backup, allow enough time to confirm that it has stopped changing.
         deadline = max(self.deadline, time.monotonic() + min(self.options["patience"], quiet + 1))
         done: list[Delivery] = []
         young: list[Delivery] = []
@@ -364,14 +364,14 @@ class DeliveryCollector:
         for now in self._list(source, *unseen):
             before = unseen.pop(now.name)
             if source.clock_skew is None and now.newest > before.newest:
-                # The time of a growing file shows the clock of its host.
+                # A growing file's mtime reveals its host's current time.
                 source.clock_skew = now.newest - round(time.time())
             if now.state != before.state:
                 unsettled.append(now)
             elif now.listed - before.listed >= self.options["quiet"]:
                 settled.append(now)
             else:
-                # The earlier listing shows since when it is unchanged.
+                # Keep the earlier listing, which shows how long the delivery has been unchanged.
                 unsettled.append(before)
         for vanished in unseen.values():
             vanished.refuse("SOURCE_CHANGED", f"{vanished.name} disappeared from {source.endpoint.label}")

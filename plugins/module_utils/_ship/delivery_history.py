@@ -25,11 +25,11 @@ from .._store.store_identity import format_id_time
 from .intake import read_optional_json
 from .sources import Delivery
 
-#: Number of the newest backups whose manifests are read in any case
+#: Number of recent backups whose manifests are always read
 _NEWEST = 48
 #: Number of refused deliveries that are remembered
 _MOST_UNFIT = 1000
-#: For each name, the time (s) at which it has ended, or None while it lasts
+#: Maps each name to its end time (s), or to None if it has not ended
 Ends = t.Dict[str, t.Optional[int]]
 _Row = t.TypeVar("_Row")
 
@@ -78,28 +78,28 @@ class DeliveryHistory:
         summary = store.ledger.chain().summary
         self._past = summary.state.past
         self._rare_events = tuple(summary.rare_events)
-        #: deliveries of which the store has a copy that is not known to be damaged
+        #: deliveries that have a stored copy with no known damage
         self.stored = _KeySet(self.find_stored)
         #: deliveries that are never shipped (again): deleted by retention, or skipped for a newer one
         self.gone = _KeySet(self._is_gone)
         #: deliveries that need no transfer
         self.settled = _KeySet(lambda key: key in self.stored or key in self.gone)
-        #: deliveries that an earlier run has found complete
+        #: deliveries that an earlier run found to be complete
         self.complete = _KeySet(lambda key: key in self._published_keys or key in self.settled)
         self._file = Path(store.path, "repeated.json")
         note = read_optional_json(self._file)
         #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
         self._repeated = _read_texts(note.get("deliveries"))
-        #: those of them that a deletion can leave a part of, by host and name
+        #: the repeated deliveries that a partial deletion could leave a remnant of, keyed by host and name
         self._extents = _read_rows(note.get("extents"), DeliveryExtent)
         #: deliveries whose content was refused, each with the code of the reason
         self.unfit = _read_texts(note.get("unfit"))
-        #: schedules of the backups, and clusters that ran beside production, each with the time until which it did
+        #: backup schedules, and clusters that ran alongside production, each with its end time
         self._schedules = _read_numbers(note.get("schedules"))
         self._running = _read_numbers(note.get("running"))
         #: seconds by which the clock of each host was ahead when it was last measured
         self.clocks = {host: skew for host, skew in _read_numbers(note.get("clocks")).items() if skew is not None}
-        #: for each source, the newest delivery that its last shipment has left there
+        #: for each source, the newest delivery that the last shipment left there
         self.waiting = _read_rows(note.get("waiting"), WaitingDelivery)
         self._noted = self._note()
         names = store.backup_names()
@@ -151,7 +151,7 @@ class DeliveryHistory:
         trusted.sort(key=lambda entry: position[entry.first[0]])
         #: backups that new deliveries are compared with, oldest first
         self.trusted = [entry.manifest for entry in trusted if entry.manifest]
-        #: contents of all backups, also of those that this run has published
+        #: content hashes of all backups, including those published by this run
         self.contents = {manifest.content for manifest in self.manifests}
 
     def _index_deliveries(self) -> None:
@@ -214,7 +214,7 @@ class DeliveryHistory:
             manifest = self._by_id.get(backup_id)
             if _is_part_of(delivery, manifest) if manifest else _fits_into(delivery, backup_id, record):
                 return backup_id
-        # The files of a pruned backup are unknown, but not the times and the size that a copy of it had here.
+        # A pruned backup's files are unknown, but the times and size of its copy at this location were recorded.
         extent = self._extents.get(_format_place(delivery))
         if extent and self.is_deleted(extent.digest) and extent.covers(delivery):
             return self._past.find_pruned_content(extent.digest)

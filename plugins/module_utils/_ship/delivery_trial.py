@@ -25,7 +25,7 @@ from .account.login_routes import Exclusions
 from .glob import split_glob_pattern
 from .recovery_places import BACKUP, Known
 
-#: DSM has no setting for another one.
+#: DSM cannot be configured to use a different port.
 SSH_PORT = 22
 _REMEDIES = {
     PASSWORD: (

@@ -22,7 +22,7 @@ from .._sftp.endpoint import ReadSession, TransferFile
 from .._sftp.sftp import FileAttributes
 from .._store.archives.sidecar_files import find_exclude_pattern, is_sidecar
 
-#: Characters that make a part of a path a pattern.
+#: Wildcard characters, which make a path component a pattern
 WILD = frozenset("*?[")
 
 
@@ -70,7 +70,7 @@ class Glob:
         except OSError as error:
             yield from self._unreadable(directory, part, len(rest), error)
             return
-        # A pattern that asks for excluded names, such as *.tmp, gets them.
+        # A pattern that explicitly selects excluded names, such as *.tmp, still matches them.
         exclude = tuple(pattern for pattern in self._exclude if not find_exclude_pattern(part, (pattern,)))
         for name, attributes in entries:
             is_hidden = name.startswith(".") and not part.startswith(".")
@@ -78,7 +78,7 @@ class Glob:
                 continue
             path = posixpath.join(directory, name)
             if reads_like_a_command(name):
-                # No backup has such a name, and messages would repeat it.
+                # A real backup never has such a name, and messages would quote it.
                 self.excluded[escape_command_lookalikes(path)] = "names that read like commands"
                 continue
             excluded_by = find_exclude_pattern(name, exclude)

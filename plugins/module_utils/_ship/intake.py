@@ -104,7 +104,7 @@ class IntakeRun:
         yield
         if is_required:
             return
-        # A plan only looks at the sources. Its run would warn of a lost site again after each step.
+        # Planning only inspects the sources. Warning here would repeat the lost site warning after every step.
         is_a_look = self.options.get("brief") and not self.write
         for reason in () if is_a_look else self.reasons[before:]:
             self.notes.append(f"SOURCE_SKIPPED: {reason.message} ({reason.code}; production does not depend on it)")

@@ -23,7 +23,7 @@ from .._store.ledger.log_lines import begins_with, open_log, read_lines, read_pi
 from .._store.replica_rules import repairs_explain_loss
 from .remote_store import RemoteDirectory
 
-#: Bytes up to which the fetched log needs no room on a disk
+#: The fetched log is kept in memory up to this many bytes.
 _IN_MEMORY = 32 << 20
 
 
@@ -47,7 +47,7 @@ def fetch_other_log(other: RemoteDirectory, directory: str | None) -> t.Iterator
         other.stream("ledger.jsonl", take)
         yield t.cast(t.BinaryIO, file)
     finally:
-        # On a full disk this fails once more, which would hide the explanation.
+        # On a full disk, this would fail again and hide the original error.
         with contextlib.suppress(OSError):
             file.close()
 
@@ -75,7 +75,7 @@ def keep_other_log(theirs: t.BinaryIO, size: int, path: str) -> None:
         was_repaired = not begins_with(theirs, seen)
         has_grown = size > seen.seek(0, io.SEEK_END)
     if was_repaired:
-        # The previous copy has the events that were lost there.
+        # Keep the previous copy, which contains the events that the other store lost.
         disk.copy_within_store(path, disk.build_side_copy_path(path, "before-repair"))
     if was_repaired or has_grown:
         with disk.replace_in_store(path) as copy:

@@ -48,7 +48,7 @@ from .intake import IntakeRun, UnfitBackupError
 from .remote_store import RemoteDirectory
 
 State = t.Dict[str, t.Any]
-#: Number of the newest backups for which each run looks for more checksum files
+#: Number of recent backups that each run checks for late checksum files
 _WATCHED = 48
 _REMEDIES = {
     "BOTH_FAILED": (
@@ -137,7 +137,7 @@ class Replication(IntakeRun):
         reasons = [Reason(doubt.code, f"{doubt.message}.", _REMEDIES[doubt.code], hard=False) for doubt in self.doubts]
         self.accepted += refuse_unless_accepted(reasons, options["accept"], "The other store was not replicated.")
         records = self.chain.summary.state.backups
-        #: the backups of the other store, each with what its event log says
+        #: the other store's backups, each with its record from that store's event log
         self.there = {name: records.get(name, {}) for name in (other / "backups").names() if BACKUP_ID.match(name)}
         #: the backups that are missing or damaged here, each with the action that it needs
         self.lacking: dict[str, str] = {}
@@ -346,7 +346,7 @@ class Replication(IntakeRun):
             self.notes.append(f"{name} was deleted from the other store during replication.")
             del self.there[name]
             return
-        # Checksum files come first, because the manifest ends the work on a backup.
+        # Write checksum files first, because writing the manifest completes the backup.
         source_checksums.write_sidecar_files(
             Path(self.store.backups_path, name), dict(remote_store.read_remote_sidecars(backup))
         )
@@ -357,7 +357,8 @@ class Replication(IntakeRun):
         del self.lacking[name]
         came = {events.COPIED_FROM: self.site}
         if name not in self.store.ledger.state().backups:
-            # A repaired backup may have been shipped here. Then it shows that this event log has lost events.
+            # A repaired backup may originally have been shipped here. If so, it is evidence that this log has lost
+            # events.
             self.record(("shipped", name, {**events.build_shipped_data(manifest), **({} if repair else came)}))
         verdict = {"verdict": "ok", "digest": manifest.digest, "bytes": manifest.bytes, "codes": []}
         self.record(("verified", name, {**verdict, "not_checked": checked.not_checked, **came}))

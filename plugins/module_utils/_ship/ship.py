@@ -52,7 +52,7 @@ from .screening.foreign_backups import ForeignBackupCheck
 from .screening.suspect_deliveries import SuspectScreening
 from .sources import OVER_LIMIT_REMEDY, Delivery, Source
 
-#: Asks the operator's command which cluster the backup at a path belongs to.
+#: Runs the operator's command to determine which cluster the backup at a path belongs to.
 Identify = t.Optional[t.Callable[[str], str]]
 
 
@@ -172,7 +172,8 @@ class Shipment(IntakeRun):
         found = self.arrivals.collect()
         new = [delivery for delivery in found if delivery.key not in self.history.stored]
         if self.options["brief"] and not self.write:
-            # Only a transfer shows that a delivery is broken. A plan must not take it for good because it makes none.
+            # Only a transfer reveals that a delivery is broken. A plan transfers nothing, so it relies on earlier
+            # results.
             new = [delivery for delivery in new if not self._is_known_as_broken(delivery)]
         unasked = [delivery for delivery in new if delivery is not self.arrivals.requested]
         self.screening = SuspectScreening(self.store, self.options, self.history, self.arrivals, unasked)
@@ -228,7 +229,7 @@ class Shipment(IntakeRun):
         is_no_backup = not delivery.size or any(reason.code == "TOO_SMALL" for reason in delivery.reasons)
         if is_stored or is_no_backup or self.history.find_backup_of_remains(delivery):
             return False
-        # One that grew after it was listed is stored with another key.
+        # A delivery that grew after it was listed is stored under a different key.
         return not any((filed.source, filed.name) == (delivery.source, delivery.name) for filed in self.filed)
 
     def list_waiting(self) -> list[dict[str, t.Any]]:
@@ -403,7 +404,7 @@ class Shipment(IntakeRun):
             remedy = suspects.format_suspect_remedy(
                 self.store.root, self.store.identity.cluster_id, last.id, last.suspect
             )
-            # A run that requests backups goes on until one is beyond doubt.
+            # A run that requests backups keeps trying until it gets one whose cluster is certain.
             is_repeated = problem_codes == (suspects.IN_DOUBT,) and self.arrivals.requested
             are_of_others = all(manifest.fingerprint != self.arrivals.mine for manifest in alike)
             if is_repeated or are_of_others or self.passes([Reason("SUSPECT", what, remedy, hard=False)]):
@@ -429,7 +430,7 @@ class Shipment(IntakeRun):
         fit = self.count_backups_that_fit(newest_first, sum(landed.values()), skip=True)
         coming = new[len(new) - fit :]
 
-        # A delivery whose transfer was begun keeps its id, so that the transfer is continued.
+        # A partly transferred delivery keeps its ID, so that the transfer can be resumed.
         ids = {
             delivery: name
             for delivery in coming
@@ -620,11 +621,11 @@ class Shipment(IntakeRun):
         snapshot_source = self._snapshot_source(delivery)
         written = self.arrivals.written(delivery)
         skew = self.arrivals.clock_skew(delivery)
-        # After an upgrade, a backup may be older than it. A wrong release would hide the backup to go back with.
+        # The backup may predate an upgrade. Recording the wrong version would hide the backup needed for a rollback.
         release_is_unsure = self._may_have_another_release(cluster, written.earliest) and snapshot_source != "observed"
         accepted = {reason.code for reason in delivery.reasons}
         if suspects.is_audit_log(delivery.name):
-            # The path of the source has asked for such names.
+            # The source's path explicitly selects audit log names.
             accepted.add("AUDIT_LOG")
         if (delivery.source, delivery.name) in self.arrivals.copies:
             accepted.add(backup_time.COPIED)
@@ -659,7 +660,7 @@ class Shipment(IntakeRun):
             return _add_start(manifest, format_utc_time(date)) if date else manifest
         started = self._scheduled_start(delivery, written.earliest)
         if skew and (skew.is_wrong or skew.at_least != skew.at_most):
-            # The times of its files only give the latest time.
+            # The file times give only an upper bound.
             started = started or format_utc_time(min(written.earliest, time.time()))
         return _add_assumed_start(manifest, started, written.earliest)
 

@@ -20,7 +20,7 @@ from .._sftp.endpoint import ReconnectingLink, TransferFile
 from .._store.archives import sidecar_files
 from .sources import Delivery
 
-#: Subdirectory for them in the directory of a backup.
+#: The subdirectory of a backup that holds its checksum files and signatures
 BESIDE = "beside"
 _REMEDY = (
     "If the checksum belongs to an earlier backup with the same name, delete the checksum at the source. Otherwise, "

@@ -20,7 +20,7 @@ from .._store.backups import backup_time
 from .._store.backups.manifest import check_relative_path
 from .buckets import bucket_settings
 
-#: The part of a source path behind the directory that deliveries arrive in.
+#: The part of a source path that follows the delivery directory
 _BELOW = re.compile(r"/[^/]*([*?\[].*)?$")
 _BUCKETS_STAY = "the store has read-only access to buckets, so use a lifecycle rule to delete old backups"
 Data = Mapping[str, Any]

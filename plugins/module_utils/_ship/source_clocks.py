@@ -58,9 +58,9 @@ class ClockSkew(t.NamedTuple):
 class SourceClock(t.NamedTuple):
     """What is known about the clock of a source. It may have been set since the last shipment."""
 
-    measured: int | None  # how far it is ahead now
-    earlier: int | None  # and at the last measurement before that
-    last_shipment: float | None  # when the last backup came from there
+    measured: int | None  # the current skew
+    earlier: int | None  # the skew at the previous measurement
+    last_shipment: float | None  # when the last backup from this source arrived
     now: float
 
     def skew_at(self, mtime: int, later: t.Iterable[int] = ()) -> ClockSkew | None:
@@ -75,7 +75,7 @@ class SourceClock(t.NamedTuple):
             return None
         fitting = [skew for skew in known if self._fits(mtime - skew)]
         if not fitting and self._fits(mtime):
-            # The clock is right again, or was.
+            # The clock has been corrected, or was correct when the file was written.
             return ClockSkew(0, 0)
         if not fitting:
             is_wrong = self.measured is not None and mtime - self.measured > self.now + MAX_SKEW
@@ -84,7 +84,7 @@ class SourceClock(t.NamedTuple):
             return ClockSkew(fitting[0], fitting[0])
         at_least, at_most = min(fitting), max(fitting)
         if self.measured == at_most:
-            # A clock that was set forward keeps the order of files, so this one is older than those with higher times.
+            # Setting a clock forward preserves file order, so this file is older than any file with a later timestamp.
             after_the_step = [time - at_most for time in later if not self._fits(time - at_least)]
             at_least = max([at_least, *(mtime - time + 1 for time in after_the_step)])
         return ClockSkew(min(at_least, at_most), at_most)

@@ -88,7 +88,7 @@ def delete_delivery_files(
     ``files`` maps each file to its state before it was read. If a file has changed or cannot be removed, the remaining
     files are kept.
     """
-    # The first pass only checks, so that a changed file keeps the whole delivery.
+    # The first pass only checks the files, so that nothing is deleted if any file has changed.
     for removing in (False, True):
         for file, before in files.items():
             now = read_file_state(file.path)

@@ -29,15 +29,15 @@ from .._store.backups.manifest import check_relative_path
 from .glob import WILD, Glob, GlobMatch
 from .screening import merged_backups
 
-#: Limits for levels of directories and for entries of a backup: no delivery may keep the store busy forever.
+#: Limits on a backup's directory depth and entry count, so that a delivery cannot keep the store busy forever
 DEEPEST, MOST_ENTRIES = 64, 1_000_000
-#: Bytes at the beginning of a file that show its format
+#: Number of leading bytes needed to identify a file's format
 HEAD = 512
 OVER_LIMIT_REMEDY = (
     "DSM does not create backups like this. Find out where it came from and delete it at the source. To store it "
     "without a completeness check, override UNPACKS_TOO_LARGE."
 )
-#: Remedies for defects that hide a part of a backup, for other defects, and for those that can be accepted.
+#: Fixes for defects that hide part of a backup, for other defects, and for defects that can be overridden
 UNSEEN = {
     "BAD_NAME": "Rename it at the source.",
     "EMPTY_DIRECTORY": "Check the backup job in DSM. If this is not a backup, exclude its name.",
@@ -98,9 +98,9 @@ class Source:
     def __post_init__(self) -> None:
         self.link = ReconnectingLink(self.endpoint)
         self.label = f"{self.endpoint.label}:{self.path}"
-        #: the paths that the last listing has excluded, each with its pattern
+        #: the paths excluded by the last listing, each with its pattern
         self.excluded: dict[str, str] = {}
-        #: the backups of the audit log among them
+        #: the excluded paths that are audit log backups
         self.audit_logs: list[str] = []
 
     def deliveries(self, *only: str) -> list[Delivery]:
@@ -219,7 +219,7 @@ class Delivery:
         self.oldest = min(times)
         self.newest = max(times)
         self.key = self.identity(self.core)
-        #: changes with any sign that a file was written
+        #: changes whenever any file appears to have been written
         self.state = hash_json([self.key, [item.attributes.etag or item.attributes.changed_ns for item in self.core]])
         #: SHA-256 of the files that were hashed at the source, by their path there
         self.hashes = {item.source: source.hashes[item.source] for item in self.items if item.source in source.hashes}
@@ -279,7 +279,7 @@ class Delivery:
             self.refuse("TOO_SMALL", f"{name} is only {sizes[name]} bytes; the largest in its directory is {largest}")
 
     def _collect(self, matches: list[GlobMatch]) -> None:
-        # If the matches are in several directories, paths below the common one tell their files apart.
+        # If the matches span several directories, use paths relative to the common parent to distinguish their files.
         common = posixpath.commonpath([posixpath.dirname(match.path) for match in matches])
         for path, left, attributes, why in matches:
             is_directory = stat.S_ISDIR(attributes.mode)

@@ -16,14 +16,14 @@ import typing as t
 from .._base.filesystem import text_encoding
 from .._store.backups.manifest import Manifest
 
-#: What a shell would run, expand or take for the end of a quote, and what a program would take for an option
+#: Characters that a shell would execute, expand or treat as a quote, or that a program would treat as an option
 _MAY_BE_CODE = re.compile(r"""[$`;&|<>()'"\\*?\[\]{}!#]|^[-~]|(?<= )[-~]""")
 
 
 def build_safe_file_names(manifest: Manifest) -> dict[str, str]:
     """Return the new path of each file, by its path in the backup."""
     if manifest.archive:
-        # This name becomes part of a command, where a blank would begin another word.
+        # This name is inserted into a command, where a space would start a new argument.
         return {manifest.archive.path: _make_name_safe(manifest.archive.path).replace(" ", "_")}
     return build_safe_tree_names(file.path for file in manifest.files)
 
@@ -34,7 +34,7 @@ def build_safe_tree_names(paths: t.Iterable[str]) -> dict[str, str]:
     entries = {path.rsplit("/", depth)[0] for path in files for depth in range(path.count("/") + 1)}
     renamed = {"": ""}
     taken: set[str] = set()
-    # Directories come before their contents, and names that stay before those that might take their place.
+    # Process directories before their contents, and unchanged names before renamed ones that could collide with them.
     for entry in sorted(entries, key=lambda entry: (entry.count("/"), _make_last_name_safe(entry) != entry, entry)):
         directory, _slash, name = entry.rpartition("/")
         new = f"{renamed[directory]}/{_make_name_safe(name)}".lstrip("/")

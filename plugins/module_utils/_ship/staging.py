@@ -31,7 +31,7 @@ from .._store.store import ClusterStore
 from . import arguments, staged_names
 from .sources import DEEPEST
 
-#: Unfinished copies that did not change for so many seconds are abandoned. No clock difference or pause is as long.
+#: An unfinished copy is abandoned if it is unchanged for this many seconds, which exceeds any clock skew or pause.
 _GRACE = 604800.0
 _ELSEWHERE = "Use the absolute path of a directory that the user can write to and that no other process writes to."
 
@@ -70,7 +70,7 @@ def stage_backup(options: arguments.Options, write: bool) -> tuple[bool, dict[st
         backup_id
     ):
         copy = _StagedCopy(link, store, backup_id, options)
-        # Without a lock, another run would delete the unfinished copy of this one as a leftover.
+        # Without a lock, another run would delete this run's unfinished copy as a leftover.
         lock = store.staging(backup_id, f"{link.endpoint.place}:{copy.top}") if write else contextlib.nullcontext()
         try:
             with lock, copy.meter.timing(f"{backup_id} to {link.endpoint.label}", copy.manifest.bytes):
@@ -160,7 +160,7 @@ class _StagedCopy:
                 self.sftp.write(f"{self.partial}/{path}", self._content(file) if file.path else [self.document])
         except (Unreadable, OSError):
             try:
-                # SFTP has no code for a full disk.
+                # SFTP has no status code for a full disk.
                 self._check_room(self.top, 1 << 20)
             finally:
                 self._remove(self.partial)

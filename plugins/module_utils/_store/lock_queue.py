@@ -45,7 +45,7 @@ def _try_lock(store: ClusterStore, write: bool, held: contextlib.ExitStack) -> R
     try:
         held.enter_context(store.locked(write))
     except Refused as error:
-        # A first shipment that has stored nothing removes the directory, and no waiting brings that back.
+        # A first shipment that stores nothing removes the directory, so waiting would not help.
         if error.code != "LOCKED" or not os.path.isdir(store.path):
             raise
         return error
@@ -72,7 +72,7 @@ def _hold_place(store: ClusterStore, job: str, busy: Refused) -> t.Iterator[None
         f"{busy.message} An earlier run of this job is already waiting for the lock.", "LOCKED", busy.remedy
     )
     with contextlib.ExitStack() as place:
-        # A full disk may have no room for that file, and needs its pruning most of all.
+        # A full disk may have no space for the queue file, and that is when pruning is needed most.
         with contextlib.suppress(OSError):
             place.enter_context(hold_file_lock(path, fcntl.LOCK_EX, os.O_RDWR | os.O_CREAT, taken))
         try:

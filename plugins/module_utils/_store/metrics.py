@@ -84,7 +84,7 @@ def write_store_metrics(store: ClusterStore, path: str, needed: Needed) -> None:
         found["last_success_timestamp_seconds"] = parse_utc_time(last.published_at)
         found["last_success_age_seconds"] = max(0.0, now - parse_utc_time(last.published_at))
         found["last_success_taken_timestamp_seconds"] = backup_time.read_manifest_time(last).earliest
-        # Until retention has run, nothing is known to make room for another backup like this one.
+        # Until pruning has run, do not assume that it will free space for the next backup.
         found["missing_bytes"] = max(0, add_headroom(last.bytes, assumed.headroom) - free.bytes)
         found["missing_inodes"] = max(0, len(last.files) - free.files)
     if policy:

@@ -60,7 +60,7 @@ def _build_shared_facts(entry: BackupEntry, manifest: Manifest) -> dict[str, t.A
         "verified": entry.verdict == "ok",
         "pin": entry.notes.as_dict()["pin"],
         "suspect": [problem._asdict() for problem in entry.suspect],
-        # A changed manifest is followed by the pairs from the event log.
+        # If the manifest was modified, the event log's pairs follow its own pairs. Omit them.
         "pairs": [_pack_pair(pair) for pair in entry.pairs[: len(manifest.sealed_for)]],
     }
 

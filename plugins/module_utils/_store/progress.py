@@ -11,9 +11,9 @@ import contextlib
 import functools
 import os
 
-#: The environment variable in which the action names that file. Private.
+#: The private environment variable in which the action plugin passes the progress file's path
 FILE_VARIABLE = "KMSOPS_PROGRESS_FILE"
-#: Bytes of a line. Each one is padded to that, so that one write replaces the line before it.
+#: Line length in bytes. Each line is padded to this length, so that one write replaces the previous line.
 LONGEST = 300
 
 

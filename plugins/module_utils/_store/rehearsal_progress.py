@@ -13,7 +13,7 @@ class RunningRehearsal(t.NamedTuple):
     """A rehearsal whose record has not ended, and whose step is not overdue."""
 
     record: str  # its ID
-    step: str  # as the record calls it, empty before the first one
+    step: str  # the step's name in the record; empty before the first step
     due: str  # when that step is overdue (UTC)
 
     def fits_node(self, *, is_empty: bool, has_rehearsal: bool) -> bool:

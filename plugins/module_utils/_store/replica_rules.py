@@ -107,7 +107,7 @@ def select_events_to_replicate(mine: Iterable[Event], theirs: Iterable[Event]) -
         origin = _read_origin(event)
         if event.kind in OF_COPIES or origin["hash"] in known or (repaired and _hash_content(event) in contents):
             continue
-        # A repair of the other event log replaced a lost event, of which this store may know more.
+        # A repair of the other log replaced a lost event. This store may have a more complete record of that event.
         is_replacement = event.data["fingerprint"] in served if is_recovery(event) else READ_FROM in event.data
         if is_replacement:
             continue

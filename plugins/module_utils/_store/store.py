@@ -41,7 +41,7 @@ from .retention import pins
 MANIFEST, REMOVED = "manifest.json", "removed.json"
 #: Subdirectory of a backup under repair: the damaged data, kept until the good data is in place.
 BAD = "bad"
-#: Role backup_store creates this together with the store. It stays when the store's disk is not mounted.
+#: The backup_store role creates this with the store. It exists even if the store's disk is not mounted.
 SETTINGS_DIRECTORY = "/etc/kmsops"
 _IF_EMPTY = (
     "If the store used to contain backups, check its path and that its disk is mounted. If it is new, create the "
@@ -288,7 +288,8 @@ class ClusterStore:
         key = name, hashlib.sha256(data).digest()
         if key not in self._parsed:
             manifest = manifests.parse_manifest(data, cluster_id=self.identity.cluster_id, backup_id=name)
-            # The members of a large cluster would take more memory than all the rest.
+            # Share the member list between manifests. For a large cluster, copies would use more memory than everything
+            # else.
             if manifest.members != self._last_members:
                 self._last_members = manifest.members
             manifest.members = self._last_members
@@ -478,7 +479,7 @@ class ClusterStore:
             with contextlib.suppress(OSError), ignore_unsupported_locks():
                 held.enter_context(hold_file_lock(own, fcntl.LOCK_EX, os.O_RDWR | os.O_CREAT, busy))
                 operation = fcntl.LOCK_SH
-            # A directory, because NFS locks a file exclusively only if it can be written.
+            # Lock a directory, because NFS allows an exclusive lock on a file only if the file is writable.
             with contextlib.suppress(OSError), ignore_unsupported_locks():
                 held.enter_context(hold_file_lock(self.data_path(backup_id), operation, os.O_DIRECTORY, busy))
             try:

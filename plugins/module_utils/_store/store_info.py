@@ -109,7 +109,7 @@ def _build_backup_item(
         item["parts"] = {"data": "ok" if entry.usable else "failed", **parts}
     if manifest is None:
         return item
-    # A changed manifest is followed by the pairs from the event log.
+    # If the manifest was modified, the event log's pairs follow its own pairs. Omit them.
     pairs = entry.pairs[: len(manifest.sealed_for)]
     if details:
         data = store.data_path(entry.id)

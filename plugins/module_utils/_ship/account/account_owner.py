@@ -23,7 +23,7 @@ _RECORD = re.compile(r" ?kmsops-owner\(cluster=(\S*) service=(\S*) id=(\S*)\)")
 class Owner(t.NamedTuple):
     """A cluster, as far as a run could identify it. Unknown fields are empty."""
 
-    #: the start of a fingerprint that production has reported
+    #: a prefix of the fingerprint that production reported
     fingerprint: str = ""
     #: ``dsm_service_name`` and ``dsm_cluster_id``, which an inventory may have copied from another cluster
     service_name: str = ""
@@ -38,7 +38,7 @@ class Claim(t.NamedTuple):
     """The cluster of this run, and the evidence that an existing account belongs to it."""
 
     cluster: Owner
-    #: the starts of all fingerprints that the cluster has had. Each failover adds one.
+    #: prefixes of every fingerprint that the cluster has had. Each failover adds one.
     fingerprints: t.AbstractSet[str] = frozenset()
     is_alone_in_store: bool = False
     has_password: bool = False

@@ -16,7 +16,7 @@ from ..recovery_places import BACKUP, SOURCES, Known
 
 BY_HAND = 'docs/reference/backups.md, "Create the account by hand"'
 _NAME = re.compile(r"[a-z_][a-z0-9_-]{0,31}")
-#: Three levels or more, so that its parent is no directory of the system
+#: At least three levels deep, so that the parent is not a system directory
 _DIRECTORY = re.compile(r"(/[A-Za-z0-9_][A-Za-z0-9_.-]*){3,}")
 #: The comment of every account that the playbook creates. Release 0.6.0 recorded no owner after it.
 CREATED_COMMENT = "kmsops recovery"
@@ -60,7 +60,7 @@ class Account(t.NamedTuple):
     home: str
     #: its own group comes first
     groups: t.Sequence[str]
-    #: None unless it is in the files of this host
+    #: None unless the account is defined in this host's local files
     password_hash: str | None
     comment: str = ""
     is_system_account: bool = False
@@ -87,7 +87,7 @@ class HomeState(t.NamedTuple):
     """The existing contents and permissions of a destination's home directory."""
 
     entries: t.Sequence[str] = ()
-    #: the home and its parents, as far as others than root can change them
+    #: the home directory and any of its parents that users other than root can modify
     open_directories: t.Sequence[str] = ()
     #: paths that would have to be replaced, or taken from their owner
     obstacles: t.Sequence[str] = ()
@@ -164,7 +164,7 @@ def is_system_account(uid: int, comment: str, login_defs: str) -> bool:
     limits = dict(re.findall(r'(?m)^[ \t]*(UID_MIN|UID_MAX)[ \t]+"?(\d+)', login_defs))
     lowest = int(limits.get("UID_MIN", _DEFAULT_IDS[0]))
     highest = int(limits.get("UID_MAX", _DEFAULT_IDS[-1]))
-    # An account may be older than the present limits.
+    # The account may predate the current UID limits.
     has_ordinary_id = lowest <= uid <= highest or uid in _DEFAULT_IDS
     return uid == 0 or not (has_ordinary_id or comment.startswith(CREATED_COMMENT))
 

@@ -29,7 +29,7 @@ class Routes(t.NamedTuple):
 class Exclusions(t.NamedTuple):
     """The sshd settings that keep an account out."""
 
-    #: by the address of the node
+    #: keyed by node address
     of_nodes: t.Mapping[str, t.Sequence[str]] = {}
     #: for a login from this host itself
     of_store: t.Sequence[str] = ()

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-#: From this version of OpenSSH on, ``scp`` uses SFTP.
+#: The first OpenSSH version whose ``scp`` uses SFTP
 _FIRST_WITH_SFTP = 9
 _SECTION = 'docs/reference/backups.md, "An older scp"'
 SEE = f"For a rule that accepts an older scp, see {_SECTION}"

@@ -13,7 +13,7 @@ import ipaddress
 import re
 import typing as t
 
-#: What sshd applies to one login, by the name of the setting in lower case
+#: The settings that sshd applies to one login, keyed by lower-case name
 Settings = t.Mapping[str, str]
 
 

@@ -25,7 +25,7 @@ from .sshd_layout import Layout, parse_layout
 from .sshd_rule import parse_settings
 
 CONFIG = "/etc/ssh/sshd_config"
-#: Has the new rule until a login has worked with it, so that the run after an interruption reloads sshd, too.
+#: Holds the new rule until a login succeeds with it, so that a rerun after an interruption also reloads sshd.
 UNCONFIRMED = "/etc/ssh/kmsops-unconfirmed-rule"
 
 

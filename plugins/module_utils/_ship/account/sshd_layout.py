@@ -35,7 +35,7 @@ class MatchBlock:
     path: str
     line: int
     criteria: t.Sequence[str]
-    #: by the name of the setting in lower case
+    #: keyed by lower-case setting name
     settings: dict[str, str] = field(default_factory=dict)
 
     @property

@@ -26,16 +26,16 @@ from .bucket_keys import DIRECTORY, Entries
 from .bucket_requests import BucketClient
 from .bucket_settings import Bucket, Credentials
 
-#: Bytes that one connection takes at a time
+#: Bytes that one connection fetches at a time
 STRETCH = 64 << 20
-#: Slashes that are looked for where the path of a source has one
+#: Maximum number of consecutive slashes to try for each slash in a source path
 MOST_SLASHES = 3
 
 
 class BucketEndpoint:
     """A bucket, and the options of the module that reads it."""
 
-    #: Each object costs a request and its round trip, in which a connection could have fetched so many bytes.
+    #: The cost of an object's request round trip, as the bytes that a connection could fetch in that time
     cost_of_a_file = 256 << 10
 
     def __init__(self, bucket: Bucket, options: t.Mapping[str, t.Any]) -> None:
@@ -103,7 +103,7 @@ class BucketSession:
     def __init__(self, requests: BucketClient) -> None:
         self._requests = requests
         self._directories: dict[str, Entries] = {}
-        #: prefixes with extra slashes that the server does not list. It is not asked again.
+        #: prefixes with extra slashes that the server refused to list. They are not requested again.
         self._refused: set[str] = set()
 
     def forget(self) -> None:
@@ -138,7 +138,7 @@ class BucketSession:
         if self._directories[path]:
             return DIRECTORY
         for key in keys:
-            # Without its slash, the prefix of an empty directory may be outside the rights of the store.
+            # Without its trailing slash, an empty directory's prefix may be outside the store's permissions.
             with contextlib.suppress(Refused):
                 found = self._requests.first(key)
                 if found and found.key == key:
@@ -201,7 +201,7 @@ class BucketSession:
         try:
             return b"".join(self._requests.read(path, listed, 0, listed.size))
         except Refused as error:
-            # An archived checksum file or table of contents must not hold up what can be read.
+            # An archived checksum file or table of contents must not block the readable files.
             if error.code == "ARCHIVED":
                 raise OSError(errno.EACCES, "is archived", path) from None
             raise

@@ -21,9 +21,9 @@ from ..._sftp.sftp import FileAttributes, format_host_output
 from . import bucket_settings
 from .bucket_settings import Bucket, Credentials
 
-#: The oldest releases of the vendors' SDKs that will do. Role backup_store checks the same.
+#: Minimum SDK versions. The backup_store role checks the same versions.
 PACKAGES = {"s3": ("boto3", (1, 42)), "azure": ("azure-storage-blob", (12, 30))}
-#: Where Debian, Red Hat and SUSE have their CAs. The SDKs would use a list of their own.
+#: The CA bundles of Debian, Red Hat and SUSE. The SDKs would otherwise use their own bundles.
 _SYSTEM_CAS = ("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem")
 
 
@@ -32,7 +32,7 @@ class ListingPage(t.NamedTuple):
 
     objects: list[FileAttributes]
     following: str  # where the next page begins; empty after the last one
-    date: str  # the header Date of the answer
+    date: str  # the response's Date header
 
 
 class BucketService(t.Protocol):
@@ -125,7 +125,7 @@ class BucketAccess:
         signatures = parse_qs(self.credentials.get("sas_token", "")).get("sig", [])
         proxy_password = self.proxy.rpartition("@")[0].partition("://")[2].partition(":")[2]
         secrets = {*self.credentials.values(), *signatures, proxy_password, unquote(proxy_password)}
-        # A library that refuses a line break in a secret repeats it with an escape.
+        # A library that rejects a line break in a secret quotes the secret with the line break escaped.
         secrets |= {line for secret in secrets for line in secret.splitlines()}
         spellings = {*secrets, *(quote(secret, safe) for secret in secrets for safe in ("", "/"))} - {""}
         for secret in sorted(spellings, key=len, reverse=True):

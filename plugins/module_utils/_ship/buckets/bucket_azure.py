@@ -15,9 +15,9 @@ from . import bucket_keys, bucket_settings, instance_role
 from .bucket_access import BucketAccess, ListingPage
 from .bucket_failures import NO_LISTING, WEB_PAGE, RequestRejectedError, is_web_page
 
-#: Bytes of one request. The SDK holds several copies of them in memory, for each connection.
+#: Bytes per request. The SDK keeps several copies in memory for each connection.
 PART = 1 << 20
-#: The first version of the API with the cold tier. The newest one, which the SDK would ask for, is not everywhere.
+#: The first API version with the cold tier. The SDK defaults to the newest, which not all servers support.
 _API_VERSION = "2021-12-02"
 
 
@@ -55,7 +55,7 @@ class AzureContainer:
             with _translate_http_errors():
                 blobs = list(next(pages))
         except Exception:
-            # The SDK fails in many ways at the page of a web server.
+            # The SDK raises many different errors when it receives a web page.
             if answers and answers[-1].status_code == 200:
                 raise RequestRejectedError(200, WEB_PAGE if _has_web_page(answers[-1]) else NO_LISTING) from None
             raise
@@ -72,7 +72,7 @@ class AzureContainer:
                 end - start,
                 etag=listed.etag,
                 match_condition=MatchConditions.IfNotModified,
-                # Otherwise a blob with Content-Encoding is unpacked on the way.
+                # Otherwise, the SDK would decompress a blob that has a Content-Encoding.
                 decompress=False,
             )
             yield from download.chunks()
@@ -83,7 +83,7 @@ def _build_credential(access: BucketAccess) -> t.Any:
 
     if bucket_settings.uses_instance_role(access.bucket):
         return instance_role.ManagedIdentity()
-    # The SDK would take a plain text that is no token for the key of the account.
+    # The SDK would treat a plain string that is not a token as an account key.
     return AzureSasCredential(access.credentials["sas_token"])
 
 
@@ -106,7 +106,7 @@ def _translate_http_errors() -> t.Iterator[None]:
     try:
         yield
     except HttpResponseError as error:
-        # The SDK has the same type for an answer that breaks off.
+        # The SDK raises the same exception type for a truncated response.
         if (error.status_code or 0) < 300:
             raise
         if _has_web_page(error.response):
@@ -128,7 +128,7 @@ def _build_http_session(access: BucketAccess) -> t.Any:
     import requests
     import requests.adapters
 
-    # From Python 3.13 on, the default context refuses private CAs that lack optional extensions.
+    # Since Python 3.13, the default context rejects private CAs that lack optional extensions.
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     adapter: t.Any = requests.adapters.HTTPAdapter()
     adapter.poolmanager.connection_pool_kw["ssl_context"] = context
@@ -137,7 +137,7 @@ def _build_http_session(access: BucketAccess) -> t.Any:
     session.mount("https://", adapter)
     session.mount("http://", adapter)
     if proxy := access.proxy:
-        # With a login in the URL, requests would also encode it by itself.
+        # If the URL contained credentials, requests would also encode them itself.
         proxy = f"{proxy.partition('://')[0]}://{access.proxy_label}"
         adapter.proxy_headers = lambda _url: access.proxy_headers
         adapter.proxy_manager_for(proxy, ssl_context=context)

@@ -19,11 +19,11 @@ from ..._sftp.sftp import ConnectionLost
 from . import bucket_credentials, bucket_settings
 from .bucket_access import BucketAccess, build_missing_sdk_error
 
-#: In place of a code of the server: its answer is not what S3 or Azure would send.
+#: Used instead of a server error code if the response is not one that S3 or Azure would send
 NO_LISTING, OTHER_BYTES, WEB_PAGE = "no listing", "other bytes", "web page"
 REDIRECTIONS = (301, 302, 303, 307, 308)
 _HTML = re.compile(rb"<(!doctype html|html)\b", re.IGNORECASE)
-#: Codes of S3 servers that want the name of the bucket in the name of the host
+#: Error codes from S3 servers that require the bucket name in the host name
 WANTS_VIRTUAL_HOST = ("SecondLevelDomainForbidden", "PathStyleDomainForbidden", "VirtualHostDomainRequired")
 _KEPT = "then rerun. Data already transferred is kept."
 _NEW_ONES = "To copy new credentials to the store, run ship_backups from a controller."
@@ -37,7 +37,7 @@ class RequestRejectedError(Exception):
     status: int
     code: str
     message: str = ""
-    region: str = ""  # of the bucket, if the server names it
+    region: str = ""  # the bucket's region, if the server reports it
 
     def __str__(self) -> str:
         head = f"HTTP {self.status} {self.code}".rstrip()
@@ -138,7 +138,7 @@ _ALTERED = _FailureKind(
 )
 _OTHER = _FailureKind("SOURCE_UNREADABLE", "cannot be read", "Look up this error code in the service's documentation.")
 
-#: By the code of the server
+#: Keyed by the server's error code
 _KINDS = {
     **dict.fromkeys(("InvalidObjectState", "BlobArchived", "BlobBeingRehydrated"), _ARCHIVED),
     **dict.fromkeys(("RequestTimeTooSkewed", "RequestExpired"), _CLOCK),
@@ -152,9 +152,9 @@ _KINDS = {
     OTHER_BYTES: _ALTERED,
 }
 _BY_STATUS = {301: _REGION, 401: _CREDENTIALS, 407: _PROXY}
-#: Amazon answers a missing right to a key with AccessDenied, and names the action.
+#: Amazon reports a missing KMS key permission as AccessDenied, and includes the action in the message.
 _ABOUT_A_KEY = re.compile(r"\bkms:Decrypt\b|\bKMS key\b|\bcustomer master key\b")
-#: Statuses for a version that no longer exists, and for a request that may succeed later
+#: HTTP statuses for a version that no longer exists, and for a request that may succeed later
 _REPLACED, _BUSY = (412, 416), (408, 429, 500, 502, 503, 504)
 
 
@@ -236,7 +236,7 @@ def _build_connection_error(access: BucketAccess, path: str, error: BaseExceptio
             "host name that matches the server's certificate.",
         )
     first = causes[-1]
-    # The text of such an error has the character, which may be from a secret.
+    # The error message would include the character, which may be part of a secret.
     said = "a character cannot be encoded" if isinstance(first, UnicodeEncodeError) else str(first)
     why = access.quote_without_secrets(getattr(first, "strerror", "") or said or type(first).__name__)
     way = "the proxy and its password" if access.proxy else "the route and firewall rules from the store"
@@ -256,12 +256,12 @@ def _list_causes(error: BaseException) -> list[BaseException]:
 
 
 def _find_cause(error: BaseException) -> BaseException | None:
-    # The SDK of Azure has an attribute of its own.
+    # The Azure SDK stores the cause in its own attribute.
     return getattr(error, "inner_exception", None) or error.__cause__ or error.__context__
 
 
 def _is_about_a_certificate(error: BaseException) -> bool:
-    # urllib3 has a type of its own for a name that the certificate lacks.
+    # urllib3 has its own exception type for a host name mismatch.
     return isinstance(error, ssl.SSLCertVerificationError) or type(error).__name__ == "CertificateError"
 
 

@@ -18,7 +18,7 @@ from ..._sftp.sftp import FileAttributes
 Entries = t.List[t.Tuple[str, FileAttributes]]
 
 DIRECTORY = FileAttributes(0, stat.S_IFDIR, 0)
-#: How the keys of empty objects end that stand for folders. The second is Hadoop's.
+#: Key suffixes of the empty objects that mark folders. Hadoop uses the second one.
 _FOLDER_ENDINGS = ("/", "_$folder$")
 
 

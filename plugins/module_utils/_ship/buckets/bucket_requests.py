@@ -23,9 +23,9 @@ from .bucket_s3 import S3Bucket
 
 #: Objects on one page of a listing
 PAGE = 1000
-#: Limits for the listing of a source: an endless one must not fill the memory, or keep the store busy.
+#: Limits for a source's listing, so that an endless listing cannot exhaust memory or keep the store busy
 MOST_OBJECTS, MOST_PAGES = 1_000_000, 10_000
-#: Seconds that a page may take at least, however short ``connect_timeout`` is
+#: Minimum time allowed for one page, in seconds, even if ``connect_timeout`` is shorter
 SHORTEST_DEADLINE = 10.0
 _SERVICES: dict[str, t.Callable[[BucketAccess], BucketService]] = {"s3": S3Bucket, "azure": AzureContainer}
 
@@ -35,7 +35,7 @@ class BucketClient:
 
     def __init__(self, access: BucketAccess) -> None:
         self._access = access
-        #: seconds that the server's clock is ahead, by its last listing
+        #: seconds by which the server's clock was ahead at the last listing
         self.clock_skew: int | None = None
         with explain_bucket_errors(access, "", is_listing=True):
             self._service = _SERVICES[access.bucket["type"]](access)
@@ -70,7 +70,7 @@ class BucketClient:
                 raise RequestRejectedError(200, NO_LISTING, "the server repeated a page")
         if date := email.utils.parsedate_tz(page.date):
             self.clock_skew = source_clocks.compute_clock_skew(email.utils.mktime_tz(date), before, int(time.time()))
-        # A server that keeps files may answer a prefix with two slashes as if it had one.
+        # A server backed by a file system may treat two slashes in a prefix as one.
         return page._replace(objects=[one for one in page.objects if one.key.startswith(prefix)])
 
     def read(self, path: str, listed: FileAttributes, start: int, end: int) -> t.Iterator[bytes]:

@@ -27,9 +27,9 @@ from .bucket_failures import (
     is_web_page,
 )
 
-#: Bytes that are written at a time, and that are read of an error
+#: Bytes written at a time, and the maximum bytes read from an error response
 PART, LONGEST_ERROR = 1 << 20, 64 << 10
-#: Storage classes that cannot be read at once. The archive tiers of INTELLIGENT_TIERING only show when one tries.
+#: Storage classes that cannot be read immediately. INTELLIGENT_TIERING archive tiers are detected only on a read.
 _ARCHIVES = ("GLACIER", "DEEP_ARCHIVE")
 _USUAL_TIME = re.compile(r"[0-9-]{10}T[0-9:]{8}(\.[0-9]{3})?Z")
 _ERROR_CODE = re.compile(rb"<Code>(\w+)</Code>")
@@ -63,7 +63,7 @@ class S3Bucket:
             verify=access.find_ca_file(), proxies=_build_proxies(access), timeout=timeouts
         )
         _log_in_at_proxy(self._connections, access)
-        #: where the last listing was sent, and the last one that has worked
+        #: the addresses of the last listing attempt and of the last successful listing
         self._tried: BucketAddress | None = None
         self._address: BucketAddress | None = None
 
@@ -80,7 +80,7 @@ class S3Bucket:
     def _may_want_virtual_host(self, answer: RequestRejectedError) -> bool:
         if self._address or not self._endpoint:
             return False
-        # A server may also just have the same name as its bucket, so the path is tried first.
+        # The server's name may match the bucket name by coincidence, so try path style first.
         names_the_bucket = bucket_settings.strip_bucket_name(self._endpoint, self._name) != self._endpoint
         return names_the_bucket or answer.code in WANTS_VIRTUAL_HOST
 
@@ -103,7 +103,7 @@ class S3Bucket:
     def _page(self, client: t.Any, prefix: str, start: str, most: int) -> ListingPage:
         found = self._listing(client, prefix, start, most)
         if any(one.archived for one in found.objects):
-            # Only a server with an archive is asked what is restored, and it may not know the question.
+            # Request the restore status only if there are archived objects. The server may not support this request.
             with contextlib.suppress(RequestRejectedError):
                 return self._listing(client, prefix, start, most, OptionalObjectAttributes=["RestoreStatus"])
         return found
@@ -114,7 +114,8 @@ class S3Bucket:
 
         marker = {"Marker": start} if start else {}
         try:
-            # Every server has the first version of this call. Some take the second for it, and seem to have one page.
+            # Every server supports ListObjects version 1. Some treat version 2 as version 1 and appear to have one
+            # page.
             answer = client.list_objects(Bucket=self._name, Prefix=prefix, MaxKeys=most, **marker, **more)
         except ResponseParserError:
             raise RequestRejectedError(200, NO_LISTING) from None
@@ -135,7 +136,7 @@ class S3Bucket:
         answer = self._get(listed.key, {**headers, "If-Match": listed.etag} if listed.etag else headers)
         is_condition_refused = answer.status_code == 412
         if is_condition_refused:
-            # Some servers refuse the very ETag that they list. That of the answer tells whether the object has changed.
+            # Some servers reject the ETag that they listed. The response's ETag still shows whether the object changed.
             answer.raw.close()
             answer = self._get(listed.key, headers)
         try:
@@ -146,7 +147,7 @@ class S3Bucket:
             _require_requested_bytes(answer.status_code, answer.headers, listed, start, end)
             yield from answer.raw.stream(PART, decode_content=False)
         finally:
-            # A connection whose answer was read to its end is back in the pool, and stays open.
+            # If the response was read completely, the connection is already back in the pool and stays open.
             answer.raw.close()
 
     def _get(self, key: str, headers: t.Mapping[str, str]) -> t.Any:
@@ -241,7 +242,7 @@ def _require_requested_bytes(
 ) -> None:
     """Reject a response that contains the wrong bytes. A server may ignore the If-Match or Range header."""
     etag = headers.get("ETag", "")
-    # A weak ETag is that of a representation, such as an unpacked one.
+    # A weak ETag identifies a representation of the object, such as a decompressed one.
     is_weak = etag.startswith("W/")
     if etag and listed.etag and not is_weak and etag.strip('"') != listed.etag.strip('"'):
         raise RequestRejectedError(412, "", "the ETag has changed")
@@ -271,7 +272,7 @@ def _build_rejection(parsed: t.Mapping[str, t.Any]) -> RequestRejectedError:
     about = parsed["ResponseMetadata"]
     code = str(said.get("Code") or "")
     region = about["HTTPHeaders"].get("x-amz-bucket-region") or said.get("Region") or ""
-    # An answer without a body has its status as its code.
+    # A response without a body uses its HTTP status as the error code.
     return RequestRejectedError(
         about["HTTPStatusCode"], "" if code.isdecimal() else code, str(said.get("Message") or ""), region
     )

@@ -14,9 +14,9 @@ from urllib.parse import quote, urlsplit
 Bucket = t.Mapping[str, t.Any]
 Credentials = t.Mapping[str, str]
 
-#: The name of the file with the credentials of all buckets, beside the known hosts of the store
+#: The file that holds all bucket credentials, next to the store's known hosts file
 CREDENTIALS_FILE = "bucket-credentials.json"
-#: The credentials that each type of bucket needs. An account key of Azure could also write, so it is not taken.
+#: The credentials required by each bucket type. Azure account keys are not accepted because they allow writes.
 NEEDED: dict[str, tuple[str, ...]] = {"s3": ("access_key_id", "secret_access_key"), "azure": ("sas_token",)}
 
 _KEYS = ("type", "name", "endpoint", "region", "ca_file", "proxy", "credentials_file", "use_instance_role")

@@ -19,11 +19,11 @@ from urllib.parse import quote, urlencode
 
 from ..._base.errors import Refused
 
-#: Host and port of the metadata service, at Amazon and in Azure
+#: The metadata service's host and port on both AWS and Azure
 ADDRESS = ("169.254.169.254", 80)
-#: Seconds to wait for an answer, and before its end that a token is replaced
+#: The response timeout, and how long before its expiry a token is replaced, in seconds
 TIMEOUT, MARGIN = 5.0, 300
-#: Statuses of a service that is busy or being updated, and seconds between the attempts. Azure asks for 70 in all.
+#: HTTP statuses of a busy or updating service, and retry delays in seconds. Azure recommends 70 s in total.
 _BUSY, _PAUSES = (410, 429, 500, 502, 503, 504), (1, 2, 4, 8, 16, 40)
 _ROLES = "/latest/meta-data/iam/security-credentials/"
 

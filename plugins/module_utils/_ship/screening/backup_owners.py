@@ -19,7 +19,7 @@ from ..._cluster.quorum import is_majority
 from ..._store.ledger.delivery_trail import read_time_written
 
 Record = t.Mapping[str, t.Any]
-#: The kinds of clusters for which the inventory names a source
+#: The cluster kinds to which the inventory can assign a source
 PRODUCTION, RECOVERY, FORMER = "production", "recovery", "former"
 REMEDY = (
     "Give each cluster its own directory (dsm_recovery_backup, dsm_recovery_sources). If the other cluster no longer "
@@ -75,17 +75,19 @@ class SourceOwnership:
         own = [record for record in shipped if record.get("fingerprint") == mine]
         earlier_elsewhere = list(itertools.takewhile(lambda record: not is_from_source(record.get("source"), *at), own))
         marks = [*earlier_elsewhere, *self._takeovers(from_here)]
-        #: when this cluster took the place over: the time of its backup after another's, else of its last one elsewhere
+        #: when this cluster took over the location: the time of its backup that followed another cluster's, or else of
+        #: its last backup elsewhere
         self._since = read_time_written(marks[-1]) if marks else 0
         delivers_elsewhere = bool(earlier_elsewhere) or self._is_sent_elsewhere()
-        #: whether the place is the rival's alone
+        #: whether only the rival cluster uses this location
         self.is_foreign = bool(self.rival) and delivers_elsewhere and not self.is_used
-        #: whether it only waits for a first recovery. That of another production may deliver there, too.
+        #: whether the location is reserved for a first recovery. Another production's restored cluster may deliver
+        #: there.
         self.is_spare = naming.here == {RECOVERY} and not self._users and not list_recoveries(log)
 
         was_used_last = is_from_source(own[-1].get("source"), *at) if own else RECOVERY in naming.here
         is_current = (PRODUCTION in naming.here or was_used_last) and not self.is_foreign and not self.is_spare
-        #: whether a run fails if it cannot read the place
+        #: whether a run fails if it cannot read this location
         self.is_required = is_current or not naming.here
 
     def _list_expected_users(self) -> list[str]:

@@ -19,12 +19,12 @@ from datetime import datetime, timezone
 from ..._base.output.playbook_commands import format_command
 from ..._store.backups.backup_time import MAX_SKEW
 
-#: Seconds between two deliveries up to which they may be from one copy: with dates in their names, and without
+#: Maximum gap (s) between two deliveries from the same copy operation, with and without dates in their names
 _CLOSE_WITH_DATES, _CLOSE = MAX_SKEW, 60
-#: Dates in names contradict the times of the files if they are spread over so many seconds more.
+#: Dates in names contradict the file times if their range is wider by this many seconds.
 _CONTRADICTION = 3600
 _DAY = 86400
-#: So many new deliveries without dates are more than a person takes in a row.
+#: This many consecutive new deliveries without dates are unlikely to be manual backups.
 _SEVERAL = 3
 _DATE = re.compile(
     r"(?<!\d)(20\d\d)[-_./]?(\d\d)[-_./]?(\d\d)(?:[-_./T ]?([01]\d|2[0-3])[-_.:]?([0-5]\d)(?:[-_.:]?([0-5]\d))?)?(?!\d)"
@@ -45,9 +45,9 @@ class ListedDelivery(t.NamedTuple):
 class CopiedGroup(t.NamedTuple):
     """New deliveries that were copied together."""
 
-    #: when each was taken according to its name, or None for all
+    #: each delivery's date according to its name. The values are all None if the names cannot be used.
     dates: dict[str, float | None]
-    #: what shows that
+    #: the evidence that the deliveries were copied
     sign: str = "nearly identical timestamps"
 
     @property
@@ -84,7 +84,7 @@ def _find_out_of_order(oldest_first: t.Sequence[ListedDelivery]) -> t.Iterator[t
     """
     if not any(one.is_new for one in oldest_first):
         return
-    # A date in the directory that all share is not that of a backup.
+    # A date in the shared parent directory's name is not a backup date.
     directory = posixpath.dirname(posixpath.commonprefix([one.name for one in oldest_first]))
     shared = _find_date_in_name(oldest_first[-1]._replace(name=directory))
     dated = [(one, date) for one in oldest_first if (date := _find_date_in_name(one)) is not None and date != shared]

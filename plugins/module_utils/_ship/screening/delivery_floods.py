@@ -29,7 +29,7 @@ def check_delivery_flood(
     :param trusted: the trusted backups from that source, oldest first
     :param schedules: each schedule, with the time until which it applied
     """
-    # The first shipment may have had any backlog.
+    # The first shipment may have included a backlog of any size.
     first_shipment = min(parse_utc_time(manifest.published_at) for manifest in trusted)
     day_begins = max(time.time() - _DAY, first_shipment + _HOUR)
     earlier = [manifest for manifest in trusted if parse_utc_time(manifest.published_at) <= day_begins]

@@ -23,7 +23,7 @@ from ..delivery_history import DeliveryHistory
 from ..sources import Delivery
 from . import backup_owners
 
-#: A requested backup follows the one before it if it arrives within so many seconds.
+#: Two requested backups count as consecutive if the second arrives within this many seconds.
 _IN_A_ROW = 3600
 
 

@@ -16,7 +16,7 @@ import typing as t
 
 from ..._base.reasons import Reason
 
-#: Seconds without a written file that separate two backups
+#: A gap of this many seconds between file writes separates two backups.
 PAUSE = 1800
 REMEDY = (
     "Make the source's path match each backup separately by adding /* for each directory level. If these files really "

@@ -27,9 +27,9 @@ from ..sources import HEAD, Delivery, Source
 from . import backup_owners
 from .delivery_floods import check_delivery_flood, check_past_delivery_flood
 
-#: Deliveries that are so many seconds older than the newest backup, or older than all, displace no recent one.
+#: A delivery cannot displace a recent backup if it is this many seconds older than the newest, or older than all.
 _ARCHIVED_AFTER = 30 * 86400
-#: Files of one backup whose format is looked at
+#: Maximum number of files per backup whose format is checked
 _MOST_READ = 32
 _MAY_BE_AUDIT_LOG = DocumentProblem(
     "MAY_BE_AUDIT_LOG",
@@ -61,7 +61,7 @@ class SuspectScreening:
         self._contents = {manifest.content for manifest in history.trusted}
         self._floods: dict[Delivery, list[DocumentProblem]] = {}
         self._undated = self._find_undated(new)
-        #: deliveries with the name and the size of a good backup, which are probably that one with another time
+        #: deliveries with a good backup's name and size, which are probably that backup with a new timestamp
         self._familiar: set[Delivery] = set()
         if new and parse_backup_schedule(options["cron_schedule"]):
             self._familiar = history.select_familiar(new)
@@ -109,7 +109,7 @@ class SuspectScreening:
 
     def _judged(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[DocumentProblem]:
         if any(reason.code == "TOO_SMALL" for reason in delivery.reasons):
-            # It was refused for its size, and a person has accepted that.
+            # The delivery was refused because of its size, and an operator has overridden the refusal.
             return []
         found = self._differences(delivery, heads) or list(self._floods.get(delivery, ()))
         if delivery in self._undated:
@@ -180,7 +180,8 @@ class SuspectScreening:
         fit = [delivery for delivery in deliveries if delivery.key not in self._history.unfit]
         if not check_delivery_flood(len(fit), trusted, schedules):
             return []
-        # Files that are suspect anyway may stay at the source for long. They make no good backup suspect.
+        # Files that are already suspect may remain at the source for a long time. They must not make good backups
+        # suspect.
         usual = [delivery for delivery in fit if not self._differences(delivery, _peek_at_source(delivery))]
         return check_delivery_flood(len(usual), trusted, schedules)
 

@@ -26,9 +26,9 @@ from . import archive_reader, sidecar_files, split_files, sstable
 from .archive_reader import ArchiveResult
 from .streams import SIP, JoinedFile, UnpackBudget, UnpackLimitError
 
-#: A backup may unpack to this many bytes, plus so many times its own size. Tables of Cassandra shrink far less.
+#: A backup may unpack to this many bytes plus this multiple of its size. Cassandra tables compress far less.
 UNPACKED_BASE, UNPACKED_RATIO = 128 << 20, 100
-#: Code of the problem of a backup that unpacks to more.
+#: The problem code for a backup that exceeds the unpack limit
 OVER_LIMIT = "UNPACKS_TOO_LARGE"
 #: Maximum number of missing components that are reported for a table.
 _MOST_REPORTED = 10
@@ -45,7 +45,7 @@ class CompletenessResult(t.NamedTuple):
     #: ``archive``, ``snapshot``, both joined by ``+``, or ``unknown``
     structure: str
     problems: list[DocumentProblem]
-    #: why it is not known whether the backup is complete, or ""
+    #: why the backup's completeness is unknown, or ""
     not_checked: str = ""
 
 

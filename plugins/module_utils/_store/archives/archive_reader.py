@@ -15,18 +15,18 @@ import zipfile
 from . import compression_frames, unpacking
 from .streams import PIECE, DamagedArchiveError, FileStream, NotCheckableError, Stream, UnpackBudget, UnpackLimitError
 
-#: Bytes that show the format of a file
+#: Number of leading bytes needed to identify a file's format
 HEAD = tarfile.BLOCKSIZE
 UNKNOWN_FORMAT = "the format is unknown, or encrypted"
 OTHER_BYTES = "other bytes follow the end of an archive"
 _MAGIC = {**unpacking.MAGIC, "zip": b"PK\x03\x04"}
-#: Where the header of a tar member has its mark and its checksum
+#: Positions of the magic string and the checksum in a tar header
 _TAR_MARK, _TAR_CHECKSUM = slice(257, 262), slice(148, 156)
-#: How often a file may have been compressed
+#: Maximum number of nested compression layers
 _MOST_LAYERS = 3
 #: Flags of zip members that cannot be read: encrypted ones and patches.
 _LOCKED = 0x1 | 0x20 | 0x40
-#: Methods of zip members of which ``zipfile`` unpacks whatever it has read into memory, and bytes to read at a time
+#: Zip methods for which ``zipfile`` decompresses all its input into memory, and the read size to use for them
 _UNBOUNDED, _SIP = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA), 128
 
 
@@ -86,7 +86,7 @@ def _read_content(stream: Stream, budget: UnpackBudget, layers: int) -> str:
 
 def _read_compressed(kind: str, stream: Stream, budget: UnpackBudget, layers: int) -> str:
     if stream.peek(4) in compression_frames.SKIPPABLE:
-        # Only the first frame with content tells zstd from lz4.
+        # Only the first data frame distinguishes zstd from lz4.
         compression_frames.skip_skippable_frames(stream, budget)
         if not stream.peek(1):
             raise DamagedArchiveError("it ends before the first data frame")
@@ -151,7 +151,7 @@ def _read_zip(file: t.BinaryIO, budget: UnpackBudget) -> str:
     with zipfile.ZipFile(file) as archive:
         members = archive.infolist()
         reasons = [_read_zip_member(archive, member, budget) for member in members]
-    # If a zip is cut soon after a member that is a zip itself, ``zipfile`` takes the directory of that member.
+    # If a zip is truncated just after a nested zip, ``zipfile`` reads the nested zip's directory instead.
     if not any(member.header_offset == 0 for member in members):
         return "the directory of a zip lacks its first member"
     return next(filter(None, reasons), "")

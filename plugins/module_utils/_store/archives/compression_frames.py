@@ -17,9 +17,9 @@ from .streams import DamagedArchiveError, Stream, UnpackBudget
 
 ZSTD = b"\x28\xb5\x2f\xfd"
 LZ4 = b"\x04\x22\x4d\x18"
-#: Frames with data of other programs, which both formats allow anywhere. ``pzstd`` begins with one.
+#: Skippable frames hold other programs' data, and may appear anywhere in both formats. ``pzstd`` starts with one.
 SKIPPABLE = tuple(bytes([first]) + b"\x2a\x4d\x18" for first in range(0x50, 0x60))
-#: The memory that ``zstd`` takes for a frame unless it is told otherwise
+#: The default memory limit of ``zstd`` for one frame
 _LARGEST_WINDOW = 128 << 20
 _NEEDS_DICTIONARY = "it was compressed with a dictionary"
 _CHECKSUM = 4

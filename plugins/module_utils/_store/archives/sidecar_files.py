@@ -49,7 +49,7 @@ LARGEST_SUMS, LARGEST_SIGNATURE = 1 << 20, 16 << 10
 MOST_SIDECARS = 16
 #: A file that is this many times smaller than the largest one beside it is not a delivery.
 IMPLAUSIBLE = 100
-#: A file of this size (bytes) may be the backup of a small cluster, however large the others are.
+#: A file of this size (bytes) may be a small cluster's backup, regardless of the size of the other files.
 LARGEST_NOTE = 65536
 
 _KIND = r"(?:md5|sha-?(?:1|224|256|384|512))"
@@ -57,7 +57,7 @@ _SUMS = re.compile(rf"(?:^|[._-])(?:{_KIND}(?:sums?)?|checksums?)(?:\.{_KIND})?(
 _ENDING = re.compile(rf"\.(?:{_KIND}(?:sums?)?|checksums?)(?:\.txt)?\Z", re.IGNORECASE)
 _SIGNATURE = re.compile(r"\.(?:asc|sig|sign|minisig|p7s)\Z", re.IGNORECASE)
 _MARKER = re.compile(r"(?:^|[._])(?:done|ok|ready|completed?|finished|success)\Z", re.IGNORECASE)
-#: ``SHA256 (file) = ...`` as BSD has it, ``SHA2-256(file)= ...`` as OpenSSL does.
+#: BSD style, ``SHA256 (file) = ...``, or OpenSSL style, ``SHA2-256(file)= ...``
 _TAGGED = re.compile(r"(?P<escaped>\\?)(?P<kind>[\w/-]+) ?\((?P<name>.*)\) ?= ?(?P<value>[0-9a-f]+)\Z", re.IGNORECASE)
 #: ``<hash> file``, with or without the algorithm or ``Hash :`` before it, as in the output of PowerShell.
 _PLAIN = re.compile(
@@ -147,7 +147,7 @@ def parse_checksum_file(data: bytes) -> list[ChecksumLine]:
             continue
         name = match["name"] or ""
         if match["kind"] and name.endswith(("...", "\u2026")):
-            # PowerShell cuts a path that is too long for its table.
+            # PowerShell truncates a path that is too long for its table.
             name = ""
         if match["escaped"]:
             name = re.sub(r"\\(.)", lambda found: {"n": "\n", "r": "\r"}.get(found[1], found[1]), name)

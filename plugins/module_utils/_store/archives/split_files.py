@@ -16,17 +16,17 @@ import typing as t
 
 from . import archive_reader
 
-#: How ``split`` and its kind count the parts of a file, at the end of their names
+#: The counter that ``split`` and similar tools append to the names of parts
 _COUNTER = re.compile(r"(?:[0-9]+|[a-z]{2})\Z")
-#: What precedes a counter of letters, which are otherwise the end of a word
+#: The text that must precede an alphabetic counter, to distinguish it from the end of a word
 _BEFORE_LETTERS = re.compile(r"(?:[^a-z]|part|^x)a*\Z")
 _PACKED_NAME = re.compile(r"\.(?:tar|t?gz|t?bz2?|t?xz|t?zst|lz4|zip|7z|gpg|enc|age)[._-](?:part[._-]?)?\Z")
 #: Longer numbers are dates or times.
 _MOST_DIGITS = 4
-#: People choose the size of parts as a multiple of one of these.
+#: Part sizes are normally a multiple of one of these values.
 _ROUND = (1024, 100_000)
 _END_OF_ZIP = b"PK\x05\x06"
-#: Bytes of the last record of a zip, and of that with the longest comment
+#: Size of a zip end record, without a comment and with the longest possible comment
 _END_SIZE, ZIP_TAIL = 22, 22 + 0xFFFF
 
 
@@ -104,7 +104,7 @@ class FileSeries(t.NamedTuple):
         is_marked_as_part = self._first_counter.startswith("0") or self.stem.endswith("part")
         if self.has_letters or (is_marked_as_part and self._has_packed_name()):
             return True
-        # Whole backups may all have one size, and of any two, one is smaller.
+        # Complete backups may all have the same size, and with only two files, one is usually smaller anyway.
         return last < full[0] and (len(full) > 1 or any(full[0] % unit == 0 for unit in _ROUND))
 
 
@@ -133,5 +133,5 @@ def count_earlier_zip_parts(tail: bytes) -> int | None:
         return None
     is_the_end = int.from_bytes(tail[at + 20 : at + 22], "little") == len(tail) - at - _END_SIZE
     number = int.from_bytes(tail[at + 4 : at + 6], "little")
-    # The highest value says that the number is in a record of zip64.
+    # The maximum value means that the real number is in a zip64 record.
     return (0 if number == 0xFFFF else number) if is_the_end else None

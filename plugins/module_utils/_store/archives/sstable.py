@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Mapping
 
 CONTENTS = "TOC.txt"
-#: Cassandra builds these components anew if they are missing.
+#: Cassandra rebuilds these components if they are missing.
 REBUILT = ("Summary.db", "Filter.db")
 #: Size limit (bytes). Cassandra lists a dozen components.
 LONGEST_CONTENTS = 64 << 10

@@ -12,7 +12,7 @@ import itertools
 import os
 import typing as t
 
-#: The most bytes that are held at a time
+#: Maximum number of bytes held in memory at a time
 PIECE = 1 << 20
 #: Bytes that are read from a file at a time
 SIP = 64 << 10
@@ -33,7 +33,7 @@ class UnpackLimitError(Exception):
 class UnpackBudget:
     """The remaining number of bytes that may be unpacked from one backup."""
 
-    #: A header counts as this many bytes, because reading it takes as long.
+    #: Each header is charged as this many bytes, which take about as long to read.
     HEADER = 4096
 
     def __init__(self, limit: int) -> None:
@@ -77,7 +77,7 @@ class Stream:
         self._position += count
 
     def read(self, count: int) -> bytes:
-        # The header of a tar may claim any length for a name.
+        # A tar header may claim any length for a name.
         data = self.peek(max(0, min(count, PIECE)))
         self.advance(len(data))
         return data

@@ -29,7 +29,7 @@ MAGIC = {
     "lz4": compression_frames.LZ4,
 }
 _FRAMES = {"zstd": compression_frames.read_zstd_frame, "lz4": compression_frames.read_lz4_frame}
-#: Files without content, which a program that works can unpack
+#: Empty compressed files, used to test that a program works
 _EMPTY = {
     "zstd": compression_frames.ZSTD + bytes.fromhex("2000010000"),
     "lz4": compression_frames.LZ4 + bytes.fromhex("60408200000000"),
@@ -130,7 +130,7 @@ def _unpack_with_program(program: str, packed: t.Iterator[bytes]) -> Pieces:
             process.wait()
         finally:
             process.kill()
-    # What the frames show comes first, because it says more than an exit code.
+    # Report frame errors first, because they are more informative than an exit code.
     feeding.result()
     if process.returncode == 0:
         return

@@ -41,11 +41,11 @@ class BackupEntry:
     notes: BackupNotes = NO_NOTES
     verdict: str = "failed"  # or ok, or unverified
     record: BackupRecord = field(default_factory=BackupRecord)  # in the event log
-    pairs: t.Sequence[BackupNodePair] = ()  # how sure it is that each node opens it
-    content: str = ""  # the same for equal backups; "" without a manifest that can be trusted
+    pairs: t.Sequence[BackupNodePair] = ()  # how certain it is that each node can decrypt it
+    content: str = ""  # equal for identical backups; "" if there is no trusted manifest
     rank: int = 0  # of its cluster, see :meth:`ledger.Folded.rank`
     first: tuple[int, str] = (0, "")  # number and time of the first publication of its content
-    suspect: t.Sequence[DocumentProblem] = ()  # why nothing relies on it until it is cleared
+    suspect: t.Sequence[DocumentProblem] = ()  # why it must not be relied on until it is cleared
 
     @property
     def arrival(self) -> dict[str, t.Any]:
@@ -68,7 +68,7 @@ class BackupEntry:
         """Why a verified backup is not known to be complete, or "" for any other backup."""
         if self.verdict != "ok" or self.manifest is None:
             return ""
-        # Not every verdict in an event log says so. The manifest has what was checked when the backup arrived.
+        # Not every recorded verdict includes this. The manifest records what was checked when the backup arrived.
         at_arrival = "its format was not known when it arrived" if self.manifest.structure == "unknown" else ""
         return str(self.record.get("not_checked", at_arrival))
 
@@ -100,7 +100,7 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
         message = f"the manifest of {name} differs from the event log ({facts}), so one of them was modified"
         entry.problems.append(DocumentProblem("TAMPERED", message))
     if differing or not manifest:
-        # It may be repaired, and the event log still tells which nodes need it.
+        # The backup may be repaired later, and the event log still shows which nodes need it.
         entry.pairs = list(
             dict.fromkeys([*entry.pairs, *list_node_pairs(read_recorded_sealing_facts(name, record), state.opened)])
         )
@@ -136,7 +136,7 @@ def compute_entry_positions(entries: t.Iterable[BackupEntry]) -> dict[int, Backu
 def _build_arrival(entry: BackupEntry) -> BackupArrival:
     manifest = entry.manifest
     if not manifest:
-        # A directory that the event log does not know keeps the place that its number gives it.
+        # A directory that is not in the event log is ordered by its number.
         return BackupArrival(entry.first[0], entry.taken if entry.record else None)
     was_requested = manifest.snapshot_source == "observed"
     return BackupArrival(entry.first[0], entry.taken, was_requested, entry.first[1], manifest.ledger["sequence"])

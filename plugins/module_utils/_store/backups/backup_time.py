@@ -22,7 +22,7 @@ from .manifest import Manifest
 
 #: Maximum difference (s) between the clocks of hosts with time synchronisation.
 MAX_SKEW = 300
-#: Among the accepted codes of a manifest: its files have the time of a copy. Only its start, if any, dates it.
+#: In a manifest's accepted codes, means that the file times come from a copy. Only the snapshot start dates it.
 COPIED = "CLOCK_SKEW"
 _TIME_IN_ID = re.compile(r"\d+-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z")
 
@@ -119,7 +119,7 @@ def read_file_times(files: t.Sequence[tuple[str, float]], clock_skew: int | None
     times = [mtime - (clock_skew or 0) for _path, mtime in files if mtime]
     if not times:
         return None
-    # Tables of Cassandra may keep the times at which they were written, long before the snapshot.
+    # Cassandra tables may keep their original timestamps, from long before the snapshot.
     has_tables = any(path.endswith(f"-{sstable.CONTENTS}") for path, _mtime in files)
     return BackupTime(max(times) if has_tables else min(times), max(times))
 
@@ -149,9 +149,9 @@ def _compute_backup_time(
 class BackupArrival(t.NamedTuple):
     """The facts that determine a backup's position in the age order."""
 
-    number: int  # the one in its ID
+    number: int  # the number in its ID
     taken: BackupTime | None
-    was_requested: bool = False  # a run has started it, and seen it arrive
+    was_requested: bool = False  # a run started the backup and saw it arrive
     published: str = ""
     events_before: int = 0  # the length of the event log when it was published
 
@@ -159,7 +159,7 @@ class BackupArrival(t.NamedTuple):
 class BackupPosition(t.NamedTuple):
     """A key that sorts backups from old to new."""
 
-    era: int  # how often the clock of the store has gone back before it arrived
+    era: int  # how many times the store's clock was set back before it arrived
     time: float
     number: int
 
@@ -197,7 +197,7 @@ def compute_backup_positions(arrivals: t.Iterable[BackupArrival]) -> dict[int, B
 
 def _clock_went_back(previous: BackupArrival, following: BackupArrival) -> bool:
     """Return whether a backup was published after another but has an earlier publication time."""
-    # An interrupted transfer keeps its number, and may be finished after backups with higher ones.
+    # An interrupted transfer keeps its number, and may finish after backups with higher numbers.
     was_published_later = following.events_before >= previous.events_before
     if not (previous.published and following.published and was_published_later):
         return False

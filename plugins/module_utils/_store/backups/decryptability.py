@@ -18,7 +18,8 @@ import typing as t
 
 from ..._cluster.parsers import versions
 
-#: ``proved``: it has opened there. ``golden``: it was taken while the node was a member. ``presumed``: it should open.
+#: ``proved``: the node has decrypted the backup. ``golden``: the backup was taken while the node was a member.
+#: ``presumed``: the node is expected to decrypt it.
 Certainty = t.Literal["proved", "golden", "presumed", "impossible"]
 
 
@@ -35,10 +36,10 @@ class DecryptionObstacle(enum.Enum):
 class DecryptionEvidence(t.NamedTuple):
     """The known facts about one backup and one node. An empty version means unknown and matches any other version."""
 
-    made_by: str  # the release that made the backup
-    node_runs: str  # the release that the node has now
-    sealed_releases: t.Sequence[str] = ()  # of the copies of the master key that the backup may have for the node
-    copy_is_refuted: bool = False  # the record of that copy contradicts the backup, or names another machine
+    made_by: str  # the DSM version that made the backup
+    node_runs: str  # the node's current DSM version
+    sealed_releases: t.Sequence[str] = ()  # DSM versions of the node's master key copies that the backup may contain
+    copy_is_refuted: bool = False  # the copy's record contradicts the backup or specifies another machine
     copy_is_certain: bool = False  # the node was a member when the backup was taken, and nothing is in doubt
     has_opened: bool = False
     has_failed: bool = False

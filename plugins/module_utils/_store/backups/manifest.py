@@ -64,12 +64,12 @@ _FORM = {
     "accepted": [str],
     "ledger": {"sequence": int, "hash": HASH},
 }
-# Only suspect backups have these keys. Releases that do not know them count them as failed, and so do not rely on them.
+# Only suspect backups have these keys. Older releases treat such a backup as failed, so they do not rely on it.
 _OPTIONAL = {"suspect": [{"code": str, "message": str}], "begins": str}
 _DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/backup", _FORM, _OPTIONAL)
 
 
-#: Thousands of manifests name the same few.
+#: Thousands of manifests list the same few sealed copies, so share the objects.
 _share_sealed_copy = functools.lru_cache(maxsize=256)(SealedKeyCopy)
 
 

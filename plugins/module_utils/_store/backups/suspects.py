@@ -23,15 +23,15 @@ Record = t.Mapping[str, t.Any]
 
 #: A delivery is compared with this many backups before it.
 COMPARED = 5
-#: So many backups in a row show a habit.
+#: This many consecutive backups establish a pattern.
 HABIT = 3
-#: Sizes that differ by less than this factor are alike. Compaction alone can halve a database.
+#: Sizes that differ by less than this factor count as similar. Compaction alone can halve a database.
 ALIKE = 3
 #: Sizes below this (bytes) are not compared.
 SMALLEST_COMPARED = 16 << 10
-#: No backups are deleted for a delivery that is this many times larger than all before it.
+#: Backups are not deleted to make room for a delivery that is this many times larger than all earlier backups.
 BLOATED = 10
-#: Backups beyond twice the scheduled ones that people may have made by hand: between two shipments, and in a day.
+#: Allowance for manual backups, on top of twice the scheduled number: between two shipments, and per day
 BY_HAND_AT_ONCE, BY_HAND_IN_A_DAY = 8, 24
 
 #: The code of a delivery that may be a backup of another cluster
@@ -42,7 +42,7 @@ END_THE_DOUBT = (
 )
 
 _ARCHIVE_ENDINGS = (".gz", ".tar", ".tbz", ".tgz", ".txz", ".tzst", ".xz", ".zip", ".zst", ".zstd")
-#: Names of backups of the audit log. The vendor does not publish them.
+#: Names of audit log backups. The vendor does not document them.
 _AUDIT = re.compile("audit(s|logs?|backups?)?(?![a-z])", re.IGNORECASE)
 #: Names that say whether a backup of the database includes the audit log.
 _ABOUT_AUDIT = re.compile(r"(no|with|without|and|excl(ude)?|incl(ude)?)[-_.]?audit", re.IGNORECASE)
@@ -108,7 +108,7 @@ def _describe_header_change(new: BackupShape, before: t.Sequence[BackupShape]) -
         return ""
     counted = Counter(shape.begins for shape in unknown)
     have_no_header = sum(count == 1 for count in counted.values()) > 1
-    # A single backup only shows a header if that is text.
+    # With only one earlier backup, its first bytes count as a header only if they are text.
     may_have_no_header = len(before) == 1 and not unknown[0].head.isascii()
     if new.begins in counted or have_no_header or may_have_no_header:
         return ""

@@ -72,7 +72,7 @@ class CheckedChain:
             except InvalidDocumentError as error:
                 self.problems = tuple(error.problems)
                 return
-            # If this fails halfway, the chain has no head, and is not read on.
+            # If this fails partway, the chain is left without a head, so it is not read any further.
             self.head = None
             self.summary.apply(event)
             self.head = event

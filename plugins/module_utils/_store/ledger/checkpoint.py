@@ -24,7 +24,7 @@ from .events import Event
 from .log_summary import LogSummary
 from .past_backups import PAGES, PastBackups
 
-#: Raise it whenever the same events get another summary.
+#: Increment this whenever the same events would produce a different summary.
 VERSION = 2
 _CHAIN = "chain.json"
 
@@ -35,7 +35,7 @@ def read_checkpoint(path: str, open_log: OpenLog) -> CheckedChain | None:
         return None
     # A damaged ZIP file raises errors of a dozen types.
     with contextlib.suppress(Exception):
-        # It stays open for its pages, because another run may replace it.
+        # Keep the file open to read its pages later, because another run may replace it.
         archive = zipfile.ZipFile(path)
         saved = json.loads(archive.read(_CHAIN))
         if saved["version"] == VERSION:

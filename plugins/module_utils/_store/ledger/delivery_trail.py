@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 
 from .events import Event
 
-#: A random name, or a date or a long number. Short numbers tell nodes and data centres apart.
+#: A random name, a date or a long number. Short numbers identify nodes and data centres.
 _SERIAL = re.compile(r"[0-9a-f]{8}[0-9a-f-]*|\d{4}(?:[._:T/ -]?\d)*")
 _FACTS = ("fingerprint", "source", "oldest_mtime", "clock_skew", "snapshot_source")
 
@@ -25,9 +25,9 @@ _FACTS = ("fingerprint", "source", "oldest_mtime", "clock_skew", "snapshot_sourc
 class DeliveryTrail:
     """The shipments that mark a change in the delivery pattern."""
 
-    #: by the numbers of their events, as text
+    #: keyed by event number, as a string
     shipments: dict[str, dict[str, t.Any]] = field(default_factory=dict)
-    #: the last shipment of each series that goes on
+    #: the last shipment of each ongoing series
     ends: dict[str, str] = field(default_factory=dict)
     #: number of the last event ``shipped``
     last: int = 0
@@ -40,7 +40,7 @@ class DeliveryTrail:
         series = _name_series(shipment)
         end = self.shipments.get(self.ends.get(series, ""))
         if end is None:
-            # The one before tells when the cluster has left its former place.
+            # The previous shipment shows when the cluster stopped using its former location.
             previous["stays"] = shipment["stays"] = True
         elif read_time_written(shipment) < read_time_written(end):
             shipment["stays"] = True

@@ -39,9 +39,9 @@ REPAIRED = "ledger.jsonl"
 
 
 class _EventKind(NamedTuple):
-    form: Mapping[str, Any]  # of the values in its data that are evaluated; each may be missing or null
+    form: Mapping[str, Any]  # format of the data values that are evaluated; each may be missing or null
     needs: tuple[str, ...] = ()  # keys that its data must have
-    undone_by: tuple[str, ...] = ()  # after one of these kinds, an equal event about the same subject is new
+    undone_by: tuple[str, ...] = ()  # after one of these kinds, an identical event about the same subject is new
 
 
 def _build_list_rule(key: str, form: Mapping[str, Any]) -> ValueRule:
@@ -55,7 +55,7 @@ def _build_list_rule(key: str, form: Mapping[str, Any]) -> ValueRule:
 _TIME = TIME._replace(test=lambda text: not text or is_time(text))
 _CLUSTER = {"fingerprint": str, "generation": COUNT}
 _PLACE = {"addresses": [str], "host_id": str}
-#: What a copy of the master key is sealed for: the serial number of a machine, and a DSM release.
+#: What a master key copy is sealed for: a machine's serial number and a DSM version.
 _SEAL_TARGET = {"platform_id": str, "version": str}
 _SEALED = {"node": str, **_SEAL_TARGET, "joined_at": _TIME, "member": bool}
 _MEMBERS = _build_list_rule("name", {"name": str, **_PLACE})
@@ -67,9 +67,9 @@ _SNAPSHOT = {
 }
 _SLICE = {"slice": COUNT, "slices": COUNT}
 _VERDICT = {"verdict": build_choice_rule("ok", "failed"), "codes": [str], "digest": str, "not_checked": str, **_SLICE}
-#: Where production moves to. Without hosts, the move is over.
+#: The destination of a production move. A move without hosts has ended.
 _MOVE = {"hosts": [str], "target": str, "leaving": [str], "dead": [str], "machines": [_SEAL_TARGET], "redirected": bool}
-#: The replacement of a node that an event is part of. It is over with a list of members that has ``ends_replacement``.
+#: The node replacement that an event belongs to. A member list with ``ends_replacement`` ends it.
 _REPLACEMENT = {"replacement": {"broken": str, "new": str, "dead": [str]}}
 KINDS = {
     "observed_members": _EventKind(
@@ -139,7 +139,7 @@ def build_event(
     head: Event | None, *, time: str, run_id: str, kind: str, subject: str, data: Mapping[str, Any]
 ) -> Event:
     """Like :func:`link_event`, for a new event. Raises :class:`InvalidDocumentError`."""
-    # Check the data as it will be read: Ansible passes subclasses of the types of JSON.
+    # Validate the data as it will be read back, because Ansible passes subclasses of the JSON types.
     data = json.loads(encode_canonical_json(dict(data)))
     found = check_event(kind, subject, data) + check_format(time, TIME, "time")
     if found:
@@ -201,7 +201,7 @@ def parse_event_line(line: bytes, head: Event | None) -> Event:
     if not fits_format(value, _EVENT, True):
         raise InvalidDocumentError(check_format(value, _EVENT, f"{what}: event"))
     event = Event(**value)
-    # A line is in canonical form, so it is what was hashed once the hash itself is cut out.
+    # Lines are in canonical form, so removing the hash field yields exactly the bytes that were hashed.
     start, _hash, end = line[:-1].rpartition(b'"hash":"%s",' % event.hash.encode("ascii", "replace"))
     if hashlib.sha256(start + end).hexdigest() != event.hash or not end.startswith(b'"kind":'):
         raise InvalidDocumentError(

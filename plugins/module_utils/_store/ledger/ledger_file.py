@@ -28,7 +28,7 @@ from .ledger_state import EventLogState
 from .log_lines import LONGEST_LINE, open_log
 from .log_summary import ROUTINE_KINDS
 
-#: Bytes behind the checkpoint from which on a writer saves a new one: about a thousand events
+#: A writer saves a new checkpoint once the log has grown by this many bytes (about a thousand events).
 CHECKPOINT_DISTANCE = 512 << 10
 
 
@@ -129,7 +129,7 @@ class LedgerFile:
                     if not self._chain.has_head_in(file):
                         self._stamp = None
                 if self.chain().problems:
-                    # A failover goes on, and reads the lines before the damage many more times.
+                    # A failover continues despite the damage, and rereads the intact lines many times.
                     self.advance_checkpoint()
                 self.require_intact()
                 new = self._following(run_id, records)

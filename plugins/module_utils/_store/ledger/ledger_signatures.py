@@ -39,7 +39,7 @@ from .report_names import read_report_name
 NAMESPACE = "kmsops-evidence"
 #: Prefix of the run ids of timers on the store, which have no key.
 TIMER = "timer-"
-#: Words in an error of ssh-keygen -> code, what is wrong with the key, and what to do
+#: Text in an ssh-keygen error -> error code, problem and fix
 _KEY_PROBLEMS = (
     ("incorrect passphrase", "EVIDENCE_KEY_LOCKED", "has a passphrase, which cannot be entered in a scheduled run",
      "Create a dedicated key without a passphrase: ssh-keygen -t ed25519 -N '' -f {key}"),

@@ -50,9 +50,9 @@ __all__ = (
     "read_needed_space",
 )
 
-#: Ranks of a backup: of production; of another cluster; of one that had been replaced when it delivered it.
+#: Backup ranks: from production; from another cluster; delivered by a cluster after it was replaced.
 OWN, EARLIER, STRAY = 1, 0, -1
-#: Failures that reading single files does not show, so that it cannot clear them. "" stands for an unknown one.
+#: Failures that rereading individual files cannot detect, and therefore cannot clear. "" is an unknown failure.
 _STRUCTURAL = frozenset(("", "BAD_CONTENTS", "COMPONENT_MISSING", "LEDGER_BROKEN", "TRUNCATED"))
 
 _Record = TypeVar("_Record", bound=EventRecord)
@@ -68,7 +68,7 @@ class EventLogState:
 
     def __init__(self) -> None:
         self.version = ""
-        self.upgrades: dict[str, str] = {}  # release -> when production was first seen with another one after it
+        self.upgrades: dict[str, str] = {}  # DSM version -> when production was first seen on a different version
         self.observed_at: str | None = None
         self.production_fingerprint: str | None = None  # of the cluster that was observed or recovered last
         self.accepted_fingerprint: str | None = None
@@ -84,10 +84,10 @@ class EventLogState:
         self.proved: list[AttemptRecord] = []
         self.unopened: list[AttemptRecord] = []
         self.started: BackupStartRecord | None = None
-        self.move: MoveRecord | None = None  # of production, from before its first step until after its last
+        self.move: MoveRecord | None = None  # the production move in progress, if any
         self.replacement: ReplacementRecord | None = None
         self.opened: set[tuple[str, str]] = set()  # backup and node of each proof
-        self._first_arrivals: dict[str, tuple[int, str] | None] = {}  # what ``past`` says about the stored digests
+        self._first_arrivals: dict[str, tuple[int, str] | None] = {}  # cache of ``past`` for the stored digests
         self._generations: dict[str, GenerationRecord] = {}
         self._serving: str | None = None  # fingerprint of the newest generation
         self._members: dict[str, MemberRecord] = {}  # of production_fingerprint
@@ -212,7 +212,7 @@ class EventLogState:
         own = self._generations.get(self.accepted_fingerprint or "")
         if own is None or fingerprint == self.accepted_fingerprint:
             return OWN
-        # A recovered cluster replaces the others when it is restored, a declared one when that is recorded.
+        # A restored cluster replaces the others at its restore. A declared cluster does so when it is declared.
         since = own.get("since") or (own["sequence"] if own["backup"] else 0)
         return STRAY if fingerprint in self._generations and 0 < since < sequence else EARLIER
 
@@ -308,7 +308,7 @@ class EventLogState:
         self._note_replacement(event)
         self.removed.get(name, {}).update({"out": False})
         if name in self.joins and event.data.get("joined_at"):
-            # The machine or its release may be another one than when it was prepared.
+            # The machine or its DSM version may have changed since the node was prepared.
             self.joins[name] = _make_record(event, JoinRecord())
         self._guests.discard(name)
         self._members.setdefault(name, _make_member_record(event))
@@ -347,10 +347,10 @@ class EventLogState:
         if generation is None:
             return
 
-        # A replicated event may be old, so it does not change which cluster serves.
+        # A replicated event may be old, so it does not change the serving cluster.
         takes_over = fingerprint != self._serving and not event.replicated
         if takes_over and not is_declared and not generation["accepted"]:
-            # Of several recoveries, a person has chosen an earlier one. Its other nodes are recorded later.
+            # An operator chose an earlier one of several restored clusters. Its other nodes are recorded later.
             first_node = self._restored_on[fingerprint]
             self._serving = self.production_fingerprint = fingerprint
             self._members = {first_node["name"]: first_node.copy()}
@@ -366,7 +366,7 @@ class EventLogState:
 
         if fingerprint == self._serving:
             if generation is not former:
-                # The replaced production may get power again.
+                # The former production cluster may be powered on again.
                 former["members"] = list(self._home.values())
                 self.move = self.replacement = None
             self.accepted_fingerprint = fingerprint
@@ -380,7 +380,7 @@ class EventLogState:
             highest = max(other["generation"] for other in self._generations.values())
             return stated or highest + 1
         if event.data.get("declared"):
-            # The nodes of another cluster may have got a higher number while this store was silent.
+            # Another cluster's nodes may have received a higher number while this store was unreachable.
             return max(current, stated)
         return current
 
@@ -411,7 +411,7 @@ class EventLogState:
     def _on_proved(self, event: Event) -> None:
         self.proved.append(_make_record(event, AttemptRecord(node=event.subject)))
         self.opened.add((event.data["backup"], event.subject))
-        # Keys that work do not show which of two clusters has made a backup.
+        # Working keys do not show which of two clusters made a backup.
         if IN_DOUBT not in self._suspects.get(event.data["backup"], {}).get("suspect", ()):
             self._vouch(event.data["backup"], self._newest)
         self._since_join(event.subject)["opened"].append(str(event.data["backup"]))
@@ -513,7 +513,7 @@ class EventLogState:
         return fingerprint != self._serving and fingerprint in self._generations
 
     def _add_generation(self, event: Event, backup: str | None) -> None:
-        # The first production is observed, and the others get their numbers when they are accepted.
+        # The first production cluster is recorded when it is observed. Later ones are numbered when they are approved.
         number = (event.data.get("generation") or 1) if event.kind == "observed_members" else 0
         new: GenerationRecord = {
             "fingerprint": event.data["fingerprint"],
@@ -552,7 +552,7 @@ def read_needed_space(events: Sequence[Event]) -> DiskSpace:
 def _make_record(event: Event, added: _Record) -> _Record:
     """Return a typed record containing an event's data and the values in ``added``."""
     stamp: EventRecord = {"sequence": event.sequence, "recorded_at": event.time, "run_id": event.run_id}
-    # The data is JSON from the store, which understood() has checked against the form of its kind.
+    # The data is JSON from the store, which sanitize_event() has validated against the format for its kind.
     return cast(_Record, {**event.data, **stamp, **added})
 
 

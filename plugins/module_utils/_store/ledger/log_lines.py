@@ -13,11 +13,11 @@ import zlib
 
 from ..._base.errors import Unreadable
 
-#: Bytes that no line may reach
+#: Every line must be shorter than this many bytes.
 LONGEST_LINE = 4 << 20
-#: Releases up to 0.5 wrote and read longer lines while the file had at most so many bytes.
+#: Releases up to 0.5 allowed longer lines as long as the file did not exceed this size.
 SMALL_LOG = 64 << 20
-#: Stands for a line that is too long.
+#: Replaces a line that is too long.
 _DAMAGE = b"damaged\n"
 _PIECE = 256 << 10
 
@@ -84,6 +84,6 @@ def select_recorded_hashes(lines: t.Iterable[bytes], hashes: t.Collection[str]) 
     """Return the subset of ``hashes`` recorded in these lines, which must already have been validated."""
     if not hashes:
         return set()
-    # A line is in canonical form, in which only texts and a number follow its hash.
+    # Lines are in canonical form, in which the hash is followed only by strings and a number.
     recorded = (line.rpartition(b'"hash":"')[2][:64].decode("ascii", "replace") for line in lines)
     return set(hashes).intersection(recorded)

@@ -15,7 +15,7 @@ from .ledger_state import EventLogState, read_needed_space
 from .past_backups import PastBackups
 from .unchanged_verdicts import list_unchanged_backups
 
-#: Kinds of events that every backup has. Only their effects are kept.
+#: Event kinds that occur for every backup. Only their effects are kept.
 ROUTINE_KINDS = frozenset(("shipped", "verified", "pruned"))
 
 
@@ -25,12 +25,12 @@ class LogSummary:
     def __init__(self) -> None:
         self.state = EventLogState()
         self.trail = DeliveryTrail()
-        #: the events that are no routine, oldest first. Of ``backup_started``, only the last one of each node
+        #: the non-routine events, oldest first. Only each node's last ``backup_started`` event is kept.
         self.rare_events: list[Event] = []
         #: the last event ``verified`` of each subject since it was shipped, and the last one that was not ``ok``
         self.last_verdicts: dict[str, Event] = {}
         self.last_failures: dict[str, Event] = {}
-        #: number of the event that last told of reading each backup
+        #: number of the last event that recorded a read of each backup
         self.last_reads: dict[str, int] = {}
         #: the slice that was read last, for each number of turns
         self.last_slices: dict[str, object] = {}
@@ -94,7 +94,7 @@ class LogSummary:
 
     def _keep_event(self, event: Event) -> None:
         if event.kind == "backup_started":
-            # A site may start each of its backups with a run.
+            # A site may start every backup from a playbook run.
             self.rare_events = [
                 old for old in self.rare_events if old.kind != event.kind or old.subject != event.subject
             ]

@@ -9,7 +9,7 @@ from __future__ import annotations
 import posixpath
 import re
 
-#: What a page says about itself: whether a run signs it, and its name in the statement. The file may be renamed.
+#: The tag in which a page records whether it is signed and its name in the statement. The file may be renamed.
 _REPORT = re.compile(rb'<meta name="(?:un)?signed-report" content="([^"]+)">')
 
 

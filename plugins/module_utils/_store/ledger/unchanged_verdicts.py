@@ -19,7 +19,7 @@ from .events import Event
 
 #: The subject of the event
 UNCHANGED = "backups"
-#: Most backups in one event, which keeps its line far below the limit
+#: Maximum number of backups per event, which keeps the line well below the length limit
 MOST_UNCHANGED = 20_000
 
 

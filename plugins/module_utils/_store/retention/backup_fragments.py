@@ -16,7 +16,7 @@ import typing as t
 from ..backups.manifest import Manifest
 from ..backups.suspects import COMPARED
 
-#: So many of the newest backups are searched for those that show the usual number of files.
+#: Number of recent backups that are searched to determine the usual number of files
 _RECENT = 10 * COMPARED
 
 

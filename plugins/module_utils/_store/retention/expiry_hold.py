@@ -19,10 +19,10 @@ from .free_space import DiskSpace, sum_disk_space
 from .large_expiry import LARGE_EXPIRY, ExpiryRecord, StoredBackup, decide_hold
 from .retention_policy import RetentionItem, RetentionPlan, RetentionPolicy, compute_missing_space
 
-#: Not in the event log, because timers may run a release that takes an unknown event for damage
+#: Kept outside the event log, because timers may run an older release that treats an unknown event as damage
 _FILE = "expiry.json"
 _DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/expiry", {"settings": str, "held": [str], "until": int})
-#: The reasons of a backup that only goes because of the settings
+#: Deletion reasons that result only from the retention settings
 _BY_SETTINGS = frozenset(("AGE", "COUNT"))
 
 
@@ -91,6 +91,6 @@ def _sort_by_worth(oldest_first: t.Sequence[RetentionItem]) -> list[RetentionIte
 def _estimate_daily_need(items: t.Sequence[RetentionItem], policy: RetentionPolicy) -> DiskSpace:
     """Return the space needed for new backups until the next daily run. A hold must not block any of them."""
     sound = [item for item in items if item.is_sound]
-    # Yesterday's backup of the same hour is not among them, even if it was a little late.
+    # Exclude yesterday's backup from the same hour, even if it was slightly late.
     last_day = sum_disk_space(item.size for item in sound if item.times[0] > sound[-1].times[0] - DAY + HOUR / 2)
     return DiskSpace(max(last_day.bytes, policy.need or 0), max(last_day.files, policy.need_files))

@@ -32,9 +32,9 @@ class StoredBackup(t.NamedTuple):
 class ExpiryRecord(t.NamedTuple):
     """The state that one run saves for the next."""
 
-    settings: str = ""  # those that the hold is about; without a hold, those that were applied last
-    held: tuple[str, ...] = ()  # IDs of the backups that wait
-    until: int = 0  # when they go
+    settings: str = ""  # the settings that caused the hold or, without a hold, the last settings applied
+    held: tuple[str, ...] = ()  # IDs of the held backups
+    until: int = 0  # when the hold ends
 
 
 def decide_hold(

@@ -14,11 +14,11 @@ import time
 
 from ..store import ClusterStore, list_directory
 
-#: A file that was to replace the one with the name in the first group
+#: A temporary file that was meant to replace the file named in the first group
 _TEMPORARY = re.compile(r"\.(.+)\.[a-z0-9_]{8}")
-#: Files that are only written under the lock of the store
+#: Files that are written only while the store is locked
 _UNDER_LOCK = re.compile(r"manifest\.json|source\.json|repeated\.json|other\.json.*")
-#: Seconds after which no run is still writing any other
+#: Any other temporary file is considered abandoned after this many seconds.
 _ABANDONED = 600
 #: Directories with delivered files, which may have any name
 _DELIVERED = ("data", "bad")

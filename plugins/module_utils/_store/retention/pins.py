@@ -16,9 +16,10 @@ from typing import Any
 from ..._base.parsers.json_documents import DocumentProblem, parse_utc_time
 from ..document_formats import TIME, DocumentFormat
 
-#: A pin is valid for this long (s) after its end, so that a clock that is a day wrong does not end it early.
+#: A pin remains valid for this long (s) after it expires, in case the clock is wrong by up to a day.
 MARGIN = 86400.0
-#: Why a run pins the backup that alone has the last keys of a cluster. No other pin is replicated.
+#: The pin reason for the only backup that has a cluster's latest keys. Only these pins are replicated. This text is
+#: stored and compared, so do not change it.
 LAST_BACKUP = "last backup of a replaced production"
 _ANNOTATION = {"who": str, "at": TIME, "why": str, "until": (TIME, None)}
 _FORM = {

@@ -38,7 +38,8 @@ from .large_expiry import LARGE_EXPIRY, ExpiryRecord
 from .retention_policy import RetentionItem, RetentionPlan, RetentionPolicy
 from .retention_wording import describe_retention_reasons, describe_verification
 
-#: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
+#: Returns the planner's reasons to keep backups, given the backups (oldest first), the event log and the key rotation
+#: time.
 Needed = t.Callable[[t.Sequence[BackupEntry], EventLogState, str], t.Mapping[str, t.Sequence[DocumentProblem]]]
 _LACKING = (
     f"The backup is being kept for now. Check the disk and verify the backups: {format_command('verify_backups')}. "
@@ -68,7 +69,7 @@ def plan_pruning(
     wholes = backup_fragments.find_fragments(
         [entry.manifest for entry in ours.values() if entry.manifest and entry.content]
     )
-    # If several of these name the same backup, the last reason counts.
+    # If several of these apply to the same backup, the last reason is used.
     reasons_to_keep = {
         **_keep_last_of_other_clusters(trusted, state),
         **_keep_wholes_of_fragments(wholes, order),
@@ -180,7 +181,7 @@ def _keep_last_of_other_clusters(
     """
     began_with = {record.get("backup") for record in state.generations if record.get("accepted")}
     carried_on = {entry.content for entry in oldest_first if entry.id in began_with}
-    # What a cluster has delivered after it was replaced has a rank of its own.
+    # Backups that a cluster delivered after it was replaced have their own rank.
     by_cluster: dict[tuple[str, int], list[BackupEntry]] = {}
     for entry in oldest_first:
         if entry.manifest and entry.usable and state.accepted_fingerprint not in (None, entry.manifest.fingerprint):
@@ -310,7 +311,7 @@ class PruneRun:
         self.failures = Reasons()
         #: what this run changes
         self.before: dict[str, list[str]] = {"backups": [], "incoming": [], "unpublished": []}
-        #: which backups wait, and how many more would if the store had the room
+        #: the held backups, and how many more would be held if the store had enough space
         self.expiry = ExpiryRecord()
         self.unheld_for_room = 0
         #: expired backups that another job was reading
@@ -320,14 +321,14 @@ class PruneRun:
         self._entries: dict[str, BackupEntry] = {}
         #: what is wrong with each backup that this run has read
         self._damage: dict[str, list[DocumentProblem]] = {}
-        self._last_news = 0  # the event that the current plan rests on
+        self._last_news = 0  # the event on which the current plan is based
 
     def run(
         self, accept: t.Sequence[str], *, hold_large_expiry: bool = False, if_locked: IfLocked = "refuse"
     ) -> dict[str, t.Any]:
         """Return the module's results. Raises LOCKED, LEDGER_BROKEN and LEDGER_ROLLED_BACK before any change."""
         self.store.ledger.distrust_checkpoint()
-        # The log of years takes a while, during which shipments need not wait.
+        # Reading years of events is slow, so do it before locking the store to avoid delaying shipments.
         self.store.ledger.chain()
         with lock_in_turn(self.store, "prune", if_locked, self.write):
             self._read()
@@ -376,7 +377,7 @@ class PruneRun:
         )
         is_confirmed = LARGE_EXPIRY in parse_accepted_codes(accept)
         if is_confirmed and record.held:
-            # While expiry by age is suspended, some are not due. They go as soon as they are.
+            # While expiry by age is suspended, some held backups are not due. They are deleted as soon as they are due.
             not_due = tuple(name for name in record.held if name not in self.plan.going)
             self.expiry = record._replace(held=not_due, until=int(time.time()))
             remedy = "check the retention settings"
@@ -403,7 +404,7 @@ class PruneRun:
                     self._freed.append(item.size)
                 removed.append(name)
             if may_postpone and self.failures and self.failures[-1].code == "BEING_READ":
-                # Waiting for that reader would keep shipments waiting, too.
+                # Waiting for the reader would also delay shipments.
                 self.failures.pop()
                 self.postponed.append(name)
             if self.failures and self.failures[-1].code == "STAYING_FAILED":

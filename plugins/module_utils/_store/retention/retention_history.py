@@ -20,7 +20,7 @@ from ..._base.parsers.durations import DAY, WEEK
 class PeriodKind(t.NamedTuple):
     """A period type: day, week or month."""
 
-    name_format: str  # of one period in UTC, for strftime. The names sort by time.
+    name_format: str  # strftime format for a period's name in UTC. The names sort chronologically.
     longest: int  # in seconds
 
 
@@ -31,7 +31,7 @@ KINDS = {
 }
 #: The number of periods to keep of each kind. A survey or an INI inventory gives numbers as text.
 Counts = t.Mapping[str, t.Any]
-#: The end of the year 9999, after which a time has no such name
+#: The end of the year 9999. Later times cannot be formatted as period names.
 _LAST_TIME = 253402300799
 
 
@@ -82,7 +82,7 @@ def choose_history_backups(
             members.setdefault(Period(kind, _format_period_name(kind, backup.taken), backup.cluster), []).append(
                 backup.id
             )
-        # Periods in the future are kept besides those that count. Which clock is wrong is not known.
+        # Future periods are kept in addition to the configured number, because it is unknown which clock is wrong.
         current = _format_period_name(kind, now)
         begun = sorted({period.name for period in members if period.name <= current})
         oldest = min(begun[-count:], default=current)
@@ -101,7 +101,7 @@ def count_history_backups(counts: Counts, recent: float, interval: float) -> int
         length = max(kind.longest, interval)
         beyond += max(0, count - int(recent // length))
         if name == "daily":
-            # The backups of weeks and months are among those of the days.
+            # Weekly and monthly backups are also daily backups.
             recent = max(recent, count * length)
     return beyond
 

@@ -27,16 +27,16 @@ class RetentionItem(NamedTuple):
     id: str
     verdict: str  # of its data
     size: DiskSpace
-    times: tuple[float, float]  # the latest at which it can have been taken (s), by the clocks of store and source
+    times: tuple[float, float]  # the latest time it could have been taken (s), by the store and source clocks
     holds: Sequence[DocumentProblem] = ()  # why it does not expire, such as a pin
-    content: str = ""  # the same for equal backups that did not fail
-    copy_of: str = ""  # the equal backup that counts instead
+    content: str = ""  # equal for identical backups that have not failed
+    copy_of: str = ""  # the identical backup that counts instead
     complete: bool = True  # it has all required parts
-    needed: Sequence[DocumentProblem] = ()  # why it stays although it has expired
+    needed: Sequence[DocumentProblem] = ()  # why it is kept although it has expired
     suspect: bool = False
     part_of: str = ""  # a backup that has all its files, and more
-    cluster: str = ""  # that made it
-    not_checked: bool = False  # for completeness, which its format does not allow. It counts all the same.
+    cluster: str = ""  # the cluster that made it
+    not_checked: bool = False  # its format does not allow a completeness check. It still counts.
 
     @property
     def is_sound(self) -> bool:
@@ -86,15 +86,15 @@ class RetentionPlan(NamedTuple):
     """Which of a store's backups will be deleted or kept, and why."""
 
     items: Sequence[RetentionItem]  # oldest first
-    going: dict[str, RetentionItem]  # in the order of deletion: failed ones, then the oldest
-    reasons: dict[str, list[DocumentProblem]]  # why each one goes or stays
+    going: dict[str, RetentionItem]  # items to delete, in order: failed items first, then oldest first
+    reasons: dict[str, list[DocumentProblem]]  # why each item is deleted or kept
     ages: dict[str, float]  # empty if nothing is verified
     frozen: str  # why deletion by age is suspended, "" if it is not
-    missing: DiskSpace  # for the next backup, afterwards
+    missing: DiskSpace  # space that the next backup will still lack after pruning
     next_expiry: float | None  # when the next backup expires by age if new ones keep arriving
-    standing_in: Collection[str] = ()  # those that stand for a period of which another backup goes
-    lost_history: Collection[str] = ()  # those that stand for a period, but go to make room
-    always_kept: Collection[str] = ()  # those that stay whatever their age
+    standing_in: Collection[str] = ()  # items that represent a period in place of a deleted backup
+    lost_history: Collection[str] = ()  # items that represent a period but are deleted to free space
+    always_kept: Collection[str] = ()  # items that are kept regardless of age
 
 
 def plan_retention(
@@ -133,7 +133,7 @@ def plan_retention(
     suspects_arrive = bool(items) and max(items, key=lambda item: item.id).suspect
     expendable = _select_expendable(spare, suspects_arrive)
     missing = compute_missing_space(lacking_after_expiry, expendable)
-    # If deleting all of them would not be enough, none is deleted in vain.
+    # Delete spare backups only if that would free enough space.
     if not any(missing):
         for item in _choose_to_free_space(expendable[::-1], lacking_after_expiry):
             going[item.id] = item
@@ -144,7 +144,7 @@ def plan_retention(
     history = _build_history_reasons(periods)
     rescued = [going.pop(name) for name in history if name in going]
     reasons.update({item.id: history[item.id] for item in rescued})
-    # The next backup matters more than an old one. Taking the room from other backups would keep fewer of those.
+    # The next backup matters more than an old history backup. Freeing the space elsewhere would cost other backups.
     lacking_with_history = compute_missing_space(lacking_now, going.values())
     if suspects_arrive and not any(missing):
         missing = lacking_with_history
@@ -155,7 +155,7 @@ def plan_retention(
                 DocumentProblem("SPACE", "it is part of the history, but its space is needed for the next backup")
             ]
 
-    # Newer backups will push these out of the floor, so they can expire as the spare ones can.
+    # Newer backups will push these out of the protected minimum, so they can expire later, like spare backups.
     in_floor_for_now = [item for item in items if item.id in floor and not item.holds]
     will_expire = [item for item in (*spare, *in_floor_for_now) if item.id not in going and item.id not in history]
     next_expiry = None if frozen else _find_next_expiry(will_expire, ages, policy, now)
@@ -277,7 +277,7 @@ def _compute_ages(
     smallest: list[float] = []
     for item in newest_first:
         if item.suspect:
-            # It has replaced nothing, so it makes no backup older.
+            # This item has not superseded any backup, so it does not affect the other ages.
             ages[item.id] = reference - max(item.times)
             continue
         if not item.content or item.content != before:
@@ -334,7 +334,7 @@ def _choose_to_free_space(spare: Sequence[RetentionItem], wanted: DiskSpace) -> 
             chosen.append(item)
             wanted = DiskSpace(wanted.bytes - item.size.bytes, wanted.files - item.size.files)
     for item in chosen[::-1]:
-        # A small backup stays if the larger ones that were chosen after it are enough.
+        # Keep a small backup if the larger backups chosen after it free enough space.
         without = DiskSpace(wanted.bytes + item.size.bytes, wanted.files + item.size.files)
         if item.verdict != "failed" and max(without) <= 0:
             chosen.remove(item)

@@ -12,7 +12,7 @@ from ..._base.parsers.json_documents import DocumentProblem
 from .retention_policy import RetentionItem
 
 _VERIFIED = {"ok": "yes", "unverified": "not yet", "failed": "FAILED"}
-#: Reasons of retention in a few words. Any other is shown with its message.
+#: Short descriptions of retention reasons. Other reasons are shown with their full message.
 _IN_SHORT = {
     "AGE": "too old",
     "COUNT": "enough newer backups",
