@@ -343,7 +343,7 @@ ROWS: tuple[ProbeRow, ...] = (
     ProbeRow(
         "F10",
         "System administrator: invite another system administrator",
-        never=("it would create another system administrator; see F3"),
+        never="it would create another system administrator; see F3",
     ),
     _build_log_server_row("F11", "System administrator: edit log management", SYSTEM, harm=9, opt_in=True),
     ProbeRow(

@@ -111,7 +111,7 @@ class PinnedHostKeys:
 
 def _describe_how_to_pin(key: t.Any) -> str:
     pin = format_command("ship_backups", dsm_accept=f"{CHANGED}:{key.fingerprint}")
-    return f" If it is a production delivery host, run this (on a second store, use replicate_backups instead): {pin}"
+    return f" To replace a production delivery host's key (on a second store, use replicate_backups instead): {pin}"
 
 
 def describe_ssh_key(key: t.Any) -> str:

@@ -225,11 +225,7 @@ class SshConnection:
             f"Login to {target.label} failed: {why}. Offered: {', '.join(offered)}.",
             "AUTH_REFUSED",
             remedy
-            + (
-                ""
-                if target.key_file
-                else (" To test whether the agent can sign, run 'ssh-add -T' with the public key.")
-            ),
+            + ("" if target.key_file else " To test whether the agent can sign, run 'ssh-add -T' with the public key."),
             offered=offered,
         )
 

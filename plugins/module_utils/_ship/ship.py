@@ -252,9 +252,7 @@ class Shipment(IntakeRun):
         return bool(delivery.source.named_for) and delivery.key in self.history.unfit
 
     def _note_circumstances(self) -> None:
-        """Record the schedule and the clusters running alongside production, for use when later deliveries are
-        screened.
-        """
+        """Record the schedule and the clusters running alongside production, for screening later deliveries."""
         if self.options["cron_schedule"]:
             self.history.note_schedule(self.options["cron_schedule"])
         running = self.options["running_clusters"]

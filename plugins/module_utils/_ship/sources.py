@@ -62,7 +62,7 @@ _HARD = {
     "TOO_LARGE": (
         "Check the file: it may be sparse, or it may not be a backup. Otherwise, enlarge the store's file system."
     ),
-    "ZERO_LENGTH": ("Check the backup job and its target disk, then delete the empty backup at the source."),
+    "ZERO_LENGTH": "Check the backup job and its target disk, then delete the empty backup at the source.",
 }
 _SOFT = {
     "EMPTY_PART": "If the directory is meant to be empty, override EMPTY_PART.",
@@ -380,8 +380,9 @@ class Delivery:
                     self.refuse("ZERO_LENGTH_PART", f"{path} has zero bytes")
 
     def _may_be_empty(self, path: str, table: t.Mapping[str, int]) -> bool:
-        """Return whether an empty file is listed in its SSTable's TOC. The TOC's size usually settles this without a
-        read.
+        """Return whether an empty file is listed in its SSTable's TOC.
+
+        The TOC's size usually settles this without reading it.
         """
         contents = sstable.find_toc_path(path)
         if contents not in table or sstable.toc_lists_all_files(contents, table):

@@ -22,7 +22,7 @@ from .store import ClusterStore, read_store_identities
 
 #: Keys of the manifest in a list without details.
 _LISTED = ("sequence", "bytes", "version", "published_at", "snapshot_started")
-_HEADING = ("BACKUP", "BYTES", "STATE", "VERDICT", "SNAPSHOT STARTED", "PIN", "DECRYPTS ON")
+_HEADING = ("BACKUP", "BYTES", "STATE", "VERDICT", "SNAPSHOT STARTED", "PIN", "DECRYPTION BY NODE")
 
 
 def read_store_info(

@@ -39,7 +39,7 @@ def check_bucket_credentials(bucket: Bucket, credentials: Credentials) -> t.Iter
         for name in _OF_S3:
             if not credentials.get(name, "").isprintable():
                 yield (
-                    (f"{name} contains a line break or an invisible character"),
+                    f"{name} contains a line break or an invisible character",
                     f"Enter {name} on one line, without that character.",
                 )
         return

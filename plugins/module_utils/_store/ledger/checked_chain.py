@@ -100,5 +100,5 @@ class CheckedChain:
 
 def build_changed_error() -> Unreadable:
     return Unreadable(
-        "The event log was replaced or changed while this run was reading it.", remedy=("Rerun the command.")
+        "The event log was replaced or changed while this run was reading it.", remedy="Rerun the command."
     )

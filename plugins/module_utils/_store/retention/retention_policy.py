@@ -144,7 +144,7 @@ def plan_retention(
     history = _build_history_reasons(periods)
     rescued = [going.pop(name) for name in history if name in going]
     reasons.update({item.id: history[item.id] for item in rescued})
-    # The next backup matters more than an old history backup. Freeing the space elsewhere would cost other backups.
+    # The next backup matters more than an old one. Free its space from the history, not from the other backups.
     lacking_with_history = compute_missing_space(lacking_now, going.values())
     if suspects_arrive and not any(missing):
         missing = lacking_with_history
@@ -295,7 +295,7 @@ def _list_expiry_reasons(
 ) -> Iterator[DocumentProblem]:
     """Yield the reasons why an item has expired, given the number of ``newer`` verified copies."""
     if policy.max_copies and newer >= policy.max_copies and (not policy.keep_within or age >= policy.keep_within):
-        yield DocumentProblem("COUNT", f"the limit of {policy.max_copies} verified copies is reached by newer backups")
+        yield DocumentProblem("COUNT", f"there are at least {policy.max_copies} newer verified copies")
     if frozen or newer < policy.keep:
         return
     if policy.max_age and age > policy.max_age:

@@ -71,7 +71,7 @@ VARIABLES = (
     Variable(
         "dsm_api_ca",
         "str",
-        DerivedDefault("the CAs of the system"),
+        DerivedDefault("the system CAs"),
         OPEN,
         "The CA file on the controller that is used to verify the DSM API's certificates.",
         used_by={UsedBy.FAILOVER, UsedBy.KIT_FILES},

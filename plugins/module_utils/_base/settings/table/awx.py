@@ -73,7 +73,7 @@ VARIABLES = (
     Variable(
         "dsm_awx_project_path",
         "str",
-        DerivedDefault("top"),
+        DerivedDefault("the repository root"),
         OPEN,
         "The directory in `dsm_awx_project_url` that contains the wrapper playbooks.",
         used_by={UsedBy.OTHER},

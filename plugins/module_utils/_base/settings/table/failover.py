@@ -151,7 +151,7 @@ VARIABLES = (
     Variable(
         "dsm_tries",
         "int",
-        DerivedDefault("all that may decrypt"),
+        DerivedDefault("no limit"),
         ADJUSTMENT,
         "The maximum number of backups that one run tries to restore. The last attempt uses a golden backup, even if "
         "the limit is 1.",

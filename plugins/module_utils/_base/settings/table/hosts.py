@@ -73,7 +73,7 @@ VARIABLES = (
     Variable(
         "dsm_prefix",
         "int",
-        DerivedDefault("of the interface"),
+        DerivedDefault("from the network interface"),
         OPEN,
         "The network prefix length of `dsm_address`.",
         used_by={UsedBy.FAILOVER},

@@ -53,7 +53,7 @@ VARIABLES = (
     Variable(
         "dsm_recovery_kit_machines",
         "list",
-        DerivedDefault("that of the controller"),
+        DerivedDefault("the controller's architecture"),
         OPEN,
         "The processor architectures that the recovery kit must support, such as `x86_64` and `aarch64`.",
         used_by={UsedBy.OTHER},

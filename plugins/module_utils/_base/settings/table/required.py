@@ -122,7 +122,7 @@ VARIABLES = (
         None,
         HIDDEN,
         "The steps that redirect clients to the restored cluster, such as `[{tasks: by_hand}]`. Each step is a "
-        "[bundled task file, your own task file or a command](../options/redirection.md).",
+        "[built-in task file, your own task file or a command](../options/redirection.md).",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.REDIRECTION_KEYS],

@@ -55,7 +55,7 @@ VARIABLES = (
         DURATION,
         0,
         OPEN,
-        "The minimum age of backups that are deleted because of `dsm_max_copies`.",
+        "`dsm_max_copies` never deletes a backup that is newer than this.",
         used_by={UsedBy.PRUNING},
         if_unreadable=STOP_DELETION,
         checks=[Check.RETENTION_AGE, Check.MISTYPED_NAME],

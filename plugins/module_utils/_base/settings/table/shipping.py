@@ -125,7 +125,7 @@ VARIABLES = (
         "str",
         SameAs("dsm_backup.cron_schedule"),
         OPEN,
-        "The cron schedule for backups, in UTC. The store must hold the most recently scheduled backup.",
+        "The cron schedule for backups, in UTC. The store must hold the backup that was most recently due.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER, UsedBy.READINESS, UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_scheduling=True),
         checks=TYPE_ONLY,

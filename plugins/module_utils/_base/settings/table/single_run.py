@@ -56,7 +56,7 @@ VARIABLES = (
         "str",
         None,
         DECISION,
-        "The name of the person who accepts the restored cluster. Its backups remain disabled until it is accepted.",
+        "The name of the person who approves the restored cluster. Its backups remain disabled until it is approved.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,
@@ -76,7 +76,7 @@ VARIABLES = (
         "bool",
         False,
         DECISION,
-        "Whether to wipe the restored cluster on the DR node first, even if it has been accepted. Requires "
+        "Whether to wipe the restored cluster on the DR node first, even if it has been approved. Requires "
         "`dsm_attested_by`.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(stops_goals=("fail_over", "open")),
