@@ -10,28 +10,27 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Iterator
-from functools import lru_cache
+from functools import lru_cache, reduce
 from typing import NamedTuple
 
 from model import safety
 from model.harm import Finding
 from model.manual import Operator, repair_store
-from model.playbooks import WAITS, Pasted, list_open_work, run_command
-from model.story import Outcome
+from model.playbooks import WAITS, Pasted, list_open_work, list_outright_refusals, run_command
+from model.story import ATTESTED, Outcome
 from model.world import World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
     Action,
+    ManualStep,
     Way,
     Work,
     select_next_work,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import OLDER_DATA
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import OLDER_DATA, Refusal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import RESTORE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
 
 #: The rules that advice can break
 LOOP, UNANNOUNCED, STILL_OPEN, NOTHING_TO_DO = "loop", "unannounced refusal", "still open", "nothing to do"
@@ -119,10 +118,10 @@ def follow(world: World, operator: Operator) -> Walk:
     world = world.with_hosts(*(world.hosts[name]._replace(up=False) for name in operator.lost))
     while move := choose_move(world, operator):
         moves.append(move)
-        findings = [*move.outcome.findings, *_judge_refusals(world, move), *_judge_success(move, operator)]
+        findings = [*move.outcome.findings, *_judge_refusals(world, move, operator), *_judge_success(move, operator)]
         situation = _describe_situation(world, move)
-        if situation in visited and safety.has_nothing_to_restore(world, operator.lost):
-            break
+        if situation in visited and (end := _find_hopeless_end(world, operator)):
+            return Walk(world, end, tuple(moves))
         if situation in visited or len(moves) == MOST_MOVES:
             findings.append(Finding(LOOP, f"{move.label} keeps coming back"))
         visited.add(situation)
@@ -158,6 +157,9 @@ def choose_move(world: World, operator: Operator) -> Move | None:
     for work, way in offered:
         if way.blocked and (repaired := _repair_surroundings(world)) != world:
             return Move(work, way, Outcome(repaired, "unblocked"))
+    # While DSM is starting, the next status may offer more.
+    if list_open_work(world) and world.started() != world:
+        return Move(list_open_work(world)[0], Way(first=(ManualStep(Action.WAIT),)), Outcome(world.started(), "done"))
     return None
 
 
@@ -172,8 +174,7 @@ def _list_offered_ways(world: World, operator: Operator) -> list[tuple[Work, Way
 
 def _choose_way(world: World, work: Work, operator: Operator) -> Way | None:
     """Return the first way whose condition holds. A blocked way is only chosen if there is no other."""
-    wanted = [way for way in work.ways if operator.agrees(world, way.condition)]
-    possible = [way for way in wanted if all(map(operator.can_perform, way.first))]
+    possible = [way for way in work.ways if operator.agrees(world, way.condition) and operator.can_take(way)]
     return min(possible, key=lambda way: bool(way.blocked), default=None)
 
 
@@ -210,11 +211,11 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
         if before.landing and any(refusal.remedy.action in _SHIPPING for refusal in outcome.refusals):
             outcome = run_command(run_command(before, Pasted(AnsibleCommand("ship_backups", {}))).world, pasted)
             continue
-        tokens = _list_offered_overrides(outcome)
-        if not tokens:
+        amended = _amend_command(pasted, outcome)
+        if amended == pasted:
             break
         asks_for_older_data = any(refusal.risk == OLDER_DATA for refusal in outcome.refusals)
-        pasted = pasted._replace(accept=pasted.accept | tokens)
+        pasted = amended
         outcome = run_command(before, pasted)
         if _loses_writes(before, outcome.world, operator):
             return None
@@ -227,13 +228,24 @@ def _ends_differently(one: Outcome, other: Outcome) -> bool:
     return (one.refusals, one.why) != (other.refusals, other.why)
 
 
-def _list_offered_overrides(outcome: Outcome) -> set[str]:
-    """Return the tokens with which a run offers to continue. A run with a hard refusal offers none."""
+def _amend_command(pasted: Pasted, outcome: Outcome) -> Pasted:
+    """Return a command with the options that its last run has offered, or unchanged if there were none of any use."""
     if outcome.remedy and outcome.remedy.detail.startswith("KEY_DID_NOT_OPEN:"):
-        return {outcome.remedy.detail}
-    if any(refusal.is_hard for refusal in outcome.refusals):
-        return set()
-    return {refusal.token for refusal in outcome.refusals}
+        return pasted._replace(accept=pasted.accept | {outcome.remedy.detail})
+    can_start_over = any(refusal.remedy.action is RemedyAction.CHECK_PODS_OR_GIVE_UP for refusal in outcome.refusals)
+    if can_start_over and pasted.command.playbook == "fail_over":
+        return pasted._replace(accept=pasted.accept | ATTESTED, start_over=True)
+    if any(refusal.is_hard or _is_futile(refusal, outcome.world) for refusal in outcome.refusals):
+        return pasted
+    return pasted._replace(accept=pasted.accept | {refusal.token for refusal in outcome.refusals})
+
+
+def _is_futile(refusal: Refusal, world: World) -> bool:
+    """Return whether a refusal rightly doubts that a host decrypts any backup."""
+    if refusal.code != "NO_BACKUP" or refusal.about not in world.inventory:
+        return False
+    host = world.hosts[world.inventory[refusal.about]]
+    return not any(backup.opens_on(host) for backup in world.stores["store"].backups)
 
 
 def _repair_surroundings(world: World) -> World:
@@ -257,20 +269,22 @@ def _withholds_writes(before: World, after: World, operator: Operator) -> bool:
 # -- the rules --------------------------------------------------------------------------------------------------------
 
 
-def _judge_refusals(before: World, move: Move) -> Iterator[Finding]:
+def _judge_refusals(before: World, move: Move, operator: Operator) -> Iterator[Finding]:
     """A command that was offered as runnable is not refused outright.
 
-    No advice can foresee what a powered-off host without a cluster will report: it may have been exchanged or upgraded.
-    Starting such a host excuses a refusal, unless the refusal is about a different host. A run that stops because a
-    restore or a last backup has failed was not refused outright either. Repeating such advice still counts as a loop.
+    Two kinds of refusal cannot be foreseen, although advice that repeats them still counts as a loop:
+
+    - A run finds the reason by trying something, such as a restore or a canary write.
+    - A powered-off host without a cluster is started, and turns out to have been exchanged or upgraded.
     """
-    if any(step.kind in (RESTORE, TAKE_LAST_BACKUP) for step in move.outcome.steps):
+    if not move.way.command or not move.outcome.refusals:
         return
-    hard = [refusal for refusal in move.outcome.refusals if refusal.is_hard]
-    started = {name for name, host in move.outcome.world.hosts.items() if host.up and not before.hosts[name].up}
+    ready = reduce(operator.perform, move.way.first, before).started()
+    refusals = list_outright_refusals(ready, move.way.command)
+    started = {name for name, host in ready.hosts.items() if host.up and not before.hosts[name].up}
     if unknown := {name for name in started if not before.hosts[name].cluster}:
-        hard = [refusal for refusal in hard if refusal.about in before.hosts.keys() - unknown]
-    if codes := sorted({refusal.code for refusal in hard}):
+        refusals = [refusal for refusal in refusals if refusal.about in before.hosts.keys() - unknown]
+    if codes := sorted({refusal.code for refusal in refusals}):
         yield Finding(UNANNOUNCED, f"{move.label} is refused with {' '.join(codes)}")
 
 
@@ -296,8 +310,8 @@ def _judge_end(world: World, operator: Operator) -> End | Finding:
     items = select_next_work(list_open_work(world))
     if not items:
         return Finding(NOTHING_TO_DO, exposure)
-    if safety.has_nothing_to_restore(world, operator.lost):
-        return End.NOTHING_TO_RESTORE
+    if end := _find_hopeless_end(world, operator):
+        return end
     ways = [way for _work, way in _list_offered_ways(world, operator)]
     if any(way.needs_hardware for way in ways):
         return End.NEEDS_HARDWARE
@@ -306,3 +320,10 @@ def _judge_end(world: World, operator: Operator) -> End | Finding:
     codes = sorted({blocker.code for way in ways for blocker in way.blocked})
     kinds = " ".join(work.kind.name for work in items)
     return Finding(NO_WAY, f"{exposure}, and no way resolves {kinds} {' '.join(codes)}".strip())
+
+
+def _find_hopeless_end(world: World, operator: Operator) -> End | None:
+    """Return how the walk ends if no advice could bring the service back without giving up data."""
+    if safety.has_nothing_to_restore(world, operator.lost):
+        return End.NOTHING_TO_RESTORE
+    return End.KEEPS_DATA if safety.needs_sacrifice(world, operator.lost) else None

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
 from model.events import happen
-from model.playbooks import update_inventory
+from model.playbooks import WAITS, update_inventory
 from model.safety import Lost, list_restartable_clusters
 from model.world import PRODUCTION, Groups, Host, World
 
@@ -16,6 +16,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_ste
     Action,
     Condition,
     ManualStep,
+    Way,
     When,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
@@ -43,7 +44,7 @@ class Operator(NamedTuple):
             When.MAY_RETURN: lambda: may_return,
             When.NO_FAILOVER: lambda: may_return and not _was_replaced(world, cluster),
             When.FAILOVER_CANCELLED: lambda: may_return,
-            When.STAYS_DOWN: lambda: not may_return or is_retired,
+            When.STAYS_DOWN: lambda: not may_return or is_retired or not self.lost.isdisjoint(condition.hosts),
             When.NO_RUN_ACTIVE: lambda: True,
             When.CLIENTS_USE: lambda: _has_clients(world, cluster),
             When.KEEP_CLUSTER: lambda: cluster == self._choose_cluster(world),
@@ -56,10 +57,15 @@ class Operator(NamedTuple):
         }
         return answers[condition.when]()
 
-    def can_perform(self, step: ManualStep) -> bool:
-        """Return false for a step that only starts lost hosts."""
-        is_start = step.action in (Action.START, Action.START_APART)
-        return not is_start or not self.lost.issuperset(step.hosts)
+    def can_take(self, way: Way) -> bool:
+        """Return whether the hosts that a way starts can be started. Unless a command needs them, some are enough."""
+        started: set[str] = set()
+        for step in way.first:
+            if step.action in (Action.START, Action.START_APART):
+                started.update(step.hosts)
+        if way.command and way.command.playbook not in WAITS:
+            return self.lost.isdisjoint(started)
+        return not started or not started <= self.lost
 
     def perform(self, world: World, step: ManualStep) -> World:
         """Return the world after a manual step. An operator who is asked for a new machine has none."""
@@ -74,7 +80,7 @@ class Operator(NamedTuple):
             Action.ADD_TO_DNS: lambda: world._replace(service=world.service | names),
             Action.INSTALL: lambda: world.with_hosts(*(host._replace(release=step.detail) for host in hosts)),
             Action.ADD_TO_GROUP: lambda: _add_to_group(world, step.hosts, step.detail),
-            Action.LIST_AS_PRODUCTION: lambda: _list_as_production(world, step.hosts),
+            Action.LIST_AS_PRODUCTION: lambda: _list_as_production(world, step.hosts or _name_production(world)),
             Action.UPDATE_INVENTORY: lambda: update_inventory(world),
             Action.WAIT: world.started,
             Action.REPAIR: lambda: self._repair(world, step.hosts),
@@ -94,15 +100,17 @@ class Operator(NamedTuple):
         """Repair the named hosts. A step that names none is about the path from DSM to the backup store."""
         if not names:
             return world._replace(landing_up=True).reading(frozenset("AB"))
-        return repair_store(world) if "store" in names else self._start(world, names)
+        if "store" in names:
+            return repair_store(world)
+        return self._start(world._replace(inventory=world.inventory | {name: name for name in names}), names)
 
     def _may_return(self, world: World, host: Host) -> bool:
         """Return whether a host can be brought back. A running member that its cluster cannot use is beyond help."""
         is_hidden = "controller" in world.cut and host.name in PRODUCTION
         if not host.up or host.starting or is_hidden:
             return host.name not in self.lost
-        is_outside_production = bool(world.used()) and host.name not in world.clusters[world.used()].members
-        return world.answers(host.name) or is_outside_production
+        holds_another_cluster = bool(world.used()) and host.cluster not in ("", world.used())
+        return world.answers(host.name) or holds_another_cluster
 
     def _choose_cluster(self, world: World) -> str:
         """Return the cluster to keep: one that has all writes, else the one that clients use, else the newest one."""
@@ -148,6 +156,13 @@ def _add_to_group(world: World, names: tuple[str, ...], group: str) -> World:
     members = tuple(dict.fromkeys([*getattr(world.groups, field), *names]))
     unlisted = {name: name for name in names if name not in world.inventory}
     return world._replace(groups=world.groups._replace(**{field: members}), inventory=world.inventory | unlisted)
+
+
+def _name_production(world: World) -> tuple[str, ...]:
+    """Return the members of the cluster that became production last, which the operator knows without any record."""
+    own = [cluster for cluster in world.clusters.values() if not cluster.strange]
+    newest = max(own, key=lambda cluster: cluster.generation)
+    return tuple(sorted(newest.members - newest.guests))
 
 
 def _list_as_production(world: World, names: tuple[str, ...]) -> World:

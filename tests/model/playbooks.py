@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from model.answers import Tried, observation, observe
 from model.events import happen
 from model.harm import Finding
-from model.story import Outcome, run_goal
+from model.story import Outcome, look, run_goal
 from model.world import ADDRESS, PLACE, Groups, World, delivered
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
@@ -35,10 +35,11 @@ HOST_GROUPS = {
 
 
 class Pasted(NamedTuple):
-    """A command, and the reasons that the operator has added to ``dsm_accept``."""
+    """A command, with the ``dsm_accept`` and ``dsm_start_over`` that the operator has added after a refusal."""
 
     command: AnsibleCommand
     accept: frozenset[str] = NONE
+    start_over: bool = False
 
 
 @lru_cache(maxsize=1024)
@@ -55,7 +56,7 @@ def run_command(world: World, pasted: Pasted) -> Outcome:
     goals = goals_of(command, observe(world), _read_groups(world))
     if refusals := _check_inventory(world, command, goals):
         return Outcome(world, "refused", refusals=refusals)
-    goals = [goal._replace(accept=goal.accept | pasted.accept) for goal in goals]
+    goals = [goal._replace(accept=goal.accept | pasted.accept, start_over=pasted.start_over) for goal in goals]
     if command.playbook in WAITS or command.check:
         return Outcome(world.started(), "done")
     if command.playbook == "discover":
@@ -68,6 +69,19 @@ def run_command(world: World, pasted: Pasted) -> Outcome:
         world = _take_backup(world)
     (goal,) = goals
     return run_goal(world, goal)
+
+
+def list_outright_refusals(world: World, command: AnsibleCommand) -> list[Refusal]:
+    """Return the hard refusals that stop a command before it has tried anything, unless one of its goals can run."""
+    goals = goals_of(command, observe(world), _read_groups(world))
+    found = list(_check_inventory(world, command, goals))
+    for goal in () if found else goals:
+        _site, planned, _facts = look(world, goal, "store", Tried())
+        hard = [refusal for refusal in planned.refusals if refusal.is_hard]
+        if not hard and (planned.steps or planned.refusals):
+            return []
+        found += hard
+    return found
 
 
 def update_inventory(world: World) -> World:

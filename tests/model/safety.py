@@ -37,10 +37,14 @@ def find_exposure(world: World) -> str:
 
 
 def _is_rival(world: World, name: str) -> bool:
-    """Return whether a cluster other than the one that clients use has production's keys and is open to writes."""
+    """Return whether a cluster other than the one that clients use has production's keys and is open to writes.
+
+    Unlike the playbooks, the model queries no addresses from the event log, so only hosts in the inventory count.
+    """
     cluster = world.clusters[name]
     has_keys = not cluster.strange and (not cluster.purpose or bool(cluster.restored))
-    is_reachable = any(not world.hosts[member].isolated for member in world.running(name))
+    listed = world.running(name).intersection(world.inventory.values())
+    is_reachable = any(not world.hosts[member].isolated for member in listed)
     return name != world.used() and has_keys and world.works(name) and is_reachable
 
 
@@ -98,6 +102,18 @@ def _list_restorable_backups(world: World, lost: Lost) -> list[Backup]:
 def has_nothing_to_restore(world: World, lost: Lost) -> bool:
     """Return whether no cluster can be started, and no remaining machine decrypts any backup."""
     return not list_restartable_clusters(world, lost) and not _list_restorable_backups(world, lost)
+
+
+def needs_sacrifice(world: World, lost: Lost) -> bool:
+    """Return whether the service can only return by wiping a surviving member, or by going back to a former cluster."""
+    accepted = {name: one for name, one in world.clusters.items() if not one.strange and not one.purpose}
+    accepted.update({name: one for name, one in world.clusters.items() if one.generation})
+    newest = max(accepted, key=lambda name: accepted[name].generation)
+    restartable = set(list_restartable_clusters(world, lost))
+    if world.used() or newest in restartable or restartable - accepted.keys():
+        return False
+    members = {name for name, host in world.hosts.items() if host.cluster in accepted}
+    return not _list_restorable_backups(world, lost | members)
 
 
 def list_recoverable_writes(world: World, lost: Lost) -> Writes:

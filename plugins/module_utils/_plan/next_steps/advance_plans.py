@@ -17,7 +17,7 @@ from ..planner import build_plan
 from ..site import NONE, Site
 from .command_goals import goals_of
 from .situation import Situation
-from .work import Action, Blocker, Groups, ManualStep, Way
+from .work import Action, Blocker, Groups, ManualStep, Way, When
 
 #: These playbooks refuse an inventory that lists a former production cluster.
 NEED_CURRENT_INVENTORY = frozenset({"configure_backup", "prepare_dr_node", "rehearse", "replace_node", "test_dr_node"})
@@ -47,7 +47,8 @@ def plan_way(way: Way, situation: Situation) -> Way:
 def list_inventory_steps(situation: Situation) -> list[ManualStep]:
     """Return the steps that end a failover or a move. No run can see a load balancer's nodes, so they are combined."""
     update = ManualStep(Action.UPDATE_INVENTORY)
-    missing = situation.overview.without_clients
+    # A DR node that is being prepared must not receive clients.
+    missing = {host: own for host, own in situation.overview.without_clients.items() if situation.is_member(host)}
     if not missing:
         return [update]
     return [ManualStep(Action.ADD_TO_DNS, tuple(missing), addresses=tuple(missing.values())), update]
@@ -58,9 +59,11 @@ def _add_expected_installations(way: Way, situation: Situation) -> Way:
     production = situation.site.production_with_quorum()
     if not production or not way.command or way.command.playbook not in ("prepare_dr_node", "fail_back"):
         return way
-    started = [host for step in way.first if step.action is Action.START_APART for host in step.hosts]
+    joining = [host for step in way.first if step.action is Action.START_APART for host in step.hosts]
+    if way.condition and way.condition.when is When.WANTS_FAILBACK:
+        joining = list(way.condition.hosts)
     outdated = [
-        host for host in started if versions.releases_differ(_find_last_release(host, situation), production.release)
+        host for host in joining if versions.releases_differ(_find_last_release(host, situation), production.release)
     ]
     if not outdated:
         return way
@@ -69,7 +72,9 @@ def _add_expected_installations(way: Way, situation: Situation) -> Way:
 
 
 def _find_last_release(host: str, situation: Situation) -> str:
-    """Return the DSM version in the last backup of a host's former production cluster, or "" if it is unknown."""
+    """Return a host's DSM version, or "" if it is unknown. For an unreachable host, its cluster's backups tell."""
+    if host in situation.site.nodes:
+        return situation.site.nodes[host].release
     former = situation.find_former_production(host)
     releases = [backup.release for backup in situation.site.backups if former and backup.cluster == former.cluster]
     return next(filter(None, reversed(releases)), "")

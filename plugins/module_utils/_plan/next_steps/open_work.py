@@ -17,6 +17,7 @@ from . import outages, protection_gaps, recoveries, unfinished_runs
 from .advance_plans import plan_way
 from .common_ways import join_hosts
 from .dr_node_gap import find_missing_dr_node
+from .inventory_faults import find_inventory_fault
 from .replaced_cluster import build_replaced_cluster_work
 from .situation import Situation
 from .unfinished_move import find_unfinished_move
@@ -45,8 +46,8 @@ def _list_planned_work(situation: Situation) -> list[Work]:
     if situation.overview.is_doubtful:
         return [_build_doubt_work(situation)]
     items = _list_other_cluster_work(situation)
-    if unlisted := outages.find_unlisted_hosts(situation):
-        items.append(unlisted)
+    if inventory_fault := find_inventory_fault(situation, has_other_clusters=bool(items)):
+        items.append(inventory_fault)
     elif not situation.production.works:
         items += _list_outage_work(items, situation)
     elif not _is_production_disputed(situation):
@@ -140,7 +141,8 @@ def _list_outage_work(of_other_clusters: t.Sequence[Work], situation: Situation)
     if any(work.forbids_start for work in found):
         return found
     can_continue = any(way.can_run for work in failovers for way in _plan_ways(work, situation).ways)
-    offers_failover = not can_continue and not any(other.led for other in situation.overview.others if other.works)
+    has_successor = any(other.led or other.kind == RECOVERY for other in situation.overview.others if other.works)
+    offers_failover = not can_continue and not has_successor
     return [*found, outages.build_outage_work(situation, bool(failovers), offers_failover)]
 
 
@@ -170,7 +172,8 @@ def _list_production_work(situation: Situation) -> list[Work]:
     found += _drop_missing(dr_node, protection_gaps.find_outdated_inventory(situation))
     backups = None if failover else protection_gaps.find_missing_backups(situation)
     # The first preparation takes and ships the first backup.
-    awaits_first_preparation = not situation.site.backups and (is_preparing or dr_node is not None)
+    is_first_day = not situation.site.backups and situation.site.production().generation <= 1
+    awaits_first_preparation = is_first_day and (is_preparing or dr_node is not None)
     if backups and not (awaits_first_preparation and backups.kind is Kind.BACKUPS_MISSING):
         found.append(backups)
     return found

@@ -51,7 +51,10 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
         )
     ways = [build_restart_way(unreachable, when) if unreachable else _build_repair_way(hosts)]
     if offers_failover:
-        ways += _list_failover_ways(situation)
+        ways += list_failover_ways(situation)
+    if not unreachable and not situation.production.name and situation.groups.store and not site.store:
+        # The listed hosts may be empty because production has moved, which only the event log can show.
+        ways.append(Way(first=(ManualStep(Action.START, (situation.groups.store,)),)))
     finding = f"Production ({names}) is not operational."
     return Work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, (finding,), tuple(ways), tuple(cautions))
 
@@ -68,7 +71,7 @@ def _build_repair_way(hosts: tuple[str, ...]) -> Way:
     return build_restart_way(hosts)._replace(first=(ManualStep(Action.REPAIR, hosts, look),))
 
 
-def _list_failover_ways(situation: Situation) -> list[Way]:
+def list_failover_ways(situation: Situation) -> list[Way]:
     """Return a failover to the DR node that would lose the least data."""
     candidates = [host for host in situation.groups.dr_nodes if not situation.is_member(host)]
     if not candidates:
@@ -109,25 +112,6 @@ def _rank_backup(host: str, situation: Situation) -> int:
     backup = choose_best_backup(site, site.nodes[host]) if host in site.nodes else None
     oldest_first = list_backups_newest_first(site)[::-1]
     return oldest_first.index(backup) if backup in oldest_first else -1
-
-
-def find_unlisted_hosts(situation: Situation) -> Work | None:
-    """Return the work item for hosts that production or its move needs, and that the inventory does not list."""
-    site = situation.site
-    if not situation.has_node_groups:
-        return None
-    queried = site.nodes.keys() | site.silent
-    members = situation.name_hosts(site.production().members)
-    missing = tuple(host for host in members if host not in queried)
-    step = ManualStep(Action.LIST_AS_PRODUCTION, members)
-    if site.move and not missing:
-        missing = tuple(host for host in site.move.hosts if host not in queried)
-        step = ManualStep(Action.ADD_TO_GROUP, missing, "dsm_home_nodes")
-    if not missing:
-        return None
-    harm = Harm.NO_MARGIN if situation.production.works else Harm.NO_SERVICE
-    finding = f"Production needs {join_hosts(missing)}, which the inventory does not list and this run could not query."
-    return Work(Kind.OUTDATED_INVENTORY, harm, missing, (finding,), (Way(first=(step,)),), forbids_start=True)
 
 
 def find_missing_login(situation: Situation) -> Work | None:

@@ -30,7 +30,7 @@ from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
 def build_failover_way(target: ClusterOverview, situation: Situation, is_restored: bool = False) -> Way:
     """Return the next part of a failover, if production stays down."""
-    condition = Condition(When.STAYS_DOWN, situation.production_hosts)
+    condition = _build_outage_condition(situation)
     survivors = join_hosts(situation.name_hosts(list_read_only_survivors(situation.site)))
     if survivors and not is_restored:
         purpose = f"leave {survivors} running so that clients can still read, and restore a backup on {target.names}"
@@ -164,7 +164,7 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
         # The command omits the choice, so that the run asks before it makes the loss final.
         cautions.append("To keep the chosen backup, repeat the choice in dsm_backup_id.")
     finish = Way(
-        Condition(When.STAYS_DOWN, production),
+        _build_outage_condition(situation),
         _list_fencing_steps(situation),
         build_open_command(restored, situation),
         f"redirect clients to {restored.names}",
@@ -216,6 +216,12 @@ def _list_ways_beside_production(restored: ClusterOverview, wipe: Way, situation
     if not wipe.loss:
         return [wipe, switch]
     return [wipe, switch._replace(condition=build_condition(When.KEEP_CLUSTER, restored))]
+
+
+def _build_outage_condition(situation: Situation) -> Condition:
+    """Return the condition that production stays down. A member that now holds a recovery cannot return to it."""
+    hosts = [host for host in situation.production_hosts if host not in situation.overview.restarted]
+    return Condition(When.STAYS_DOWN, tuple(hosts))
 
 
 def _list_fencing_steps(situation: Situation) -> tuple[ManualStep, ...]:

@@ -64,7 +64,12 @@ def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
     hosts = tuple(host for host in move.hosts if host not in dead)
     if len(hosts) < min(ENOUGH, len(move.hosts)) and dead != move.dead:
         return _build_ending_way(dead, situation)
-    goal = Goal("move", hosts=hosts, move_to=move.target, dead_nodes=dead)
+    # ``fail_back`` takes its destination from the inventory, which may have changed since the move began.
+    home = set(situation.groups.home_nodes or situation.groups.nodes) - dead
+    target = move.target
+    if not target and home and home != set(hosts):
+        target = ":".join(hosts)
+    goal = Goal("move", hosts=hosts, move_to=target, dead_nodes=dead)
     sides = find_move_sides(goal, site)
     # A node that has already left may still have to be wiped.
     leaving = move.leaving | sides.leaving
@@ -72,8 +77,8 @@ def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
     stage = _choose_stage(sides, first_stage, site)
     wipes_former_production = any(refusal.code == "RETIRED_MEMBER" for refusal in first_stage.refusals)
     command = build_command(
-        "move_production" if move.target else "fail_back",
-        dsm_move_to=move.target,
+        "move_production" if target else "fail_back",
+        dsm_move_to=target,
         dsm_confirm=join_names(leaving),
         dsm_also_dead=join_names(dead),
         dsm_attested_by=YOUR_NAME if wipes_former_production else "",

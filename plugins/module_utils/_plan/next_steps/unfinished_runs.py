@@ -141,9 +141,12 @@ def find_unfinished_preparation(situation: Situation) -> Work | None:
     site = situation.site
     has_clients = situation.name_node(guest) in site.service and not site.is_balanced
     members = situation.name_hosts(site.production().members)
+    first = [build_dns_step(members, situation)] if has_clients else []
+    if situation.has_node_groups and guest not in situation.groups.dr_nodes:
+        first.append(ManualStep(Action.ADD_TO_GROUP, (guest,), "dsm_dr_nodes"))
     finish = Way(
         Condition(When.NO_RUN_ACTIVE, (guest,)),
-        first=(build_dns_step(members, situation),) if has_clients else (),
+        first=tuple(first),
         command=build_command("prepare_dr_node", dsm_confirm=guest),
         purpose="finish the preparation",
     )
