@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The entry to the planner: turns the options of module ``plan`` into its result. Pure."""
+"""The planner's entry point: builds the ``plan`` module's result from its options. No side effects."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ Data = t.Dict[str, t.Any]
 
 
 def build_plan_result(params: Result, seen: PlannerInput) -> Data:
-    """Observe and plan. Returns the values that the ``RETURN`` of the module describes."""
+    """Observe the site and make a plan. Return the values described in the module's ``RETURN``."""
     site = build_observed_site(
         seen.hosts, seen.reports, seen.given.store, seen.unset, seen.times, seen.given.production, seen.this_run
     )
@@ -117,7 +117,7 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
 
 
 def _build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
-    """Return the goal of a plan, in which choices that were left in the inventory have only their limited effect."""
+    """Return a plan's goal, limiting the effect of one-off choices that were left in the inventory."""
     request = inventory_choices.find_backup_request(seen.inventory_choices, params["backup"])
     try:
         goal = plan_options.build_goal(params, seen, site)
@@ -138,7 +138,7 @@ def _build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
 
 
 def _name_other_store_group(seen: PlannerInput) -> str:
-    """Return the group of the store that this run does not use."""
+    """Return the inventory group of the store that this run does not use."""
     uses_the_first = len(seen.inventory.stores) > 1
     return seen.second_store if uses_the_first else str(find_variable_default("dsm_store_group"))
 
@@ -158,7 +158,7 @@ def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
 
 
 def _describe_machine(node: Node) -> dict[str, str]:
-    """Return the serial number and the release of a node. Each is empty if it is unknown."""
+    """Return a node's serial number and DSM version. Each is empty if it is unknown."""
     return {
         "platform_id": "" if node.machine == node.name else node.machine,
         "version": node.release if node.reports_release else "",
@@ -166,7 +166,7 @@ def _describe_machine(node: Node) -> dict[str, str]:
 
 
 def _list_files_to_remove(run: ObservedRun, planned: Plan, today: str) -> Data:
-    """Return expired copies of databases, and SSH keys of the store, on the hosts that a run is about."""
+    """Return the expired database copies and the store's leftover SSH keys on the run's hosts."""
     hosts = {run.subject(), *run.goal.hosts, *(step.host for step in planned.steps)}
     reports = run.reports["cluster_info"]
     store_keys = [
@@ -222,7 +222,7 @@ def _build_task_values(run: ObservedRun, planned: Plan) -> Data:
 
 
 def _build_next_step(run: ObservedRun, planned: Plan) -> Data:
-    """Return the first step, with its title, and the codes that people have accepted for it."""
+    """Return the first step, with its title and the codes that the operator has overridden for it."""
     step = planned.steps[0]
     summary = step.summary(run.site)
     return {
@@ -269,7 +269,7 @@ def _build_choice_findings(run: ObservedRun, seen: PlannerInput) -> Data:
 
 
 def _predict_members(planned: Plan, goal: Goal, site: Site) -> frozenset[str]:
-    """Return the living members of the cluster that a plan is about, as they should be after it."""
+    """Return the expected running members of the plan's cluster once the plan has finished."""
     named = next((step.cluster for step in planned.steps if step.cluster in site.clusters), "")
     site = predict_site(planned.steps, site)
     cluster = site.clusters.get(named) or site.cluster_on(goal.host) or find_current_recovery(site)
@@ -281,6 +281,6 @@ def _serialize_refusal(refusal: Refusal, today: str) -> Data:
         **plan_wording.build_refusal_reason(refusal).as_dict(),
         "about": refusal.about,
         "harm": refusal.risk or "",
-        # What stays in a job template does not count tomorrow.
+        # The date ensures that a token left in a job template is no longer valid tomorrow.
         "token": f"{refusal.token}:{today}",
     }

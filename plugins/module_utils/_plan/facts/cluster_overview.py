@@ -18,9 +18,9 @@ from ..site import NONE, RECOVERING, RECOVERY, Cluster, InventoryHost, Site, Sta
 from .membership import Membership, ProductionHosts
 from .site_facts import find_current_recovery, has_last_backup, is_abandoned, production_works, was_taken_back
 
-#: Kinds of clusters, besides a restored recovery that nobody has accepted
+#: Kinds of clusters, other than a restored cluster that has not been approved
 PRODUCTION = "production"
-RECOVERED = "recovered"  # a recovery that became production
+RECOVERED = "recovered"  # a restored cluster that became production
 REPLACED = "replaced"
 ABANDONED = "abandoned"
 BEGUN = "begun"  # a recovery that has no data yet
@@ -28,16 +28,16 @@ CALLED_OFF = "called off"  # a recovery that is left on some hosts
 
 
 class ClusterOverview(t.NamedTuple):
-    """A cluster."""
+    """A summary of one cluster."""
 
     name: str = ""  # its fingerprint
     kind: str = PRODUCTION
     hosts: t.Mapping[str, str] = {}  # names and addresses
     works: bool = False
-    led: bool = False  # the service name is known to lead there
-    requested: str = ""  # the backup that its unfinished failover was asked for
-    is_isolated: bool = False  # all of its hosts
-    choice: str = ""  # the backup that a person has just asked for, to go back in time
+    led: bool = False  # the service name is known to point to it
+    requested: str = ""  # the backup that its unfinished failover requested
+    is_isolated: bool = False  # all of its hosts are isolated
+    choice: str = ""  # the backup that an operator recently chose in order to return to older data
     chosen_by: str = ""
     is_saved: bool = False  # the store has its last backup
 
@@ -96,12 +96,12 @@ def build_site_overview(
 
 
 def service_points_to(nodes: frozenset[str], site: Site) -> bool:
-    """Return whether the service name is known to lead to one of these nodes."""
+    """Return whether the service name is known to point to one of these nodes."""
     return not site.service_is_assumed and not site.service.isdisjoint(nodes)
 
 
 def is_leftover_recovery(cluster: Cluster, site: Site) -> bool:
-    """Return whether a cluster is an abandoned recovery. It stays one if the service name leads there by mistake."""
+    """Return whether a cluster is an abandoned recovery, even if the service name points to it by mistake."""
     return cluster.stage is Stage.RESTORED and is_abandoned(cluster, site._replace(service=NONE))
 
 
@@ -122,7 +122,7 @@ def _build_production_overview(site: Site, hosts: t.Sequence[InventoryHost], mem
 
 
 def _classify_cluster(cluster: Cluster, site: Site) -> str:
-    """Return what a cluster beside production is, or "" if it is production, a rehearsal or somebody else's."""
+    """Return the kind of a non-production cluster, or "" for production, a rehearsal or an unrelated cluster."""
     if site.is_production(cluster):
         return ""
     if _is_being_called_off(cluster, site):
@@ -135,13 +135,13 @@ def _classify_cluster(cluster: Cluster, site: Site) -> str:
 
 
 def _is_being_called_off(cluster: Cluster, site: Site) -> bool:
-    """Return whether a recovery has given way to a production that works, and clients are not known to use it."""
+    """Return whether a recovery has yielded to an operational production cluster and has no known clients."""
     has_given_way = cluster.is_called_off or (cluster.purpose == RECOVERY and was_taken_back(cluster, site))
     return has_given_way and production_works(site) and not service_points_to(cluster.members, site)
 
 
 def _name_host(host: InventoryHost, site: Site) -> str:
-    """Return the name of a host for people. A member of a former production may have been asked by its address."""
+    """Return a host's display name. A former production member may have been queried by its address."""
     cluster = site.clusters[site.nodes[host.name].cluster]
     was_asked_by_address = host.name == host.address and _classify_cluster(cluster, site) == REPLACED
     return site.nodes[host.name].name if was_asked_by_address else host.name
@@ -170,13 +170,13 @@ def _build_cluster_overview(cluster: Cluster, site: Site, hosts: t.Sequence[Inve
 def _add_members_without_login(
     others: list[ClusterOverview], site: Site, endpoints: t.Sequence[ReportedEndpoint], known: NodeIdentities
 ) -> list[ClusterOverview]:
-    """Return the clusters beside production, also with recorded members of which only the API responds."""
+    """Return the non-production clusters, including recorded members that respond only through their API."""
     found = {cluster.name: cluster for cluster in others}
     service = {endpoint["address"] for endpoint in endpoints if endpoint["service"]}
     of_nodes = {known.name_node_of_host(one["name"]): one for one in endpoints if not one["service"]}
     unclaimed = site.api_responds.intersection(of_nodes) - {node.name for node in site.nodes.values()}
     recoveries = [site.store.recovery] if site.store and site.store.recovery else []
-    # A node belongs to the latest cluster that had it.
+    # A node belongs to the most recent cluster that included it.
     for recorded in (*recoveries, *site.accepted()):
         nodes = unclaimed & recorded.members
         unclaimed -= nodes
@@ -197,7 +197,7 @@ def _add_members_without_login(
 
 
 def _list_isolated_empty_hosts(site: Site) -> list[ClusterOverview]:
-    """Return the hosts on which a recovery ended before it had a cluster, or a wipe before the isolation was lifted."""
+    """Return the empty hosts that are still isolated after an interrupted recovery or wipe."""
     return [
         ClusterOverview(kind=BEGUN, hosts={host: ""}, requested=node.requested_backup)
         for host, node in site.nodes.items()
@@ -206,7 +206,7 @@ def _list_isolated_empty_hosts(site: Site) -> list[ClusterOverview]:
 
 
 def _list_members_without_clients(site: Site, endpoints: t.Sequence[ReportedEndpoint]) -> dict[str, str]:
-    """Return the nodes that have joined a recovery, and that neither a task file nor a virtual address has added."""
+    """Return the new members of a restored cluster that clients cannot reach by task file or virtual address."""
     production = site.production_with_quorum()
     if not production or not production.restored_on or site.redirects_by_tasks:
         return {}

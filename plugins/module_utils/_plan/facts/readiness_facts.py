@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Collects facts for the readiness report and the quorum watcher: members, DR nodes, stores and backups. Pure.
+"""Collects facts on members, DR nodes, stores and backups for the readiness report and the quorum watcher.
 
-The store adds what it knows, and makes a list of both (``_readiness/protection.py``).
+No side effects. The store adds its own facts and combines both into a list (``_readiness/protection.py``).
 """
 
 from __future__ import annotations
@@ -25,26 +25,26 @@ Data = t.Dict[str, t.Any]
 
 
 class InventoryFacts(t.NamedTuple):
-    """Groups of the inventory, and what is wrong with it."""
+    """The inventory's groups, and any problems with the inventory."""
 
     nodes: t.Sequence[str] = ()
     dr_nodes: t.Sequence[str] = ()
     spare_nodes: t.Sequence[str] = ()
     home_nodes: t.Sequence[str] = ()
-    stores: t.Mapping[str, str] = {}  # the store and the second store -> their data centres
+    stores: t.Mapping[str, str] = {}  # the data centres of the store and the second store
     watchers: t.Sequence[str] = ()
-    destination_problems: t.Sequence[Reason] = ()  # of the backups of a restored cluster
-    recovery_directories: t.Sequence[str] = ()  # on the store, to which a restored cluster would deliver
+    destination_problems: t.Sequence[Reason] = ()  # with a restored cluster's backup destination
+    recovery_directories: t.Sequence[str] = ()  # where a restored cluster would deliver on the store
     recovery_destination: str = ""  # the account, host and directory that it would deliver to
-    recovery_pulls: t.Sequence[str] = ()  # the same for its sources on other hosts than the store
+    recovery_pulls: t.Sequence[str] = ()  # the same, for its sources on hosts other than the store
     redirections: t.Sequence[str] = ()  # checksums of dsm_open_service_steps, which may differ between hosts
-    unreadable: t.Mapping[str, Reason] = {}  # settings of a failover or of the verdict, by their names
+    unreadable: t.Mapping[str, Reason] = {}  # invalid failover or readiness settings, keyed by name
 
 
 class ProductionSurroundings:
-    """Production, and what is set up around it.
+    """The production cluster and the protection that is set up around it.
 
-    :param reports: results of ``cluster_info`` by host
+    :param reports: ``cluster_info`` results, keyed by host
     """
 
     def __init__(
@@ -57,9 +57,9 @@ class ProductionSurroundings:
         self._production = site.production_with_quorum()
 
     def as_result(self, inventory: InventoryFacts, watched_before: Data | None) -> Data:
-        """Return the value ``around`` of module ``plan``.
+        """Return the ``around`` result of the ``plan`` module.
 
-        :param watched_before: what :meth:`list_watched_nodes` returned before the last step, None before the first one
+        :param watched_before: the result of :meth:`watched` before the last step; None before the first step
         """
         watched = self.watched()
         return {
@@ -77,9 +77,9 @@ class ProductionSurroundings:
         return {"cause": obstacle.cause.value, **explain_backup_obstacle(obstacle)._asdict()}
 
     def watched(self) -> Data:
-        """Return the ``endpoints`` that the quorum watcher asks, and those of ``replaced`` productions.
+        """Return the ``endpoints`` that the quorum watcher queries, and those of ``replaced`` production clusters.
 
-        It is empty unless production works, because only a majority can list the members.
+        The result is empty unless production has a quorum, which is needed to list the members.
         """
         if not self._production:
             return {}
@@ -96,12 +96,12 @@ class ProductionSurroundings:
         }
 
     def watchers(self, inventory: InventoryFacts) -> list[str]:
-        """Return the hosts that may have a quorum watcher, without a store that is known to be silent."""
+        """Return the hosts that may run a quorum watcher, except a store that is known to be unreachable."""
         silent = [] if self._site.store else list(inventory.stores)[:1]
         return [name for name in inventory.watchers if name not in silent] if self._production else []
 
     def facts(self, inventory: InventoryFacts) -> Data:
-        """Return the option ``surroundings`` of module ``report_readiness``. It is empty unless production works."""
+        """Return the ``surroundings`` option for ``report_readiness``. It is empty unless production has a quorum."""
         if not self._production:
             return {}
         members = self._members()
@@ -123,7 +123,7 @@ class ProductionSurroundings:
             "is_configured": self._is_configured(members),
             "to_enable_backups": self._to_enable_backups(self._production),
             "destination_problems": [reason.as_dict() for reason in inventory.destination_problems],
-            # Without the store, a second one makes the report.
+            # If the store is unreachable, the second store produces the report.
             "recovery_directories": list(inventory.recovery_directories) if self._site.store else [],
             "recovery_destination": inventory.recovery_destination,
             "recovery_pulls": list(inventory.recovery_pulls),
@@ -133,7 +133,7 @@ class ProductionSurroundings:
         }
 
     def standby(self, inventory: InventoryFacts) -> list[Data]:
-        """Return the option ``standby`` of module ``report_readiness``, before the inventory has followed a move."""
+        """Return the ``standby`` option for ``report_readiness``, even if the inventory predates a move."""
         members = self._members()
         nodes = self._site.nodes
         have_left = [name for name in inventory.nodes if name in nodes and not nodes[name].cluster]
@@ -148,7 +148,7 @@ class ProductionSurroundings:
         ]
 
     def _to_enable_backups(self, production: Cluster) -> str:
-        """Return what people have to do if production is a recovery whose backups were left out, or an empty text."""
+        """Return instructions for enabling backups if production is a restored cluster without them, or ""."""
         hosts = self._site.hosts_with(production.name)
         if production.purpose != RECOVERY or production.makes_backups or not hosts:
             return ""
@@ -156,7 +156,7 @@ class ProductionSurroundings:
         return describe_enabling_backups(host, self._site)
 
     def _members(self) -> dict[str, Result]:
-        """Return the members as Kubernetes lists them, by their names in the inventory."""
+        """Return the members that Kubernetes lists, keyed by inventory name."""
         production = self._production
         if not production:
             return {}
@@ -175,7 +175,7 @@ class ProductionSurroundings:
         return declared or read_first_address(node) or find_member_address(self._reports.get(host, {}))
 
     def _is_configured(self, members: t.Iterable[str]) -> bool:
-        """Return whether the config.yaml of a member is what the cluster runs with."""
+        """Return whether any member's config.yaml has the backup settings that the cluster is running with."""
         hosts = (name for name in members if name in self._reports and self._site.cluster_on(name) == self._production)
         schedules = [self._reports[name].get("schedule") for name in hosts]
         return any(

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Goals of a disaster: a backup is restored, clients are redirected there, or the recovery is cancelled. Pure."""
+"""Disaster goals: restore a backup, redirect clients to the restored cluster, or cancel the recovery.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -36,10 +39,10 @@ from .restore_sequence import choose_backup_to_restore, plan_backup_verification
 
 
 def fail_over(goal: Goal, site: Site) -> Step | None:
-    """The host has the backup that people ask for, by default the best that it opens, and its keys decrypt there.
+    """The host has the requested backup (by default, the best one that it can decrypt), and its keys work there.
 
-    A recovery that is on the host stays, unless people start over or ask for another backup. Any other cluster there
-    has to be wiped. Whose word that takes is said by ``a_person_allows_it``, a rule of that step.
+    An existing recovery on the host is kept unless the operator starts over or requests another backup. Any other
+    cluster on the host must be wiped. The ``a_person_allows_it`` rule determines which approval that needs.
     """
     cluster = site.cluster_on(goal.host)
     if not cluster:
@@ -62,12 +65,12 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
     works_or_starts = cluster.has_quorum or is_starting_recovery(cluster)
     if is_member and is_production and not another_is_requested and works_or_starts:
         return plan_wait_for_start(goal, cluster, site)
-    # The host is used for something else. If that is a production with a quorum, the rules always refuse.
+    # The host is used for something else. If it is in a production cluster with a quorum, the rules always refuse.
     return Step(RESET, goal.host, cluster=cluster.name)
 
 
 def _plan_second_verification(goal: Goal, site: Site) -> Step | None:
-    """Return one verification of the backup that replaces a recovery, because it may have been damaged meanwhile."""
+    """Return a step that verifies the replacement backup once more, in case it has been damaged in the meantime."""
     backup = choose_backup_to_restore(goal, RECOVERY, site)
     if not backup or not site.can_record or goal.did(RESET):
         return None
@@ -76,19 +79,19 @@ def _plan_second_verification(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_recovery_wipe(recovery: Cluster, confirmed: str, site: Site) -> Step:
-    """Return the wipe of the next host of a recovery, which would go on there otherwise."""
+    """Return the step that wipes a recovery's next host, on which the cluster would otherwise keep running."""
     return Step(RESET, _sort_confirmed_last(site.hosts_with(recovery.name), confirmed)[0], cluster=recovery.name)
 
 
 def _sort_confirmed_last(hosts: list[str], confirmed: str) -> list[str]:
-    """Return hosts in the order of their wipe. People can name the last one again if the run is interrupted."""
+    """Return hosts in wipe order. The confirmed host is last, so that an interrupted command can be repeated."""
     return sorted(hosts, key=lambda host: (host == confirmed, host))
 
 
 def open_service(goal: Goal, site: Site) -> Step | None:
-    """The same, and clients use that cluster. If a person accepts it, it is production, and makes backups.
+    """As ``fail_over``, and clients use the cluster. If an operator approves it, it is production and takes backups.
 
-    While the store cannot be written, its records and the first backup are left to a later run.
+    If the store is not writable, the records and the first backup are left to a later run.
     """
     if step := fail_over(goal, site):
         return step
@@ -108,7 +111,7 @@ def open_service(goal: Goal, site: Site) -> Step | None:
         return step
     if cluster.makes_backups or goes_without_backups(goal, site):
         return None
-    # Only a backup in the store shows the effect.
+    # The only evidence that backups are enabled is a backup in the store.
     if goal.did(ENABLE_BACKUPS) and not store_takes_backups(site):
         return None
     return Step(ENABLE_BACKUPS, goal.host)
@@ -128,14 +131,14 @@ def _plan_client_note(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
 
 
 def _choose_next_generation(cluster: Cluster | None, site: Site) -> int:
-    """Return a number above that of every production, also if nothing but the recovery knows of the last one."""
+    """Return a generation above every production cluster's, even if only the recovery knows of the latest one."""
     return 1 + max(site.production().generation, cluster.replaces if cluster else 0)
 
 
 def abort_recovery(goal: Goal, site: Site) -> Step | None:
-    """No host that responds has the recovery of the named host or a rehearsal, and none is isolated without a cluster.
+    """No responding host has the specified host's recovery or a rehearsal, and no empty host is isolated.
 
-    If the recovery on the host was accepted, the cluster that it replaced is production again first.
+    If the recovery was approved, the cluster that it replaced first becomes production again.
     """
     named = site.cluster_on(goal.host)
     if named and is_given_up(goal, named, site) and (step := _plan_undoing_approval(named, site)):
@@ -151,7 +154,7 @@ def abort_recovery(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_undoing_approval(recovery: Cluster, site: Site) -> Step | None:
-    """Return what makes the cluster production again that an accepted recovery has replaced, also in the event log."""
+    """Return the step that reinstates the cluster that an approved recovery replaced, including in the event log."""
     replaced = find_replaced_production(recovery, site)
     if not replaced or not recovery.generation:
         return None
@@ -165,13 +168,13 @@ def _find_running_host(cluster: Cluster, site: Site) -> str:
 
 
 def declare_production(goal: Goal, site: Site) -> Step | None:
-    """The cluster on the host, which clients use, counts as production."""
+    """The cluster on the host, which clients are using, is recorded as production."""
     cluster = site.cluster_on(goal.host)
     if not cluster or not site.is_production(cluster):
         return Step(ACCEPT, goal.host, generation=_choose_next_generation(cluster, site))
     if not cluster.has_quorum:
         return Step(AWAIT_QUORUM, cluster=cluster.name)
-    # People who have led clients there by hand have left the note of the isolation.
+    # If an operator redirected clients manually, the isolation marker is still there.
     if judge_client_use(cluster, site) is ClientUse.YES and (step := plan_lifting_isolation(cluster, site)):
         return step
     may_be_behind_the_balancer = site.is_balanced and not site.served_elsewhere
@@ -185,7 +188,7 @@ def declare_production(goal: Goal, site: Site) -> Step | None:
 
 
 def plan_status_check(goal: Goal, site: Site) -> Step | None:
-    """Clients use production. If they cannot, people are told which nodes to start."""
+    """Clients use production. If they cannot, the operator is told which nodes to start."""
     if any_cluster_serves_clients(site):
         return None
     return Step(AWAIT_QUORUM, cluster=site.production().cluster)

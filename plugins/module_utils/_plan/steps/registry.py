@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""All kinds of steps by their names, as the files beside this one declare them. Pure."""
+"""Maps each step name to the kind of step declared in this package. No side effects."""
 
 from __future__ import annotations
 

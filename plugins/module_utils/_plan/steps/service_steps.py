@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Steps that make a cluster production, and redirect clients to it. Pure."""
+"""Steps that make a cluster production and redirect clients to it. No side effects."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def _predict_approval(step: Step, site: Site) -> Site:
         site = update_site_production(
             site, ProductionGeneration(step.generation, cluster.name, cluster.permanent_members)
         )
-    # Recoveries go on referring to this cluster by its generation.
+    # Restored clusters still refer to this cluster by its generation, so update their references.
     for other in site.clusters.values():
         if cluster.generation and other.replaces == cluster.generation:
             site = update_site_cluster(site, other._replace(replaces=step.generation))
@@ -49,8 +49,8 @@ ACCEPT = StepKind(
     effect=_predict_approval,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "the cluster on {subject} should count as production",
-        but="neither its nodes nor the store have noted that",
+        "the cluster on {subject} should be recorded as production",
+        but="neither its nodes nor the store have that record",
         remedy="check that kubectl can label nodes on {subject}, or repair the store",
     ),
 )
@@ -62,9 +62,9 @@ def _predict_redirection(step: Step, site: Site) -> Site:
 
 def _refuse_failed_redirection(step: Step, site: Site) -> Refusal:
     no_progress = build_no_progress_refusal(
-        f"the service name should point to {join_names(step.nodes)} only",
+        f"the service name should point only to {join_names(step.nodes)}",
         but=f"it points to {join_names(site.service) or 'none of them'}",
-        remedy="check the commands that redirect clients, and wait until cached DNS answers have expired",
+        remedy="check the client redirection commands, and wait until cached DNS answers have expired",
     )
     return no_progress(step, site)
 
@@ -116,20 +116,20 @@ ANNOUNCE = StepKind(
     effect=leaves_no_trace,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "{subject} should have been added", but="the run has no note of that", remedy="add it by hand"
+        "{subject} should have been added", but="the run has no record of adding it", remedy="add it manually"
     ),
 )
 
 CHECK_SERVICE = StepKind(
     name="check_service",
-    summary="write a canary value on {host}, and read it as clients do",
+    summary="write a canary value on {host} and read it as a client",
     rules=(setup_rules.canary_can_be_checked,),
     needs=(),
     observe_before=ObservationScope.NOTHING,
     effect=leaves_no_trace,
     changes_backups=False,
     no_progress=build_no_progress_refusal(
-        "clients should have read the value", but="the run has no note of that", remedy="repeat this run"
+        "clients should have read the value", but="the run has no record of the check", remedy="rerun the playbook"
     ),
 )
 
@@ -141,13 +141,13 @@ def _predict_enabled_backups(step: Step, site: Site) -> Site:
 
 ENABLE_BACKUPS = StepKind(
     name="enable_backups",
-    summary="enable the backups of the cluster on {host}",
+    summary="enable backups for the cluster on {host}",
     rules=(setup_rules.backups_can_be_enabled,),
     needs=(),
     observe_before=ObservationScope.NOTHING,
     effect=_predict_enabled_backups,
     changes_backups=True,
     no_progress=build_no_progress_refusal(
-        "the store should have a backup of the cluster on {subject}", but="it has none", remedy=CHECK_DELIVERY
+        "the store should have a backup of the cluster on {subject}", but="it does not", remedy=CHECK_DELIVERY
     ),
 )

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Gives the summary the state of the site and its next step. Nothing here fails a run.
-- name: Look at the site once more
+# Supplies the site's state and next step to the summary. Nothing here can fail a run.
+- name: Query the site again
   ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
   loop: "{{ __carry_out_looks | default(['observe/ask_hosts', 'observe/ask_api', 'observe/ask_store']) }}"
   loop_control:
