@@ -102,7 +102,7 @@ def _format_step(step: ManualStep) -> str:
         return _lower_first(step.detail)
     addresses = dict(zip(step.hosts, step.addresses))
     clause = _ACTIONS[step.action].format(
-        hosts=", ".join(step.hosts),
+        hosts=", ".join(step.hosts) or "production's nodes",
         detail=step.detail,
         addresses=", ".join(f"{address} ({host})" for host, address in addresses.items()),
     )
