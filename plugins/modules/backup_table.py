@@ -7,17 +7,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_table
-short_description: (Private) Make the table of backups
+short_description: (Private) Build the table of backups
 version_added: 0.2.0
 description:
-  - Says of each backup in a store which DR nodes should decrypt it, and why retention keeps it. It takes no lock.
+  - Lists each backup in a store, the DR nodes that should be able to decrypt it, and the reason it is retained.
+    The module does not lock the store.
   - This module is private to the collection. Its options and its result can change at any time. Use
     M(kmsops.fortanix_dsm.backup_info) in your own playbooks.
 options:
   cluster_id:
     description: List only the backups of this cluster. By default, all clusters in the store are listed.
   dr_nodes:
-    description: The DR nodes of the inventory, each with its name in Kubernetes if that is another one.
+    description: The inventory's DR nodes, each with its Kubernetes node name if that differs.
     type: dict
     default: {}
   keep:
@@ -51,7 +52,7 @@ options:
     type: str
     default: ''
   unclear:
-    description: Why durations of the task are not understood. The action plugin sets this, and leaves them out.
+    description: Errors for durations that could not be parsed. The action plugin sets this and omits those durations.
     type: list
     elements: dict
     default: []
@@ -72,7 +73,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Make the table of backups
+- name: Build the table of backups
   kmsops.fortanix_dsm.backup_table:
     store: /srv/dsm-store
     keep: 3
@@ -90,11 +91,11 @@ fields:
   returned: success
   type: dict
 holds:
-  description: For each cluster, the backups that the last pruning has held, and until when.
+  description: For each cluster, the backups whose deletion the last pruning run postponed, and until when.
   returned: success
   type: dict
 summary:
-  description: The same, with runs of older backups that are alike folded into two rows.
+  description: The same as RV(table), with each series of similar older backups collapsed into two rows.
   returned: success
   type: list
   elements: str
@@ -157,14 +158,14 @@ def argument_spec() -> dict[str, t.Any]:
 
 
 def select_cluster_stores(root: str, cluster: t.Mapping[str, str]) -> list[ClusterStore]:
-    """Return the part of the store that ``cluster`` names, or all parts."""
+    """Return the store of the specified cluster, or the stores of all clusters."""
     if any(cluster.values()):
         return [ClusterStore.require(root, **cluster)]
     return [ClusterStore(root, identity) for identity in read_store_identities(root).values()]
 
 
 def read_cluster_backups(store: ClusterStore, policy: RetentionPolicy | None) -> ClusterBackups:
-    """Return the backups of a cluster with the plan of retention, which makes no room for a next backup here."""
+    """Return a cluster's backups and their retention plan. This plan does not free space for the next backup."""
     entries = store.entries()
     now = time.time()
     plan = plan_pruning(store, entries, policy or RetentionPolicy(keep=1), list_reasons_to_keep, DiskSpace())
@@ -188,18 +189,18 @@ def read_cluster_backups(store: ClusterStore, policy: RetentionPolicy | None) ->
 
 
 def build_backup_table(context: ModuleContext) -> ModuleOutcome:
-    """Make the table."""
+    """Build the table."""
     params = context.params
     policy = RetentionPolicy(**{name: params[name] for name in RetentionPolicy._fields if name in params})
     if (policy.max_age or 0) <= 0:
         policy = policy._replace(max_age=None)
     unclear = [Reason(reason["code"], reason["message"], "") for reason in params["unclear"]]
-    # In a disaster people need the IDs, so wrong variables only cost the column that depends on them.
+    # Operators need the IDs in a disaster, so invalid variables only remove the column that depends on them.
     wrong_time = check_rotation_time(policy.rotated_at)
     wrong = [*unclear, *convert_to_reasons(policy.problems(), ""), *wrong_time]
-    remarks = [f"{reason.code}: {reason.message.rstrip('.')}. prune_backups would refuse." for reason in wrong]
+    remarks = [f"{reason.code}: {reason.message.rstrip('.')}. prune_backups would refuse to run." for reason in wrong]
     if not params["dr_nodes"]:
-        remarks.append("The inventory has no DR node, so there is none that could decrypt a backup.")
+        remarks.append("The inventory has no DR node that could decrypt a backup.")
     rotated_at = "" if wrong_time else policy.rotated_at
     stores = select_cluster_stores(params["store"], read_cluster_options(params))
     listings = [

@@ -41,7 +41,7 @@ class AccessProblem(t.NamedTuple):
         return self.kind in ("login", "module")
 
     def describe(self, host: str) -> str:
-        return f"{host} {'does not respond' if self.is_silence else 'could not be asked'}: {self.why}"
+        return f"{host} {'is not responding' if self.is_silence else 'could not be queried'}: {self.why}"
 
 
 START = "start any hosts that are down, or check ansible_host, the network and SSH"

@@ -12,6 +12,8 @@ from typing import Any, Mapping, Sequence
 
 from .._base import names
 from .._base.filesystem import text_encoding
+from .._base.output.playbook_commands import YOUR_NAME
+from .._base.output.rerun_offers import build_offer
 from .._base.process.site_commands import PLACEHOLDER
 from .._base.reasons import Reason, Reasons
 from .._cluster.log_records import (
@@ -30,9 +32,11 @@ ARTICLE = (
     "Fortanix DSM Backup and Restore (SGX: Using SCP, AWS S3 or Azure Blob; Non-SGX), or"
     " Fortanix DSM Restoration Using Script - Automated"
 )
+_START_OVER = build_offer(
+    "To wipe this cluster and restore again, rerun fail_over with", dsm_start_over="true", dsm_attested_by=YOUR_NAME
+)
 _AGAIN = (
-    "To wipe this cluster and restore again, rerun fail_over with -e dsm_start_over=true -e "
-    "dsm_attested_by=YOUR-NAME. If you use your own playbook, reset this host (cluster_reset with because: own_trial) "
+    f"{_START_OVER.text}. If you use your own playbook, reset this host (cluster_reset with because: own_trial) "
     "and recreate the cluster."
 )
 NO_CANDIDATE = Reason("NO_CANDIDATE", "no backup was specified", "Copy a backup from the backup store first.")
@@ -235,7 +239,8 @@ def check_restore_journal(journal: Mapping[str, Any] | None, ids: Sequence[str],
             )
         ]
     if state != RESTORED and list(journal.get("steps") or ()) != list(steps):
-        return [Reason("HALF_DONE", f"a restore of {done} that used different steps was interrupted", _AGAIN)]
+        message = f"a restore of {done} that used different steps was interrupted"
+        return [Reason("HALF_DONE", message, _AGAIN, offers=(_START_OVER,))]
     return []
 
 

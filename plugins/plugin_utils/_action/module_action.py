@@ -45,7 +45,7 @@ REUSE = "__dsm_reuse_seconds"
 ONE_OF = "__dsm_one_of"
 #: Skip the host if this other one, which the same task has just asked, is still a healthy member of their cluster.
 SPOKEN_FOR_BY = "__dsm_spoken_for_by"
-#: Return ``no_response`` for a host that cannot be asked. That is expected in a disaster, and is no error.
+#: Return ``no_response`` for a host that cannot be queried. That is expected in a disaster, and is no error.
 SKIP_SILENT = "__dsm_skip_if_silent"
 #: The task queries the nodes and starts a new observation of the site.
 BEGINS_OBSERVATION = "__dsm_begins_observation"
@@ -183,7 +183,7 @@ class ModuleAction(ActionBase):
         return result
 
     def _note_unasked(self, problem: AccessProblem) -> Data:
-        """Note that the host could not be asked, and return the result that says so."""
+        """Note that the host could not be queried, and return the result that says so."""
         self._cache.note_silence(self._host, problem)
         if self._module == "ledger":
             # The next plan must not count on a store that was lost since it was read.
@@ -364,7 +364,7 @@ class ModuleAction(ActionBase):
 
 
 def _diagnose_error(error: AnsibleError) -> AccessProblem:
-    """Return why a host could not be asked. An error that is not about the host is raised again."""
+    """Return why a host could not be queried. An error that is not about the host is raised again."""
     if isinstance(error, AnsibleConnectionFailure):
         return host_access.diagnose_connection(str(error))
     if problem := host_access.recognise_complaint(str(error)):

@@ -105,7 +105,7 @@ class ObservationCache:
             self._write("observation", "", task=task)
 
     def note_silence(self, host: str, problem: AccessProblem) -> None:
-        """Note that a host could not be asked."""
+        """Note that a host could not be queried."""
         self._write("silent", host, result=problem._asdict())
 
     def silence(self, host: str, max_age: float) -> AccessProblem | None:
@@ -171,7 +171,7 @@ class ObservationCache:
     def collect_reports(self, window: ObservationWindow) -> ModuleReports:
         """Return the last results by module and host.
 
-        ``silent`` has the hosts that could not be asked, each with the fields of its ``AccessProblem``.
+        ``silent`` has the hosts that could not be queried, each with the fields of its ``AccessProblem``.
         """
         found: dict[str, dict[str, t.Any]] = {kind: {} for kind in ModuleReports.__annotations__}
         for entry in self._entries():

@@ -16,7 +16,7 @@ from ...module_utils._base.output.summary_fields import BAD, SummaryFields
 from ...module_utils._base.output.tables import group_by_key
 from .summary_layout import capitalise
 
-_CHECK_CONTROLLER = "No hosts are responding. Check this controller's network connection, including any VPN."
+_CHECK_CONTROLLER = "Check this controller's network connection, including any VPN."
 
 
 def build_unreachable_fields(

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Runs a test playbook in the environment of a scheduled job, and explains why it has failed."""
+"""Runs a test playbook in the environment of a scheduled job, and explains any failure."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _TRIAL_OUTPUT = {
 _FAILED_TASK = re.compile(r"(?m)^fatal: \[(.+?)\]: \w+! => (\{.*\})$")
 #: The text that repeats the host's name before the reason for a failed login
 _SSH_PREAMBLE = re.compile(r".* (over|via) ssh: (\S+@\S+: )?")
-_FIX = re.compile("Fix:|What to do")
+_FIX = re.compile("Fix:")
 _VAULT_PASSWORD_ERROR = re.compile(r"(?i)vault password")
 _SUDO_ERROR = re.compile(r"(?i)(missing|incorrect) \w+ password|a password is required")
 _LOGIN_ERROR = re.compile(r"(?i)permission denied [(]|authentication failures|incorrect (username/)?password")
@@ -52,14 +52,14 @@ def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Reason]:
     if answer.code == 0:
         return []
     failures = [
-        _Failure(host, str(json.loads(result).get("msg", "a task has failed")))
+        _Failure(host, str(json.loads(result).get("msg", "a task failed")))
         for host, result in _FAILED_TASK.findall(answer.stdout)
     ]
     errors = "\n".join(failure.message for failure in failures) or answer.stderr or answer.stdout
     fixes = _list_credential_fixes(errors)
     problem = "a job would fail under cron"
     if fixes:
-        problem += ", which has no SSH agent and answers no prompt"
+        problem += ", which has no SSH agent and cannot answer prompts"
     quoted = _quote_failures(failures) or answer.complaint
     remedy = f"{'; '.join(fixes) or 'correct this error'}. Then rerun: {format_command(THIS_RUN)}"
     return [Reason("JOB_TRIAL_FAILED", f"{problem}. {quoted}", remedy, hard=False)]
@@ -71,7 +71,9 @@ def _list_credential_fixes(errors: str) -> list[str]:
     if is_closed_vault(errors) or has_vault_remedy(errors) or _VAULT_PASSWORD_ERROR.search(errors):
         fixes.append(f"save the vault password in {VAULT_PASSWORD_FILE}, or specify its file or script with --vault-id")
     if _SUDO_ERROR.search(errors):
-        fixes.append(f"put ansible_become_password into the vault, and the vault password into {VAULT_PASSWORD_FILE}")
+        fixes.append(
+            f"store ansible_become_password in the vault, and save the vault password in {VAULT_PASSWORD_FILE}"
+        )
     if _LOGIN_ERROR.search(errors):
         fixes.append("set ansible_ssh_private_key_file to an authorised key without a passphrase")
     return fixes

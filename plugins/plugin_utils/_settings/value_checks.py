@@ -87,7 +87,7 @@ def _check_host_name(name: str, host: str, known: t.Mapping[str, str]) -> list[R
     remedy = "use the host's name from the inventory, or add the host"
     similar = difflib.get_close_matches(names.normalise_name(host), known, 1, 0.6)
     if similar and name not in _WITHOUT_SUGGESTION:
-        remedy = f"write {known[similar[0]]}"
+        remedy = f"if you meant {known[similar[0]]}, correct the name"
     return [Reason("HOST_UNKNOWN", f"{name} is {host}, but that host is not in the inventory", remedy)]
 
 

@@ -385,7 +385,7 @@ def _format_backup_lines(backups: t.Sequence[Result], release: str, nodes: Resul
     """Yield one line for each new backup. A long run of backups in the same state is shortened to its last backup."""
     for state, group in itertools.groupby(backups, key=lambda backup: _describe_backup_state(backup, release, nodes)):
         alike = list(group)
-        lines = [f"{backup['id']}, {backup['bytes']} bytes, {state}" for backup in alike]
+        lines = [f"{backup['id']} ({backup['bytes']} bytes) is {state}." for backup in alike]
         if len(alike) > tables.FEW:
             lines = [
                 lines[-1],
@@ -402,7 +402,7 @@ def _describe_backup_state(backup: Result, release: str, nodes: Result) -> str:
     for pair in backup["pairs"]:
         change = _describe_changed_node(backup, pair, nodes.get(pair["node"], {}))
         parts.append(f"{pair['node']} {change or _describe_decryption(backup, pair, release)}")
-    return ", ".join(parts)
+    return ". ".join(parts)
 
 
 def _describe_changed_node(backup: Result, pair: Result, now: Result) -> str:

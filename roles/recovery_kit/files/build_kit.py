@@ -66,10 +66,11 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     add_collection(kit, Path(wish["collection"]), site["node"])
     refuse_unusable_paths(kit.files)
     add_instructions(kit, {**facts(kit, wish, site), "inventories": sources, "pythons": pythons, "machines": machines})
-    told = {"contents": kit_pages.contents(kit.states), "reasons": []}
-    said = notes(kit, wish, site, without_host_key)
+    told: dict[str, Any] = {"contents": kit_pages.contents(kit.states), "reasons": []}
+    told["warnings"] = list_warnings(kit, wish, site, without_host_key)
+    said = [describe_site_files(kit), *told["warnings"]]
     if wish["check"]:
-        return {"lines": [f"a kit with {len(kit.files)} files and the wheels would be built", *said], **told}
+        return {"lines": [f"A kit with {len(kit.files)} files and the wheels would be built.", *said], **told}
 
     for name, wheel in kit_wheels.wheels(wanted, pythons, machines, wish["wheelhouse"]).items():
         kit.files[f"wheels/{name}"] = wheel
@@ -81,7 +82,7 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     archive.write_bytes(data)
     archive.chmod(0o600)
     lines = [f"{name} ({len(data) >> 20} MiB) is in", *(f"  {place}" for place in wish["places"])]
-    lines += [f"to use the kit, run: tar xf {shlex.quote(name)} && {TOP}/recover.sh", *said]
+    lines += [f"To use the kit, run: tar xf {shlex.quote(name)} && {TOP}/recover.sh", *said]
     return {"archive": str(archive), "name": name, "sha256": digest, "lines": lines, **told}
 
 
@@ -112,14 +113,21 @@ def of_site(
     return kit, [*inventory.sources, "site"]
 
 
-def notes(kit: Kit, wish: Mapping[str, Any], site: Mapping[str, Any], without_host_key: Sequence[str]) -> list[str]:
-    """Return the notes for the operator who builds the kit."""
+def describe_site_files(kit: Kit) -> str:
+    """Return how many site files are encrypted, and with which password."""
     key = kit.passwords.key
     whose = "its own password" if key is None or key.is_own else "the inventory's vault password"
     counts = (
         f"{len(kit.with_state(ENCRYPTED))} encrypted with {whose}, {len(kit.with_state(AS_IT_IS))} copied unchanged"
     )
-    found = [f"site files: {counts}; START-HERE.html lists them"]
+    return f"Site files: {counts}. START-HERE.html lists them."
+
+
+def list_warnings(
+    kit: Kit, wish: Mapping[str, Any], site: Mapping[str, Any], without_host_key: Sequence[str]
+) -> list[str]:
+    """Return a sentence for each thing that a recovery may need but the kit lacks."""
+    found = []
     if left_out := kit.with_state(LEFT_OUT):
         found.append(
             "these files were left out because they contain the kit password or a vault password: "
@@ -132,7 +140,7 @@ def notes(kit: Kit, wish: Mapping[str, Any], site: Mapping[str, Any], without_ho
         )
     if kit.vaults and not wish["holders"]:
         found.append("the kit does not list who holds the vault password; set dsm_recovery_kit_holders")
-    return found
+    return [f"{gap[:1].upper()}{gap[1:].rstrip('.')}." for gap in found]
 
 
 def facts(kit: Kit, wish: Mapping[str, Any], site: Mapping[str, Any]) -> dict[str, Any]:

@@ -107,7 +107,8 @@
       kmsops.fortanix_dsm.show:
         # The indented lines list the places that hold the kit.
         result: "{{ __recovery_kit_built.lines[:1] + __recovery_kit_built.lines | select('match', '  ') | map('trim') | list }}"
-        note: "{{ __recovery_kit_built.lines[1:] | reject('match', '  ') | list }}"
+        note: "{{ __recovery_kit_built.lines[1:] | reject('match', '  ') | reject('in', __recovery_kit_built.warnings) | list }}"
+        warning: "{{ __recovery_kit_built.warnings }}"
       no_log: false
 
   always:

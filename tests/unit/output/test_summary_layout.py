@@ -65,7 +65,7 @@ def test_a_line_that_powers_off_a_host_is_indented_as_a_command() -> None:
 
 
 def test_a_single_step_has_no_number_and_a_bare_command_gets_words() -> None:
-    assert lay_out(next=SHIP) == ["Next:      Run:", f"    {SHIP}"]
+    assert lay_out(next=SHIP) == ["Next:      Run this command:", f"    {SHIP}"]
 
 
 @pytest.mark.parametrize("label", ["Fix:", "What to do:"])

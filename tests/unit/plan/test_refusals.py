@@ -172,7 +172,7 @@ class Row(t.NamedTuple):
 
 TABLE = [
     # goal_rules.py
-    Row("NODE_UNREADABLE", HARD, "d1 does not respond", FAIL_OVER, site()),
+    Row("NODE_UNREADABLE", HARD, "d1 is not responding", FAIL_OVER, site()),
     Row("NODE_IN_USE", HARD, "someone else wiped", after(FAIL_OVER, "restore"), lost()),
     Row("RECOVERY_ELSEWHERE", HARD, "is on n1", ABORT, running(recovery("n1"))),
     Row("NOT_A_RECOVERY", HARD, "serving clients", ABORT, SERVED),
@@ -283,8 +283,8 @@ TABLE = [
         FAIL_OVER._replace(inventory_is_outdated=True),
         lost(api_responds=names("p1")),
     ),
-    Row("STORE_UNREADABLE", HARD, "does not respond", FAIL_OVER, lost(store=None)),
-    Row("STORE_UNREADABLE", HARD, "does not respond", REHEARSE, running(store=None, staged=(backup(staged_on="d1"),))),
+    Row("STORE_UNREADABLE", HARD, "is not responding", FAIL_OVER, lost(store=None)),
+    Row("STORE_UNREADABLE", HARD, "is not responding", REHEARSE, running(store=None, staged=(backup(staged_on="d1"),))),
     Row("NO_BACKUP", HARD, "has no backup", FAIL_OVER, lost(backups=[])),
     Row("NO_BACKUP", DELAY, "expected to decrypt", FAIL_OVER, lost(backups=[backup(opens_on="n1")])),
     Row("BACKUP_WAS_CHOSEN", OLDER_DATA, "the newest", FAIL_OVER, with_host(lost(), "d1", requested_backup="backup-1")),
@@ -460,7 +460,7 @@ TABLE = [
     Row("DATABASE_PODS_UNKNOWN", HARD, "reported", PREPARE, MISFIT),
     Row("DATABASE_PODS_UNKNOWN", DELAY, "reported", TEST_NODE, MISFIT),
     # store_rules.py
-    Row("STORE_UNREADABLE", HARD, "does not respond", SHIP, running(store=None)),
+    Row("STORE_UNREADABLE", HARD, "is not responding", SHIP, running(store=None)),
     Row("CATALOGUE_UNREADABLE", HARD, "cannot be listed", PREPARE, with_store(running(), cannot_list_backups=True)),
     Row("STORE_NOT_WRITABLE", HARD, "it is full", PREPARE, with_store(running(), problem="it is full")),
     Row("CLUSTER_UNKNOWN", HARD, "cannot identify", SHIP, site(recorded=())),

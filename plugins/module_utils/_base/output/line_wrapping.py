@@ -99,7 +99,7 @@ class LineWrapper:
                 words += f"{whole}{piece.end or '.'}"
             elif self._is_new(whole):
                 needs_words = not words.strip() and bool(prefix.strip())
-                lines += _wrap_text("Run:" if needs_words else words, prefix, indent, self._columns)
+                lines += _wrap_text("Run this command:" if needs_words else words, prefix, indent, self._columns)
                 lines.append(COMMAND_INDENT + whole)
                 words = ""
                 prefix = indent

@@ -191,7 +191,7 @@ def _describe_production(site: Site, store: str) -> str:
 def _describe_unreached_production(site: Site, store: str) -> str:
     """Return what is known about production if this run could not log in to any of its hosts."""
     if not site.nodes and not site.store and not site.api_responds and not site.inaccessible:
-        return "No hosts are responding. Check your own connection first."
+        return ""  # The summary lists the unreachable hosts, and advises checking the connection.
     recorded = site.production().members or site.listed_as_production
     if not recorded:
         return "" if site.store else "The production cluster cannot be identified without the backup store."

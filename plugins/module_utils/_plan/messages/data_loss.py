@@ -120,7 +120,7 @@ def _describe_maybe_newer_backup(chosen: Backup, choice: BackupChoice, site: Sit
 
 def _name_skipped_backups(skipped: t.Sequence[SkippedBackup]) -> str:
     first, *others = skipped
-    name = first.backup.name or "the last backup that this run takes"
+    name = first.backup.name or "the final backup that this run takes"
     return f"{name} and {len(others)} more" if others else name
 
 

@@ -91,7 +91,7 @@ def format_gap(seconds: float) -> str:
 
 
 def is_of_unapproved_recovery(backup: Backup, site: Site) -> bool:
-    """Return whether this is the last backup of a restored cluster that never became production."""
+    """Return whether this is the final backup of a restored cluster that never became production."""
     return backup.is_last and all(accepted.cluster != backup.cluster for accepted in site.accepted())
 
 
@@ -109,7 +109,7 @@ def _describe_newer_data(restored: Backup, newer: NewerData, node: Node, site: S
     if doubtful:
         where = f"The store has {doubtful[-1].name}," if doubtful[-1].name else "This run will take"
         sentences += [
-            f"{where} the last backup of a restored cluster that never became production",
+            f"{where} the final backup of a restored cluster that never became production",
             "It is unknown whether clients wrote to that cluster. If they did, their writes will be lost",
         ]
     return sentences
@@ -125,7 +125,7 @@ def _describe_newest(backup: Backup, node: Node, site: Site) -> str:
     if backup not in site.backups:
         return f"A backup from {taken} was seen earlier, but is broken or unreachable"
     if not backup.name:
-        return "This run will take a last backup, which will be newer"
+        return "This run will take a final backup, which will be newer"
     if obstacle := find_restore_obstacle(backup, node):
         return f"The store has {backup.name}, but {obstacle.why}"
     return f"The store has {backup.name}{', which is suspect' if backup.suspect else ''}"

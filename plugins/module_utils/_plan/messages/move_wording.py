@@ -62,7 +62,7 @@ def format_run_result(goal: Goal, site: Site, planned: Plan) -> list[str]:
 
 
 def build_run_result(goal: Goal, site: Site, planned: Plan) -> SummaryFields:
-    """Return the result of a run that changes production's members, or that handles a former cluster's last backup."""
+    """Return the result of a run that changes production's members, or that handles a former cluster's final backup."""
     if goal.kind == "move":
         return _build_move_preview(goal, site, planned) if planned.steps else _build_move_result(goal, site, planned)
     if goal.kind == "fail_over":
@@ -162,21 +162,21 @@ def _build_finished_move(goal: Goal) -> SummaryFields:
 
 
 def _describe_restored_last_backup(host: str, site: Site) -> SummaryFields:
-    """Return the result if a former cluster's last backup was restored while the current production is running."""
+    """Return the result if a former cluster's final backup was restored while the current production is running."""
     cluster = site.cluster_on(host)
     backup = site.find_backup_with(cluster.restored) if cluster else None
     if not backup or not backup.is_last or not site.production_with_quorum():
         return SummaryFields()
     wipe = format_command("abort_recovery", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
     return SummaryFields(
-        result=[f"Restored on {host}, in isolation: the last backup of a former production cluster."],
+        result=[f"Restored on {host}, in isolation: the final backup of a former production cluster."],
         next=[f"Use the keys that you need on {host}, then wipe it: {wipe}"],
     )
 
 
 def _describe_saved_last_backup(site: Site) -> SummaryFields:
     last = [backup.name for backup in site.backups if backup.is_last]
-    kept = [f"The store keeps {name} as the last backup of the former production cluster." for name in last[-1:]]
+    kept = [f"The store keeps {name} as the final backup of the former production cluster." for name in last[-1:]]
     hint = "To recover keys that exist only in this backup, restore it on an isolated node (docs/reference/moves.md)."
     return SummaryFields(result=[*kept, hint])
 

@@ -32,12 +32,19 @@ def describe_silent_hosts(site: Site) -> list[str]:
     return [f"No response from {', '.join(silent)}. Unreachable hosts will not be changed."] if silent else []
 
 
+def _describe_missing_store(site: Site) -> str:
+    """Return a warning about unseen backups. The summary lists unreachable hosts itself, so that is not repeated."""
+    if site.store_access is None:
+        return "The backup store may hold newer backups that this run cannot see."
+    return f"The store {site.store_absence}. It may hold newer backups."
+
+
 def list_site_notes(goal: Goal, site: Site) -> list[str]:
     """Return the notes that do not depend on a step."""
     notes = describe_silent_hosts(site)
     store_is_new = site.store_access is not None and site.store_access.kind == "new store"
     if site.store is None and goal.kind != "test_node" and not store_is_new:
-        notes.append(f"The store {site.store_absence}. It may hold newer backups.")
+        notes.append(_describe_missing_store(site))
     lacks_python = any(reason.code in ("NO_PARAMIKO", "STORE_NOT_READY") for reason in site.delivery_problems)
     if lacks_python and goal.traits.restores and not goal.done:
         notes.append("The store's Python environment is broken. It will be rebuilt before a backup is copied.")
@@ -100,13 +107,13 @@ def list_join_notes(steps: t.Iterable[Step]) -> list[str]:
 
 
 def _describe_missing_last_backup(reset: Step, site: Site) -> list[str]:
-    """Return a note if a former production cluster has no last backup. The refusal reports an outdated one."""
+    """Return a note if a former production cluster has no final backup. The refusal reports an outdated one."""
     former = site.cluster_on(reset.host)
     if former and has_last_backup(former, site):
         return []
     return [
         (
-            "The former production cluster has no last backup yet. Do not wipe its other nodes until you have taken "
+            "The former production cluster has no final backup yet. Do not wipe its other nodes until you have taken "
             f"one: {_SAVE_FORMER}"
         )
     ]

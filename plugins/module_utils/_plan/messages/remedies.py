@@ -38,7 +38,7 @@ _DECLARE = f"{_RUN}declare_production {ATTESTED}"
 _ABORT = _RUN + "abort_recovery -e dsm_confirm={hosts} " + ATTESTED
 _AGAIN = _RerunWords("rerun the playbook")
 _GIVE_UP = _offer_start_over("Only if you want to wipe the restored cluster and start over, add")
-_START = "start {hosts} (nodes that are merely down will rejoin when they boot)"
+_START = "start {hosts} or repair the network connection"
 #: Operators paste the first command that they see, so the plain rerun precedes any option that gives up data.
 _THEN_AGAIN = (". Then ", _AGAIN, ". ")
 _KUBECONFIG = variables.find_variable_default("dsm_kubeconfig")
@@ -167,9 +167,9 @@ class RemedyAction(enum.Enum):
     START_STANDBY = ("start or repair {hosts}", ", then ", _AGAIN)
     START_OR_GIVE_UP = (_START, *_THEN_AGAIN, _GIVE_UP)
     START_OR_LOSE = (
-        "start {hosts} (it will rejoin when it boots)",
+        "start {hosts} (members will rejoin when they boot)",
         *_THEN_AGAIN,
-        _RerunWords("If it is permanently lost, add", dsm_also_dead="{listed}"),
+        _RerunWords("If {hosts} {is} permanently lost, add", dsm_also_dead="{listed}"),
     )
     START_OR_OPEN = (
         "start {hosts}",
@@ -212,7 +212,7 @@ class RemedyAction(enum.Enum):
     REPAIR_OR_LOSE = (
         "on {hosts}, see why its database is down (kubectl get pods)",
         *_THEN_AGAIN,
-        _RerunWords("If it is permanently lost, add", dsm_also_dead="{listed}"),
+        _RerunWords("If {hosts} {is} permanently lost, add", dsm_also_dead="{listed}"),
     )
     REPAIR_EVENT_LOG = (
         f"repair its event log with the command that this playbook prints: {_RUN}verify_backups. Then ",
@@ -303,6 +303,7 @@ class Remedy(t.NamedTuple):
     def _parts(self) -> list[str | Offer]:
         fields = {
             "hosts": self.hosts.replace(",", ", ") or "HOST",
+            "is": "are" if "," in self.hosts else "is",
             "listed": self.hosts,
             "detail": self.detail,
             "power_off": "; ".join(f"ssh {shlex.quote(host)} sudo poweroff" for host in self.hosts.split(",")),

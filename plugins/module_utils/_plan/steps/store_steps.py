@@ -142,14 +142,16 @@ def _predict_last_backup(step: Step, site: Site) -> Site:
 
 TAKE_LAST_BACKUP = StepKind(
     name="take_last_backup",
-    summary="take and pin a last backup of {former}",
+    summary="take and pin a final backup of {former}",
     rules=(store_rules.former_production_can_be_saved, store_rules.store_responds, store_rules.store_is_writable),
     needs=("dsm_backup_now_argv",),
     observe_before=ObservationScope.NOTHING,
     effect=_predict_last_backup,
     changes_backups=True,
     no_progress=build_no_progress_refusal(
-        "the store should have a last backup of the former production cluster", but="it does not", remedy=CHECK_DELIVERY
+        "the store should have a final backup of the former production cluster",
+        but="it does not",
+        remedy=CHECK_DELIVERY,
     ),
 )
 

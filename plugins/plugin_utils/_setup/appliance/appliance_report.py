@@ -138,7 +138,7 @@ def has_timed_out(content: Data) -> bool:
 
 def _describe_finding(finding: ApplianceFinding) -> str:
     name = appliance.format_appliance_keys(finding.name) if finding.name in appliance_guesses.KEYS else finding.name
-    return f"{name} {finding.verdict}: {finding.seen}."
+    return f"{name} ({finding.verdict}): {finding.seen}."
 
 
 def format_inline_yaml(value: t.Any) -> str:

@@ -45,7 +45,7 @@
 
     - name: Show which backup holds the restored cluster's writes
       kmsops.fortanix_dsm.show:
-        note: "The store keeps {{ __dsm_requested_backup }} as the restored cluster's last backup. To retrieve keys from it, see docs/reference/moves.md."
+        note: "The store keeps {{ __dsm_requested_backup }} as the restored cluster's final backup. To retrieve keys from it, see docs/reference/moves.md."
         is_lasting: true
       no_log: false
       when: __carry_out_step.of_recovery
