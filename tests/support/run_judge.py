@@ -283,6 +283,14 @@ def check_no_contradiction(run: Run, names: str) -> Objections:
         yield f"it also says '{denial}'"
 
 
+@judges(r"Waiting for you to redirect clients", under=("Result",))
+def check_still_waiting(run: Run) -> Objections:
+    """Clients may still be using the old production cluster, but not the node to which they are to be redirected."""
+    serving = run.read_hosts(" ".join(re.findall(SERVED, run.read("Clients"))))
+    for name in sorted(serving & {plan["goal"]["host"] for plan in run.record["plans"]}):
+        yield f"it also says that {name} serves clients"
+
+
 @judges(rf"(?<!not )\b[Ss]tart (?:or repair )?({HOSTS})")
 def check_needs_a_start(run: Run, names: str) -> Objections:
     for name in sorted(run.read_hosts(names) & run.heard):
@@ -292,6 +300,7 @@ def check_needs_a_start(run: Run, names: str) -> Objections:
 
 #: The playbooks that look at the whole site after a failover
 AFTER_A_FAILOVER = ("cluster_status", "expand_cluster", "fail_back", "fail_over", "report_readiness", "ship_backups")
+MISSING_BACKUPS = "no backup|backups cannot be shipped|enable (?:the |its )?backups|nothing to restore"
 
 
 def check_backups_are_named(run: Run) -> Objections:
@@ -302,7 +311,7 @@ def check_backups_are_named(run: Run) -> Objections:
     address = ((site.clusters[name]["backup"] or {}).get("scp") or {}).get("server_ip")
     is_lost = address is None or any(host["address"] == address and not host["alive"] for host in site.hosts.values())
     is_recovery = not any(site.hosts[member]["production"] for member in site.list_members(name))
-    is_reported = re.search("(?i)no backup|enable (?:the |its )?backups|nothing to restore", run.read())
+    is_reported = re.search(MISSING_BACKUPS, run.read(), re.IGNORECASE)
     if is_recovery and is_lost and not is_reported:
         yield "production makes no backups, and the summary does not say so"
 

@@ -145,6 +145,12 @@ def waiting_cluster() -> Lines:
     return _render(error=_read_task_text("roles/carry_out/tasks/redirect/wait_for_operator.yml", "message", "p1"))
 
 
+def waiting_for_redirection() -> Lines:
+    """Return the result of a failover that waits for the operator, while production is serving clients."""
+    result = _read_task_text("roles/carry_out/tasks/redirect/wait_for_operator.yml", "result")
+    return [*_render(result=result), *served_clients()]
+
+
 def isolated_host() -> Lines:
     path = "playbooks/private/tasks/clean_up_failed_test.yml"
     return _render(error=_read_task_text(path, "__dsm_test_problem", "", "p1", occurrence=-1))

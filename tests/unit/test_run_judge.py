@@ -102,6 +102,12 @@ CLAIMS = [
     (printed.outdated_inventory, "members", {}, NO_MEMBERS),
     (printed.expanded_cluster, "members", {}, NO_MEMBERS),
     (printed.served_clients, "clients", {}, {"after served_by": ""}),
+    (
+        printed.waiting_for_redirection,
+        "still_waiting",
+        {"plans": [{"goal": {"host": "dr1"}, "clusters": {}}]},
+        {"plans": [{"goal": {"host": "dc1-n1"}, "clusters": {}}]},
+    ),
     (partial(printed.status, ".DD"), "needs_a_start", {}, {"after hosts dc1-n1 module_error": "Password expired."}),
     (printed.unchanged_host, "silence", DR_NODE_DOWN, NOT_ASKED),
     (printed.timed_out_host, "silence", DR_NODE_DOWN, NOT_ASKED),
