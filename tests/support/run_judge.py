@@ -454,7 +454,7 @@ def check_goal(run: Run) -> Objections:
             yield from checks[goal["kind"]](run, goal)
 
 
-@judges(rf"({BACKUP}), \d+ bytes, stored", rf"The store keeps ({BACKUP})")
+@judges(rf"({BACKUP}) \(\d+ bytes\) is stored", rf"The store keeps ({BACKUP})")
 def check_stored(run: Run, backup_id: str) -> Objections:
     if not run.after.list_stored(backup_id):
         yield "no store has it"
@@ -487,7 +487,7 @@ def _may_open(run: Run, file: Data, name: str, is_promised: bool) -> bool:
 
 
 # One field can list several backups, so each statement ends at the next ID.
-@judges(rf"({BACKUP})(, \d+ bytes, (?:(?!{BACKUP}).)*)")
+@judges(rf"({BACKUP})( \(\d+ bytes\) (?:(?!{BACKUP}).)*)")
 @judges(rf"({BACKUP})(  .*\((?:golden|proved)\))", under=(TABLE,))
 def check_backup_opens(run: Run, backup_id: str, line: str) -> Objections:
     files = run.after.list_stored(backup_id)

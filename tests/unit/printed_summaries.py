@@ -28,6 +28,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages
     plan_notes,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.time_to_serve import (
@@ -176,7 +177,8 @@ def absent_host() -> Lines:
 
 
 def absent_store() -> Lines:
-    return _render(note=plan_notes.list_site_notes(Goal("fail_over", "d1"), site(empty="d1", store=None)))
+    refusals = build_plan(Goal("fail_over", "d1"), site(empty="d1", store=None)).refusals
+    return _render(error=[refusal.why for refusal in refusals])
 
 
 # -- changes and backups -----------------------------------------------------------------------------------------------
