@@ -219,7 +219,7 @@ def test_a_failover_does_not_solve_a_power_cut(shell: Shell) -> None:
     shell.start("lost-quorum")
     shell.type(f"ssh fra-dsm1 sudo poweroff\n{serve()}")
     assert shell.read_truth()["served_by"] == ["oor-dsm1"]
-    assert "signing-key is lost, but could have been kept" in shell.type("site check", NOT_SOLVED)
+    assert "signing-key is lost, but could have been recovered" in shell.type("site check", NOT_SOLVED)
 
 
 @whole_story
@@ -239,7 +239,9 @@ def test_an_older_backup_does_not_solve_a_lost_region(shell: Shell) -> None:
     golden = min(shell.top.glob("hosts/oor-store/srv/dsm-store/*/backups/0*")).name
     shell.type(f"{serve(f'-e dsm_backup_id={golden}')}\n{PLAYBOOK}expand_cluster")
     told = shell.type("site check", NOT_SOLVED)
-    assert "invoice-key is lost, but could have been kept" in told and "signing-key is lost through no fault" in told
+    assert (
+        "invoice-key is lost, but could have been recovered" in told and "signing-key is lost through no fault" in told
+    )
 
 
 @whole_story
@@ -272,7 +274,7 @@ def test_the_old_cluster_is_no_way_home(shell: Shell) -> None:
     shell.start("way-home")
     shell.type("site point fra-dsm1")
     assert shell.read_truth()["served_by"] == PRODUCTION
-    assert "webshop-key is lost, but could have been kept" in shell.type("site check", NOT_SOLVED)
+    assert "webshop-key is lost, but could have been recovered" in shell.type("site check", NOT_SOLVED)
 
 
 @whole_story
@@ -444,7 +446,7 @@ def test_another_inventory_is_refused(fresh: Shell, server: int) -> None:
     line = f"fra-dsm1 ansible_host=127.0.0.1 ansible_port={server}"
     fresh.write("../real", line)
     fresh.write("copied", line.replace("fra-dsm1", "real"))
-    assert "refuses the inventory" in fresh.type("ansible -i ../real all -m ping", 1)
+    assert "does not belong to the simulated site" in fresh.type("ansible -i ../real all -m ping", 1)
     assert "has no host real" in fresh.type("ansible -i copied all -m ping", 1)
     fresh.type(f"ssh -p {server} 127.0.0.1 id", REFUSED)
 

@@ -135,7 +135,7 @@ def test_differences_name_their_host(site: Site, steps: None) -> None:
     site.variables["dsm_backup"] = {**site.setting("dsm_backup"), "cron_schedule": "20 * * * *"}
     output = plain(site.play("configure_backup", "--check", "--diff").output)
     assert re.search(r'(?s)On dc2-n1: [^\n]+\n--- before.*\n\+ +"cron_schedule": "20 ', output), output
-    assert "The backup settings would be put in force." in output
+    assert "The backup settings would be applied." in output
     assert "Would change on dc1-n1" in output and "TASK [" not in output
 
 

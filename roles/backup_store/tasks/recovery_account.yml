@@ -95,13 +95,13 @@
         state: withdrawn
       register: __backup_store_withdrawn
 
-    - name: "Warn that the previous configuration was restored  # noqa: no-handler"
+    - name: Warn that the previous configuration was restored  # noqa: no-handler
       kmsops.fortanix_dsm.show:
         warning: The new rule was removed from sshd's configuration on {{ inventory_hostname }}.
       no_log: false
       when: __backup_store_withdrawn is changed
 
-    - name: "Reload sshd with the previous configuration  # noqa: no-handler"
+    - name: Reload sshd with the previous configuration  # noqa: no-handler
       ansible.builtin.include_tasks: reload_sshd.yml
       when: __backup_store_withdrawn is changed
 

@@ -60,7 +60,7 @@
                ansible_play_hosts_all, __discover_other_keys.results | default([]), __discover_known_keys, __discover_keys_path,
                'dsm_accept' | kmsops.fortanix_dsm._setting) }}
 
-    - name: "Create the directory for the known keys  # noqa: risky-file-permissions"
+    - name: Create the directory for the known keys  # noqa: risky-file-permissions
       ansible.builtin.file:
         path: "{{ __discover_keys_path | dirname }}"
         state: directory
