@@ -239,10 +239,8 @@ def test_an_older_backup_does_not_solve_a_lost_region(shell: Shell) -> None:
     golden = min(shell.top.glob("hosts/oor-store/srv/dsm-store/*/backups/0*")).name
     shell.type(f"{serve(f'-e dsm_backup_id={golden}')}\n{PLAYBOOK}expand_cluster")
     told = shell.type("site check", NOT_SOLVED)
-    assert (
-        "invoice-key is lost, but could have been recovered" in told
+    assert "invoice-key is lost, but could have been recovered" in told
     assert "signing-key is lost through no fault" in told
-    )
 
 
 @whole_story
