@@ -55,8 +55,10 @@
       kmsops.fortanix_dsm.show:
         warning: >-
           NO LAST BACKUP: the backup of the {{ __carry_out_step.of_recovery | ternary('restored', 'former production') }} cluster failed:
-          {{ __carry_out_failure }}
+          {{ __carry_out_is_reported | ternary('it could not be shipped from the delivery host either.', __carry_out_failure) }}
       no_log: false
+      vars:
+        __carry_out_is_reported: "{{ __dsm_former_shipping_failure is defined and __dsm_former_shipping_failure == ansible_failed_result.msg | default('') }}"
 
 # If the cluster is still isolated, later failovers do not need confirmation for that backup.
 - name: Check whether the restored cluster is still isolated
