@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Generates the files that repeat a table of the source or another file. `make pages` runs this, which writes them."""
+"""Generates the files that are derived from source tables or other files. `make pages` runs this script."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.applian
 )
 
 ROOT = Path(__file__).resolve().parents[2]
-#: In a page, what follows this line is generated.
+#: Everything after this line in a page is generated.
 MARK = "<!-- `make pages` writes the rest. -->\n"
 
 
@@ -38,7 +38,7 @@ def generated() -> dict[Path, str]:
 
 
 def _add_example(specification: Path) -> str:
-    """Return the specification of a role with the example of its README, which ansible-doc then shows."""
+    """Return a role's argument specification with the example from its README added for ansible-doc."""
     (example,) = re.findall(r"(?s)```yaml\n(.*?)```", (specification.parents[1] / "README.md").read_text("utf-8"))
     key = "    examples: |  # `make pages` copies this from the README.\n"
     text = re.sub(re.escape(key) + r"(?:(?: {6}.*)?\n)+", "", specification.read_text("utf-8"))
@@ -54,7 +54,7 @@ def _after_mark(page: str, lines: list[str]) -> str:
 def _variable_tables() -> list[str]:
     lines = []
     for subject, rows in variables.SUBJECTS.items():
-        lines += ["", f"## {subject}", "", "| variable | type | default | meaning |", "|---|---|---|---|"]
+        lines += ["", f"## {subject}", "", "| Variable | Type | Default | Meaning |", "|---|---|---|---|"]
         for variable in rows:
             article = f" See [the vendor's article]({variables.ARTICLES}{variable.article})."
             meaning = variable.meaning + (article if variable.article else "")
@@ -64,7 +64,7 @@ def _variable_tables() -> list[str]:
 
 
 def _with_unit(seconds: Any) -> Any:
-    """Return a number of seconds as people would write it, and any other default as it is."""
+    """Format a number of seconds as a duration such as ``2h``. Return any other default unchanged."""
     if not isinstance(seconds, int) or not seconds:
         return seconds
     unit, length = next(pair for pair in (("h", 3600), ("m", 60), ("s", 1)) if seconds % pair[1] == 0)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the table of playbooks, and makes the text of docs/reference/playbooks.md."""
+"""Reads the table of playbooks, and generates docs/reference/playbooks.md."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ Written by `make pages` from docs/reference/playbooks.yml.
 -->
 # Playbooks
 
-Run a playbook by its full name. With `--check --diff`, it shows what it would do.
-Check mode may update a test value in DSM, the canary, and changes nothing else.
+Run a playbook by its full name. Add `--check --diff` to preview its changes.
+Check mode may update the canary, a test value in DSM, but does not change anything else.
 
 ```console
 ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=oor-dsm1 --check --diff
@@ -37,13 +37,13 @@ ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm
 _COMMON = """
 ## What playbooks have in common
 
-Besides the changes in its entry, a playbook that changes something may add to the event log of the store, keep records
-in `/var/lib/kmsops` on the nodes, and update the canary.
-One that changes the members of production also updates the quorum watcher.
-[Safety](safety.md) says what is checked before a wipe, and when a copy of the database is kept.
-The *control host* is `dsm_control_host`, by default the controller.
+In addition to the changes listed below, any playbook that makes changes may append to the backup store's event log,
+keep records in `/var/lib/kmsops` on the nodes, and update the canary.
+Playbooks that change production's membership also update the quorum watcher.
+[Safety](safety.md) describes the checks before a wipe, and explains when a copy of the database is kept.
+The *control host* is `dsm_control_host`, which defaults to the controller.
 
-These variables describe the site, and the entries do not repeat them: {variables}.
+The following variables describe the site, and are not repeated for each playbook: {variables}.
 """
 
 
@@ -53,7 +53,7 @@ def read_table() -> dict[str, Any]:
 
 
 def expand_headings(names: list[str]) -> set[str]:
-    """Return the variables of a list, in which a heading of docs/reference/variables.md stands for all under it."""
+    """Return the listed variables, replacing each heading from variables.md with the variables under it."""
     under_headings = {variable.name for name in names for variable in SUBJECTS.get(name, ())}
     return under_headings | set(names) - set(SUBJECTS)
 
@@ -61,7 +61,7 @@ def expand_headings(names: list[str]) -> set[str]:
 def write_page() -> str:
     """Return the text of docs/reference/playbooks.md."""
     table = read_table()
-    lines = [_HEAD.format(licence="SPDX-License-Identifier"), "| subject | playbooks |", "|---|---|"]
+    lines = [_HEAD.format(licence="SPDX-License-Identifier"), "| Subject | Playbooks |", "|---|---|"]
     for heading, entries in table["sections"].items():
         links = ", ".join(f"[`{name}`](#{name})" for name in entries)
         lines.append(f"| {heading} | {links} |")
@@ -76,10 +76,10 @@ def write_page() -> str:
 def _describe_playbook(entry: dict[str, Any]) -> list[str]:
     lines = [entry["does"], ""]
     if entry["changes"]:
-        lines += ["| where | what it changes |", "|---|---|"]
+        lines += ["| Where | Changes |", "|---|---|"]
         lines += [f"| {hosts} | {change} |" for hosts, change in entry["changes"].items()]
     else:
-        lines.append("It changes nothing.")
+        lines.append("It does not make any changes.")
     if entry["variables"]:
         lines += ["", f"Variables: {_link_variables(entry['variables'])}."]
     return lines
