@@ -55,3 +55,4 @@
         - inventory_hostname == __dsm_config_first
       vars:
         __carry_out_has_changed: true
+        __carry_out_needs_step: true

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.output.summary_fields import BAD, SummaryFields
+from ...module_utils._plan.next_steps.plan_steps import CHECK_READINESS
 from ...module_utils._plan.next_steps.site_state import SiteState
 from ...module_utils._plan.next_steps.work import Kind, Work, select_next_work
 from ...module_utils._plan.next_steps.work_results import parse_work
@@ -106,13 +107,18 @@ def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str
 
 
 def build_site_outlook(
-    recorded: RecordedProduction | None, planned: Result, failed_goal: str = "", wrote_inventory: bool = False
+    recorded: RecordedProduction | None,
+    planned: Result,
+    failed_goal: str = "",
+    wrote_inventory: bool = False,
+    needs_step: bool = False,
 ) -> dict[str, t.Any]:
     """Return the fact ``__dsm_outlook``, which ends the summary of a job or a failed run.
 
     :param recorded: empty if the run has changed the site since it read the event log
     :param failed_goal: the goal of the run if it has failed. Its summary offers the rerun itself.
     :param wrote_inventory: whether the run has updated the inventory, which it still sees in its old form
+    :param needs_step: whether the summary should end with a step even if the list is empty
     """
     state = read_site_state(planned)
     fields = read_standing(planned)
@@ -128,6 +134,8 @@ def build_site_outlook(
         items = [work for work in items if work.kind not in omitted]
     selected = select_next_work(items)
     fields = fields.extended(build_work_fields(selected, selected))
+    if needs_step and not fields.next:
+        fields = fields._replace(next=[CHECK_READINESS])
     if recorded and not wrote_inventory:
         fields = fields.extended(SummaryFields(warning=state["warnings"]))
     awaits_backup = any(work.kind in (Kind.BACKUPS_MISSING, Kind.UNFINISHED_FAILOVER) for work in items)

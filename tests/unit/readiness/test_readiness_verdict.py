@@ -410,11 +410,19 @@ def test_a_node_that_responds_is_preferred_within_the_target_and_another_node_ne
 
 def test_a_command_that_repairs_several_things_is_shown_once() -> None:
     newer = backup(3, "2026-12-22T01:43:00Z", NEW)
-    found = readiness_verdict.judge_readiness(replace(READY, backups=(SCHEDULED, newer), data_loss_target=600))
+    upgraded = replace(READY, backups=(SCHEDULED, newer), production={**READY.production, "version": NEW})
+    found = readiness_verdict.judge_readiness(replace(upgraded, data_loss_target=600))
     prepare = "ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=dr1"
     again = f"Install DSM {NEW} on dr1, unless you have already done so. Then: {prepare}"
     assert [one["remedy"] for one in found["facts"][:2]] == [again] * 2
     assert wording.format_readiness_report([found]).count(f"  {again}") == 1
+
+
+def test_a_dr_node_that_was_upgraded_with_production_is_not_downgraded_to_fit_its_backups() -> None:
+    standby = [host._replace(state={**host.state, "version": NEW}) for host in READY.standby]
+    upgraded = replace(READY, standby=standby, production={**READY.production, "version": NEW})
+    facts = {fact["code"]: fact["remedy"] for fact in readiness_verdict.judge_readiness(upgraded)["facts"]}
+    assert facts["NO_RECOVERY"].startswith("ansible-playbook") and "prepare_dr_node" in facts["NO_RECOVERY"]
 
 
 def test_the_examples_have_the_shape_of_a_real_report() -> None:

@@ -24,7 +24,7 @@ from .situation import Situation
 from .work import Harm, Kind, Work, select_next_work
 from .work_wording import format_next_steps, format_way
 
-_CHECK_READINESS = f"Check whether production is fully protected: {format_command('report_readiness')}"
+CHECK_READINESS = f"Check whether production is fully protected: {format_command('report_readiness')}"
 #: The work that need not wait if a run with this goal fails
 _INDEPENDENT_WORK = {"expand": Kind.UNFINISHED_FAILOVER, "open": Kind.TOO_FEW_NODES}
 
@@ -47,7 +47,7 @@ def add_open_work(digest: PlanDigest, goal: Goal, planned: Plan, situation: Situ
         return digest
     selected = select_next_work([work for work in items if not _is_covered_by_run(work, goal, planned)])
     fields = digest.fields.extended(SummaryFields(warning=_list_new_warnings(selected, planned)))
-    return digest._replace(fields=fields, following=format_next_steps(selected) or [_CHECK_READINESS])
+    return digest._replace(fields=fields, following=format_next_steps(selected) or [CHECK_READINESS])
 
 
 def _previews_needed_failover(goal: Goal, planned: Plan, site: Site) -> bool:

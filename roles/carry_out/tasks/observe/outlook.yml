@@ -24,7 +24,8 @@
   ansible.builtin.set_fact:
     __dsm_outlook: >-
       {{ __carry_out_compared | kmsops.fortanix_dsm._build_site_outlook(
-           __carry_out_status, carry_out_goal.goal | default(''), __carry_out_wrote_inventory | default(false)) }}
+           __carry_out_status, carry_out_goal.goal | default(''), __carry_out_wrote_inventory | default(false),
+           __carry_out_needs_step | default(false)) }}
   no_log: false
   vars:
     __carry_out_compared: >-
