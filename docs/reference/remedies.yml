@@ -180,6 +180,7 @@ Other refusals and errors:
   QUORUM_LOST: Start other nodes first. If [too many are lost](../options/quorum.md#when-too-many-nodes-are-lost), fail over.
   REDIRECTION: Correct the [task file or its settings](../options/redirection.md), and rehearse again.
   REDIRECT_BY_HAND: Ask your network team to make the change, then rerun the same command.
+  REFUSED: Apply the fix for each listed reason, then rerun the command.
   REHEARSAL_NOT_ALLOWED: Set the variable to `true` if a working copy of production's keys is allowed on the DR node.
   SCP_INCOMPLETE: Add the setting to `dsm_backup` or `dsm_recovery_backup`. The missing setting is usually the password.
   SECRETS_EXPOSED: Put the secrets into [the vault](../options/without-sgx.md), rehearse, and then delete the file.
@@ -190,6 +191,8 @@ Other refusals and errors:
   SOURCE_HASH: Rerun the command. If it fails again, the delivery is damaged, so take a new backup.
   SSH_UNREACHABLE: Check the host name, route and firewall. If the delivery host has been lost in a disaster, continue with `fail_over`.
   STORE_FULL: Run `prune_backups`, or enlarge the file system.
+  STORE_MISSING: >-
+    If the store has held backups, mount its disk or correct `dsm_store_path`. For a new store, list its host in `dsm_store` and run `ship_backups`.
   STORE_NOT_WRITABLE: Check the store's disk and its mount options.
   TRUNCATED: Check the delivery host's disk, and take a new backup.
   VARIABLE_UNREADABLE: >-
