@@ -65,11 +65,11 @@ Written by `make pages` from docs/reference/codes.yml and docs/reference/remedie
 -->
 # Codes
 
-Every error, refusal and finding has a code. Messages show it, and modules return it in `error_code` and in `reasons`.
-The first two tables have the codes that operators meet. For all others, the message says what to do.
+Every error, refusal and finding has a code. Messages show it, and modules return it in `error_code` and `reasons`.
+The first two tables list the codes that operators are likely to see. For all other codes, the message explains the fix.
 
-Accept a reason only with [the option that its refusal prints](safety.md#refusals). Where it prints none, that reason
-cannot be accepted in this situation.
+To override a refusal, use only [the option that it prints](safety.md#refusals). If it does not print an option, the
+refusal cannot be overridden in that situation.
 """
 
 
@@ -88,11 +88,11 @@ def page() -> str:
     lines = [_HEAD.format(licence="SPDX-License-Identifier").rstrip()]
     meanings = {code: sentence for rows in sections().values() for code, sentence in rows.items()}
     for heading, rows in remedies().items():
-        lines += ["", f"## {heading}", "", "| code | meaning | what to do |", "|---|---|---|"]
+        lines += ["", f"## {heading}", "", "| Code | Meaning | Fix |", "|---|---|---|"]
         lines += [f"| `{code}` | {meanings.pop(code)} | {remedy} |" for code, remedy in sorted(rows.items())]
     lines += ["", "## All other codes"]
     for heading, rows in sections().items():
-        lines += ["", f"### {heading}", "", "| code | meaning |", "|---|---|"]
+        lines += ["", f"### {heading}", "", "| Code | Meaning |", "|---|---|"]
         lines += [f"| `{code}` | {sentence} |" for code, sentence in sorted(rows.items()) if code in meanings]
     return "\n".join(lines) + "\n"
 
