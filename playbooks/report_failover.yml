@@ -21,7 +21,7 @@
 
     - name: Show how the failover ended
       kmsops.fortanix_dsm.show:
-        result: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_time }}"
+        result: "{{ (['dsm_failover_ended' | kmsops.fortanix_dsm._setting] | select | list) + __dsm_time }}"
         note: "{{ __dsm_steps + __dsm_unread }}"
         is_lasting: true
       no_log: false
@@ -31,7 +31,7 @@
         __dsm_steps: "{{ __dsm_awx_nodes.json.results | default([]) | kmsops.fortanix_dsm.dsm_awx_steps(__dsm_awx_approvals.results | default([])) }}"
         __dsm_unread: "{{ __dsm_awx_nodes | kmsops.fortanix_dsm._explain_unread_steps if __dsm_workflow_job else [] }}"
         __dsm_no_step: >-
-          STEP_MISSING: This playbook is the last step of an AWX workflow, but was not told at which step the workflow ended.
+          STEP_MISSING: This playbook is the last step of an AWX workflow, but was not told which step ended the workflow.
           Fix: Check the status: ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
 
 - name: Show the state of all clusters

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Runs the module plan in this process, with what the hosts reported in this run."""
+"""Runs the module plan in this process, using the hosts' reports from this run."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.sett
 
 
 def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Return the options with their defaults. All errors are refused at once."""
+    """Return the options with their defaults. All errors are reported in a single refusal."""
     checked = ArgumentSpecValidator(plan.ARGUMENT_SPEC, required_if=plan.REQUIRED_IF).validate(args)
     wrong = [
         *checked.error_messages,
@@ -40,7 +40,7 @@ def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
     if wrong:
         remedy = "See ansible-doc kmsops.fortanix_dsm.plan."
         reasons = [Reason("BAD_ARGUMENT", text, remedy) for text in wrong]
-        raise Refused("Invalid module arguments, nothing was planned.", "BAD_ARGUMENTS", reasons=reasons)
+        raise Refused("The module arguments are invalid. Nothing was planned.", "BAD_ARGUMENTS", reasons=reasons)
     return dict(checked.validated_parameters)
 
 
@@ -71,7 +71,7 @@ class ActionModule(ActionBase):
                 result["summary"] = {}
             for after in (result["progress"], result["round"]["after"]):
                 after["window"] = list(window)
-            # A module that wipes a host because that was planned asks for this.
+            # Modules that wipe a host check that the plan calls for it.
             ObservationCache().put("plan", "", result["next"])
         except DsmError as error:
             result.update(error.as_result(), failed=True, changed=False)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Filters that make the decisions of playbooks, so that this logic is Python and not Jinja."""
+"""Filters that implement the playbooks' decision logic in Python rather than Jinja."""
 
 from __future__ import annotations
 
@@ -122,7 +122,7 @@ def inspect_site_commands(
     looked: t.Iterable[t.Mapping[str, t.Any]] = (),
     articles: str = variables.ARTICLES,
 ) -> dict[str, t.Any]:
-    """Return the programs that the operator's commands start, and what is wrong with these commands."""
+    """Return the programs that the operator's commands run, and any problems with those commands."""
     here = command_checks.list_needed_programs(given, where)
     found = [
         {
@@ -163,12 +163,12 @@ def list_missing_nodes(
 
 
 def default_if_blank(value: t.Any, default: t.Any) -> t.Any:
-    """Return the default for null and empty text. Unlike ``default(x, true)``, this keeps 0 and false."""
+    """Return the default for null or a blank string. Unlike ``default(x, true)``, this keeps 0 and false."""
     return default if value is None or (isinstance(value, str) and not value.strip()) else value
 
 
 def read_recipient_certificates(files: t.Mapping[str, str]) -> dict[str, list[str]]:
-    """Return each certificate in the files once, and what is wrong with the files that cannot be used."""
+    """Return the distinct certificates in the files, and the reason that any file is unusable."""
     certificates: list[str] = []
     unusable = []
     for path, text in files.items():
@@ -194,7 +194,7 @@ def resolve_host_address(name: str, dns: bool = True) -> str:
 
 
 def check_scenario_option(scenario: t.Any) -> list[dict[str, t.Any]]:
-    """Return why a scenario is not understood, as checks of role ``preflight``."""
+    """Return why a scenario is invalid, as checks for role ``preflight``."""
     return [{**reason.as_dict(), "refuse": True} for reason in scenarios.check_scenario(scenario)]
 
 
@@ -206,7 +206,7 @@ def plan_store_and_timers(seen: dict[str, t.Any], wish: dict[str, t.Any]) -> dic
 
 
 def check_timer_settings(wish: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
-    """Return the durations at which timers would fail, when nobody is watching. Pruning has a check of its own."""
+    """Return the invalid durations that would make unattended timers fail. Pruning has its own check."""
     if not wish.get("timers"):
         return []
     given = wish.get("timer_variables") or {}
@@ -217,7 +217,7 @@ def check_timer_settings(wish: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
 
 
 def check_retention_variables(known: t.Mapping[str, t.Any]) -> dict[str, list[t.Any]]:
-    """Return the ``reasons`` not to delete anything with the variables of this host, and the ``warnings``."""
+    """Check this host's retention variables. Return the ``reasons`` to refuse deletion, and ``warnings``."""
     given = host_variables.evaluate_variables(known, (*retention_mistakes.AGES, retention_mistakes.HISTORY))
     found = retention_mistakes.check_retention_mistakes([str(name) for name in known], given)
     # The module reads a text as a dictionary, too.
@@ -230,7 +230,7 @@ def check_retention_variables(known: t.Mapping[str, t.Any]) -> dict[str, list[t.
 
 
 def check_variable_values(given: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
-    """Return what is wrong with the values of variables, such as a password that YAML has read as a number."""
+    """Return any invalid variable values, such as a password that YAML parsed as a number."""
     return [
         reason.as_dict() for name, value in given.items() for reason in value_checks.check_variable_value(name, value)
     ]
@@ -245,7 +245,7 @@ def check_watcher_options(
     )
     found += watch_rules.check_report_kinds(notify_on)
     if authority and not os.path.isfile(authority):
-        remedy = "correct dsm_api_ca, or omit it to use the CAs of the system"
+        remedy = "correct dsm_api_ca, or omit it to use the system CAs"
         found.append(reasons.Reason("CA_MISSING", f"{authority} does not exist on the controller", remedy))
     return [reason.as_dict() for reason in found]
 
@@ -253,9 +253,10 @@ def check_watcher_options(
 def summarise_member_responses(
     results: list[dict[str, t.Any]], clusters: t.Collection[str] = (), recovery_of: dict[str, t.Any] | None = None
 ) -> dict[str, t.Any]:
-    """Summarise the responses of members. With the event log ``recovery_of``, only those of the newest recovery count.
+    """Summarise the members' responses.
 
-    Members of a recovery that the log does not know count, too.
+    If the event log ``recovery_of`` is given, count only members of the newest restored cluster or of an unrecorded
+    one.
     """
     if recovery_of is not None:
         log = EventLog(recovery_of.get("folded"))

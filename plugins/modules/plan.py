@@ -10,17 +10,17 @@ module: plan
 short_description: (Building block) Plan steps to a goal
 version_added: 0.2.0
 description:
-  - Returns all steps that lead from the present state of all hosts to a goal, and every reason to refuse them.
-    Changes nothing, and connects to no host.
-  - Needs the playbook C(kmsops.fortanix_dsm.observe) before it in the same run, not more than two minutes ago and after
-    the last change of a cluster.
+  - Returns the steps needed to reach a goal from the hosts' current state, and every reason to refuse them.
+    The module does not change anything or connect to any host.
+  - The playbook C(kmsops.fortanix_dsm.observe) must have run earlier in the same run, within the last two minutes and
+    after the last change to a cluster.
   - Always runs on the controller.
 options:
   goal:
     description:
-      - V(prepare) - the host decrypts the backups of production.
-      - V(rehearse) - the newest backup has decrypted on the host, which is empty again.
-      - V(test_node) - a cluster was created and looked at on the isolated host, which is empty again.
+      - V(prepare) - the host can decrypt production's backups.
+      - V(rehearse) - the newest backup has been decrypted on the host, which is empty again.
+      - V(test_node) - a cluster was created and inspected on the isolated host, which is empty again.
       - V(fail_over) - the host has the newest data that it can decrypt. Clients do not use it yet.
       - V(open) - the same, and clients use it as production.
       - V(abort) - no host has the recovery of O(host), or a rehearsal. If that recovery was accepted, the cluster
@@ -29,7 +29,7 @@ options:
       - V(move) - production consists of O(hosts), as far as O(move) and C(dsm_accepted_by) allow.
       - V(replace) - the host is a member of production in place of O(broken).
       - V(declare) - the cluster on O(hosts), which clients use already, counts as production.
-      - V(save_former) - the store has a last backup of each former production that responds.
+      - V(save_former) - the store has a final backup of each reachable former production cluster.
       - V(ship) - the store has all backups.
       - V(status) - clients can use production.
     type: str
@@ -37,27 +37,27 @@ options:
               status]
     required: true
   host:
-    description: The host that the goal is about, as in the inventory.
+    description: Inventory name of the host that the goal applies to.
     type: str
   peer:
-    description: A host of the cluster that O(host) shall join.
+    description: A host of the cluster that O(host) is to join.
     type: str
   broken:
     description: The node that O(host) replaces.
     type: str
   hosts:
-    description: The wanted members of production. With V(declare), any of its hosts.
+    description: The intended members of production. With V(declare), any of its hosts.
     type: list
     elements: str
     default: []
   move:
     description:
       - With V(move), the hosts that are C(leaving), whether the move C(opens) the new site to clients, whether that is
-        C(home), and its C(target) as it was typed.
+        C(home), and its C(target) as entered.
     type: dict
     default: {}
   size:
-    description: With V(expand) and without O(peer), the number of members from which on no other one joins.
+    description: With V(expand) and without O(peer), the cluster size at which no more nodes are joined.
     type: int
     default: 3
   minimum_size:
@@ -65,14 +65,14 @@ options:
     type: int
     default: 0
   also_dead:
-    description: Nodes that are permanently lost, so that nobody waits for them.
+    description: Nodes that are permanently lost. The plan does not wait for them.
     type: list
     elements: str
     default: []
   again:
     description:
-      - With V(prepare), whether a prepared host is prepared once more.
-      - With V(fail_over) and V(open), whether a recovery on the host is given up and started over, even if it was
+      - With V(prepare), whether a prepared host is prepared again.
+      - With V(fail_over) and V(open), whether a recovery on the host is abandoned and restarted, even if it was
         accepted as production.
     type: bool
     default: false
@@ -83,11 +83,11 @@ options:
   keep:
     description:
       - With V(rehearse), whether the restored cluster stays on the host.
-      - With V(open), whether the recovery on the host is opened as it is, so that nothing is restored.
+      - With V(open), whether the existing restored cluster serves clients without another restore.
     type: bool
     default: false
   asks_gate:
-    description: For V(fail_over), refuse what the gate before clients would refuse. Private to the collection.
+    description: For V(fail_over), also run the checks that precede client redirection. Private to the collection.
     type: bool
     default: false
   if_served:
@@ -108,8 +108,8 @@ options:
     default: false
   production:
     description:
-      - Nodes of production besides those that the hosts and the store name. M(kmsops.fortanix_dsm.health_info) must
-        have queried them in this run.
+      - Production nodes other than those reported by the hosts and the store. M(kmsops.fortanix_dsm.health_info)
+        must have queried them in this run.
     type: list
     elements: dict
     default: []
@@ -120,8 +120,8 @@ options:
       host: {description: Name in the certificate of the API., type: str}
   after:
     description:
-      - RV(progress) of the plan whose first step was carried out since. The hosts in its RV(ask) must have been asked
-        again. If the new plan begins with the same step, that step had no effect, and RV(refusals) says so.
+      - RV(progress) of the plan whose first step has just been run. The hosts in its RV(ask) must have been
+        queried again. If the new plan begins with the same step, that step had no effect, and RV(refusals) says so.
     type: dict
     default: {}
   backup:
@@ -132,9 +132,9 @@ options:
     default: latest
   accept:
     description:
-      - Codes of reasons to accept, for example V(ONLY_COPY), or V(ONLY_COPY:oor-dsm1) to accept it for this host only.
-        With a date, such as V(ONLY_COPY:oor-dsm1:2026-12-23), it only counts on this day (UTC) and the next.
-      - Hard reasons cannot be accepted.
+      - Codes of refusals to override, for example V(ONLY_COPY), or V(ONLY_COPY:oor-dsm1) for that host only.
+        With a date, such as V(ONLY_COPY:oor-dsm1:2026-12-23), the override is valid on that day (UTC) and the next.
+      - Hard refusals cannot be overridden.
     type: list
     elements: str
     default: []
@@ -179,13 +179,13 @@ refusals:
   description:
     - The reasons to refuse the steps that were not accepted. C(code), C(about) (the host, cluster or variable),
       C(message), C(remedy), C(hard) (whether it always refuses), C(token) (what accepts it today), and C(harm).
-    - C(harm) is what people risk who accept it. V(lost) is data, V(older) is the newest data for a while, V(time) is
+    - C(harm) is the risk of overriding it. V(lost) is data, V(older) is the newest data for a while, V(time) is
       time.
   returned: success
   type: list
   elements: dict
 notes:
-  description: What else people should know, for example which hosts do not respond.
+  description: Other information for the operator, such as which hosts are not responding.
   returned: success
   type: list
   elements: str
@@ -195,7 +195,7 @@ outline:
   type: list
   elements: str
 news:
-  description: The notes that the plans before this one did not have, going by O(after).
+  description: The notes that the plans before this one did not have, according to O(after).
   returned: success
   type: list
   elements: str
@@ -210,13 +210,13 @@ next:
   type: dict
 ask:
   description:
-    - Whom to ask after the first step. C(hosts), and whether to query the C(api) and to read the C(store) again.
+    - What to query after the first step. C(hosts), and whether to query the C(api) and to read the C(store) again.
     - C(deliveries) says whether the store also looks at the delivery hosts.
     - C(spoken_for) names the member that can answer for a host.
   returned: success
   type: dict
 tries:
-  description: What to try before the first step, because it could fail half-way.
+  description: What to test before the first step, which could otherwise fail partway through.
   returned: success
   type: list
   elements: str
@@ -244,7 +244,7 @@ log:
   returned: success
   type: dict
 done:
-  description: The steps that this run has carried out, going by O(after).
+  description: The steps that this run has carried out, according to O(after).
   returned: success
   type: list
   elements: str
@@ -370,10 +370,10 @@ REQUIRED_IF = [("goal", goal, [traits.needs]) for goal, traits in GOAL_TRAITS.it
 
 
 def run_planner(context: ModuleContext, seen: PlannerInput | None = None) -> ModuleOutcome:
-    """Return the plan for what the hosts have reported. Only the action of this module has that."""
+    """Return the plan based on the hosts' reports, which only this module's action plugin can supply."""
     if not seen or not seen.hosts:
         raise Refused(
-            "No host was asked for its state since the last change.",
+            "No host has been queried since the last change.",
             "NOT_OBSERVED",
             "Import the playbook kmsops.fortanix_dsm.observe before this play.",
         )
@@ -381,9 +381,7 @@ def run_planner(context: ModuleContext, seen: PlannerInput | None = None) -> Mod
     known = [host.name for host in seen.hosts]
     named = [name for name in (params["host"], params["peer"], *params["hosts"]) if name]
     remedy = f"choose one of {', '.join(known)}"
-    unknown = [
-        Reason("HOST_UNKNOWN", f"{name} is no host of the inventory", remedy) for name in named if name not in known
-    ]
+    unknown = [Reason("HOST_UNKNOWN", f"{name} is not in the inventory", remedy) for name in named if name not in known]
     refuse_unless_accepted(unknown + check_names_and_times(params["goal"], seen), (), "Nothing was planned.")
     return ModuleOutcome(False, **build_plan_result(params, seen))
 

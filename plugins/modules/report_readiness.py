@@ -10,17 +10,17 @@ module: report_readiness
 short_description: Report whether DSM could be recovered
 version_added: 0.2.0
 description:
-  - Compares the stored backups, the event log and the recorded drills with what was found out about production and the
-    DR nodes. Reports from which backup and on which node production could be recovered, what would be lost, how long it
+  - Compares the stored backups, the event log and the recorded drills with the observed state of production and the
+    DR nodes. Reports which backup and node a recovery would use, how much data would be lost, how long the recovery
     would take, and what is missing.
   - Without O(production) and O(standby), everything is taken from the event log, and the cluster is at risk at best.
-  - If O(production) has another release than the event log, that is recorded, so that pruning knows of the upgrade.
+  - If O(production) runs a different DSM version than the event log shows, the upgrade is recorded for pruning.
   - Playbook C(report_readiness) collects the input.
 options:
   cluster_id:
     description: ID of the cluster. By default, all clusters in the store are reported.
   name:
-    description: Name of the cluster for people, for example its service name.
+    description: Display name of the cluster, for example its service name.
     type: str
     default: ''
   production:
@@ -28,11 +28,11 @@ options:
     type: dict
     default: {}
   silence:
-    description: Why no member of production responds.
+    description: Why no production node is responding.
     type: str
     default: ''
   standby:
-    description: Hosts that stand by.
+    description: The standby hosts.
     type: list
     elements: dict
     default: []
@@ -42,7 +42,7 @@ options:
         type: str
         required: true
       role:
-        description: V(dr) for DR nodes. V(former) for hosts of a production that was replaced.
+        description: V(dr) for DR nodes. V(former) for hosts of a former production cluster.
         type: str
         choices: [dr, spare, former]
         required: true
@@ -51,28 +51,28 @@ options:
         type: str
         default: ''
       state:
-        description: Result of role P(kmsops.fortanix_dsm.node_state#role). Empty if the host does not respond.
+        description: Result of role P(kmsops.fortanix_dsm.node_state#role). Empty if the host is unreachable.
         type: dict
         default: {}
       silence:
-        description: Why the host does not respond.
+        description: Why the host is not responding.
         type: str
         default: ''
       remedy:
-        description: Private. What helps if the host is not silent, and could not be asked.
+        description: Private. The fix if the host is reachable but could not be queried.
         type: str
         default: ''
   surroundings:
-    description: Private. What the playbooks have found out about the inventory, the stores and the quorum watchers.
+    description: Private. What the playbooks observed about the inventory, the stores and the quorum watchers.
     type: dict
     default: {}
   missing:
-    description: Variables without which a recovery stops, each with the article that describes its value.
+    description: Unset variables that a recovery requires, each with the article that describes its value.
     type: dict
     default: {}
   attested:
     description:
-      - Answers of people to questions in the report. An answer counts for 90 days.
+      - Operators' answers to questions in the report. An answer is valid for 90 days.
     type: list
     elements: dict
     default: []
@@ -94,11 +94,11 @@ options:
         type: str
         required: true
   rotated_at:
-    description: Time at which the master key of production was last rotated (UTC).
+    description: Time at which production's master key was last rotated (UTC).
     type: str
     default: ''
   cron_schedule:
-    description: Schedule of the backups as in C(config.yaml), in UTC.
+    description: Backup schedule as in C(config.yaml), in UTC.
     type: str
     default: ''
   grace:
@@ -106,10 +106,10 @@ options:
     type: float
     default: 3600
   target_data_loss:
-    description: Time whose data may be lost, in seconds. Without it, three days are allowed.
+    description: RPO target, in seconds. If omitted, three days are allowed.
     type: int
   target_recovery_time:
-    description: Time that a recovery may take, in seconds.
+    description: Recovery time objective (RTO), in seconds.
     type: int
   recovery_kit_days:
     description:
@@ -119,16 +119,16 @@ options:
     type: int
   controller_time:
     description:
-      - Time of the controller, in seconds since the epoch. If the clock of the store is behind it, that is reported,
-        and ages are counted by this time.
+      - The controller's time, in seconds since the epoch. If the store's clock is behind, the report says so and
+        calculates ages from this time.
     type: float
   fail_when:
-    description: Verdict from which on RV(fails) is true.
+    description: RV(fails) is true if the verdict is this one or worse.
     type: str
     choices: [not_ready, at_risk, never]
     default: not_ready
   output:
-    description: JSON file to write RV(report) to. M(kmsops.fortanix_dsm.report_page) makes a page of it.
+    description: JSON file to write RV(report) to. M(kmsops.fortanix_dsm.report_page) renders it as HTML.
     type: path
   brief:
     description: Private. Whether to leave the drills out of the results, because Ansible is slow at passing them on.
@@ -179,7 +179,7 @@ report:
       description: The C(backup) and the C(node) that a recovery would use, and when the backup was taken.
       type: dict
     data_loss:
-      description: The C(seconds) whose data would be lost, and whether the C(target) is C(met).
+      description: The data loss in C(seconds), and whether the C(target) is C(met).
       type: dict
     recovery_time:
       description: How long a recovery would take, C(low) to C(high) seconds, and what this is C(based_on).
@@ -191,22 +191,22 @@ report:
       type: list
       elements: dict
     protection:
-      description: What has to follow production after a failover or a move. What is left has a C(remedy).
+      description: The follow-up tasks after a failover or a move. Each outstanding task has a C(remedy).
       type: list
       elements: dict
     needs:
       description:
         - Each credential, host and switch that a failover needs (C(what)), with C(worked_at) and a C(note).
-        - C(result) is V(worked), V(failed), V(untried), or V(untriable) if no run can try it.
+        - C(result) is V(worked), V(failed), V(untried), or V(untriable) if no run can test it.
       type: list
       elements: dict
       version_added: 0.4.0
     next:
-      description: What turns bad next, and when.
+      description: The checks that will fail next, and when.
       type: list
       elements: dict
     nodes:
-      description: Production and the nodes that stand by.
+      description: The production and standby nodes.
       type: list
       elements: dict
     backups:
@@ -223,12 +223,12 @@ reports:
   type: list
   elements: dict
 lines:
-  description: The same in short, for a terminal.
+  description: A short version of the reports, for a terminal.
   returned: success
   type: list
   elements: str
 protection:
-  description: After a failover or a move, what is done and what is left until production is protected again.
+  description: After a failover or a move, the completed and outstanding steps to protect production again.
   returned: success
   type: list
   elements: str
@@ -329,7 +329,7 @@ def report_readiness(context: ModuleContext) -> ModuleOutcome:
         disk.write_to_store(params["output"], encode_canonical_json(reports[0]) + b"\n", mode=0o644)
     order = list(readiness_types.VERDICTS.values())
     worst = reports[0]
-    # Otherwise no job would fail for the very setting that says when it fails.
+    # If the failure threshold is unreadable, use the strictest one so that the job reports the problem.
     is_limit_unknown = "dsm_fail_when" in params["surroundings"].get("unreadable", {})
     limit = "at_risk" if is_limit_unknown and params["fail_when"] != "never" else params["fail_when"]
     returned = [{**report, "drills": []} for report in reports] if params["brief"] else reports
@@ -349,7 +349,7 @@ def _parse_schedule(text: str) -> cron.CronSchedule | None:
         return cron.parse_cron_schedule(text) if text else None
     except cron.CronError as error:
         raise Refused(
-            f"The schedule {text!r} is not understood: {error}.", "BAD_SCHEDULE", "Correct dsm_backup_schedule."
+            f"The schedule {text!r} is invalid: {error}.", "BAD_SCHEDULE", "Correct dsm_backup_schedule."
         ) from None
 
 

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Whether the backups of a restored cluster could be delivered and pulled when a run last tried that. Pure.
+"""Reports the last test of delivering and pulling a restored cluster's backups. No side effects.
 
-The tries are in the records of rehearsals. ``check_setup`` adds its own to the last one, if they bring news.
+Tests are stored in rehearsal records. ``check_setup`` appends its tests to the last record if their results differ.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ DELIVERY, PULL = "delivery", "pull"
 REHEARSE, CHECK_SETUP = "rehearse", "check_setup"
 _CODES = {DELIVERY: "DELIVERY_FAILED", PULL: "SOURCE_UNREADABLE"}
 _VARIABLES = {DELIVERY: "dsm_recovery_backup", PULL: "dsm_recovery_sources"}
-_WAYS = {DELIVERY: "the delivery of a restored cluster's backups", PULL: "the pull of a restored cluster's backups"}
+_WAYS = {DELIVERY: "backup delivery from a restored cluster", PULL: "pulling a restored cluster's backups"}
 
 
 class DeliveryTry(t.NamedTuple):
-    """One try of a ``way``, at a ``place`` such as ``user@host:directory``."""
+    """One test of a ``way``, at a ``place`` such as ``user@host:directory``."""
 
     way: str
     place: str
@@ -42,11 +42,11 @@ class DeliveryTry(t.NamedTuple):
 
     @property
     def message(self) -> str:
-        """What came of it. The part before the colon can be a headline."""
+        """The outcome of the test. The part before the colon can serve as a headline."""
         way = _WAYS[self.way]
         if self.result == WORKED:
             return f"{way} works: {'; '.join(filter(None, (self.place, self.why)))}"
-        outcome = "would fail" if self.result == FAILED else "is untried"
+        outcome = "would fail" if self.result == FAILED else "was not tested"
         named = ", ".join(filter(None, (_VARIABLES[self.way], self.place)))
         return f"{way} {outcome}: {self.why} ({named})"
 
@@ -56,25 +56,25 @@ class DeliveryTry(t.NamedTuple):
 
     @property
     def remedy_with_retry(self) -> str:
-        """The remedy, and the command that tries again."""
+        """The fix, followed by the command that repeats the test."""
         return f"{self.remedy}. Then: {format_command(CHECK_SETUP)}"
 
 
 def list_recorded_tries(drills: t.Iterable[Result]) -> list[DeliveryTry]:
-    """Return the tries in these records, oldest first. Records of earlier releases have none."""
+    """Return the tests in these records, oldest first. Records from earlier releases have none."""
     entries = (entry for drill in drills for entry in drill.get("tries") or ())
     tries = [DeliveryTry(*(str(entry.get(name) or "") for name in DeliveryTry._fields)) for entry in entries]
     return [one for one in tries if one.way in _WAYS]
 
 
 def add_tries(drill: Result, tries: t.Iterable[DeliveryTry]) -> dict[str, t.Any]:
-    """Return a record with more tries. Its result is about the keys, and stays as it is."""
+    """Return the record with additional tests. Its result concerns only the keys and is unchanged."""
     entries = [{**one._asdict(), "message": one.message} for one in tries]
     return {**drill, "tries": [*(drill.get("tries") or ()), *entries]}
 
 
 def select_changed_tries(tries: t.Iterable[DeliveryTry], earlier: t.Sequence[DeliveryTry]) -> list[DeliveryTry]:
-    """Return the tries that have another outcome than the one that counts so far."""
+    """Return the tests whose outcome differs from the current decisive one."""
 
     def is_news(new: DeliveryTry) -> bool:
         old = find_decisive_try(earlier, new.way, new.place)
@@ -85,9 +85,9 @@ def select_changed_tries(tries: t.Iterable[DeliveryTry], earlier: t.Sequence[Del
 
 
 def find_decisive_try(tries: t.Sequence[DeliveryTry], way: str, place: str) -> DeliveryTry | None:
-    """Return the try that counts for a place. A run that could not try changes nothing about an earlier result.
+    """Return the decisive test for a place. A run that could not test does not override an earlier result.
 
-    A restored cluster has one destination, so a failure counts until the next one was tried, too.
+    A restored cluster has only one destination, so a failure applies until the new destination has been tested.
     """
     of_way = [one for one in tries if one.way == way]
     here = [one for one in of_way if one.place == place]
@@ -99,7 +99,7 @@ def find_decisive_try(tries: t.Sequence[DeliveryTry], way: str, place: str) -> D
 
 
 def list_delivery_places(known: ReadinessInput) -> list[tuple[str, str]]:
-    """Return each way with its place: as the inventory has them, or else as they were last tried."""
+    """Return each way and its place, from the inventory or else from the last test."""
     around = known.surroundings
     if "recovery_destination" in around:
         return [(DELIVERY, around["recovery_destination"]), *((PULL, place) for place in around["recovery_pulls"])]
@@ -108,13 +108,13 @@ def list_delivery_places(known: ReadinessInput) -> list[tuple[str, str]]:
 
 
 def build_delivery_facts(known: ReadinessInput) -> list[ReadinessFact]:
-    """Return a fact for each way whose last try has failed."""
+    """Return a fact for each way whose last test failed."""
     tries = list_recorded_tries(known.drills)
     decisive = (find_decisive_try(tries, way, place) for way, place in list_delivery_places(known))
     found = []
     for one in decisive:
         if one and one.result == FAILED:
-            message = f"{one.message}. That was tried on {format_time(one.at)}"
+            message = f"{one.message}. This was tested on {format_time(one.at)}"
             found.append(
                 ReadinessFact(one.code, _VARIABLES[one.way], AT_RISK, OBSERVED, message, one.remedy_with_retry, one.at)
             )

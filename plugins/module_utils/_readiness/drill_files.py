@@ -41,7 +41,7 @@ def read_backup_summary(store: ClusterStore, backup_id: str) -> dict[str, t.Any]
 
 
 def parse_drill(data: bytes, drill_id: str) -> dict[str, t.Any] | None:
-    """Parse the file of a drill; None if this release does not understand it."""
+    """Parse a drill file. Return None if this release does not support its format."""
     try:
         value = parse_json_object(data, drill_id)
     except InvalidDocumentError:
@@ -50,7 +50,7 @@ def parse_drill(data: bytes, drill_id: str) -> dict[str, t.Any] | None:
 
 
 def read_drill(store: ClusterStore, drill_id: str) -> dict[str, t.Any] | None:
-    """Read a drill; None if there is none, or this release does not understand it."""
+    """Read a drill. Return None if it does not exist or this release does not support its format."""
     try:
         return parse_drill(read_bytes(os.path.join(_build_drills_path(store), f"{drill_id}.json")), drill_id)
     except (OSError, DsmError):
@@ -68,7 +68,7 @@ def read_drills(store: ClusterStore) -> list[dict[str, t.Any]]:
 
 
 def write_drill(store: ClusterStore, drill: t.Mapping[str, t.Any]) -> None:
-    """Replace a drill as a whole. Raises ``Refused`` or OSError."""
+    """Replace a drill's entire record. Raises ``Refused`` or OSError."""
     make_directory(_build_drills_path(store))
     write_to_store(
         os.path.join(_build_drills_path(store), f"{drill['id']}.json"), encode_canonical_json(dict(drill)) + b"\n"

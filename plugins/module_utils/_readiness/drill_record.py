@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the record of a rehearsal or of a recovery (a drill), step by step. Pure.
+"""Builds the record of a rehearsal or of a recovery (a drill), step by step. No side effects.
 
 The record is correct even if the run dies: until the end, it says that the run was aborted at the last step.
 """
@@ -46,7 +46,7 @@ _CHANGES = {"datacenter": "data centre", "version": "release"}
 
 
 def begin_record(drill_id: str, scenario: str, now: float, earlier: Drill | None, **facts: t.Any) -> dict[str, t.Any]:
-    """Begin a new record, or continue that of an earlier run.
+    """Begin a new record, or continue an earlier run's record.
 
     :param facts: ``cluster``, ``node``, ``operator``, ``job``, ``versions``, ``nodes``, ``objects``, ``targets`` (of
         the data loss and of the recovery time, in s)
@@ -108,13 +108,13 @@ def begin_step(drill: Drill, name: str, now: float, backup: Drill | None = None,
 
 
 def find_running_step(drill: Drill) -> str:
-    """Return the name of the step that has begun and not ended, or an empty text."""
+    """Return the name of the step in progress, or an empty string."""
     steps = drill["steps"]
     return str(steps[-1]["name"]) if steps and steps[-1]["message"] == _RUNNING else ""
 
 
 def withdraw_step(drill: Drill, name: str) -> dict[str, t.Any]:
-    """Return the record without a step that was begun ahead and has not come. The step before it runs again."""
+    """Withdraw a step that was begun in advance but never ran, and reopen the previous step."""
     if find_running_step(drill) != name or len(drill["steps"]) < 2:
         return dict(drill)
     *earlier, previous = drill["steps"][:-1]
@@ -179,7 +179,7 @@ def end_record(
 
 
 def add_isolation(drill: Drill, check: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return the record of a rehearsal with what its restore has found out about the isolation of the node.
+    """Return a rehearsal record with the result of its restore's isolation check.
 
     :param check: ``dsm_isolation`` as ``way``, whether a restore ``has_run``, and the reasons that were ``accepted``
     """
@@ -191,7 +191,7 @@ def add_isolation(drill: Drill, check: t.Mapping[str, t.Any]) -> dict[str, t.Any
 
 
 def add_wipe(drill: Drill, wipe: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return the record of a rehearsal with the wipe of its node, if the run has seen that.
+    """Return a rehearsal record with the wipe of its node, if this run observed it.
 
     :param wipe: whether a reset ``has_run``, the copy that it has ``kept``, and whether the node ``is_empty`` now
     """
@@ -201,7 +201,7 @@ def add_wipe(drill: Drill, wipe: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def add_approval(drill: Drill, events: t.Iterable[Event]) -> dict[str, t.Any]:
-    """Return the record of a recovery with who has made its cluster production, if the event log has that."""
+    """Return a recovery record with the operator who approved the cluster, if the event log has one."""
     restored = None
     for event in events:
         cluster = event.data.get("fingerprint")
@@ -230,7 +230,7 @@ def _clock_went_back(steps: t.Sequence[Drill]) -> bool:
 
 
 def _sum_recovery_seconds(steps: t.Sequence[Drill]) -> int | None:
-    """Return the time until the keys were last proved, without waiting for people; None if that is unknown."""
+    """Return the time until the keys were last verified, excluding waits for operators, or None if unknown."""
     proofs = [index for index, entry in enumerate(steps) if entry["name"] == LAST and entry["result"] == "ok"]
     if not proofs or _clock_went_back(steps):
         return None
@@ -240,7 +240,7 @@ def _sum_recovery_seconds(steps: t.Sequence[Drill]) -> int | None:
 
 
 def build_production_snapshot(cluster: Drill, configs: t.Iterable[Drill] = ()) -> list[dict[str, t.Any]]:
-    """Return the data of production that is compared: nodes with their data centre, release and ``config.yaml``.
+    """Return the production data to compare: each node's data centre, DSM version and ``config.yaml``.
 
     :param configs: results of module ``stat`` for that file, in a loop over inventory hosts
     """

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists each credential, host and switch that a failover needs, and when it last worked. Pure.
+"""Lists each credential, host and switch that a failover needs, and when it last worked. No side effects.
 
 The list is in the order of the plan, up to the first new backup and three nodes. It does not change the verdict.
 """
@@ -24,12 +24,12 @@ UNTRIABLE = "untriable"
 #: What a rehearsal tries on an isolated DR node, by the step of its record that has succeeded if that works
 _REHEARSED = {
     "copy": "The store's SSH login to {node}",
-    "create": "The config.yaml of a recovery, and creating a cluster on {node}",
+    "create": "Creating a cluster on {node} with the recovery config.yaml",
     "restore": "The restore command on {node}",
-    "prove": "The API key and the certificate in the cluster restored on {node}",
-    "clean up": "Wiping {node}, and lifting its isolation",
+    "prove": "The API key and certificate of the cluster restored on {node}",
+    "clean up": "Wiping {node} and removing its network isolation",
 }
-_NOT_REHEARSED = "No rehearsal there has come this far."
+_NOT_REHEARSED = "No rehearsal on this node has reached this step."
 
 
 class FailoverNeed(t.NamedTuple):
@@ -49,7 +49,7 @@ def list_failover_needs(known: ReadinessInput) -> list[FailoverNeed]:
     return [
         _assess_store(known),
         *(need for host in dr_nodes for need in (_assess_login(known, host), *_assess_rehearsed_steps(known, host))),
-        FailoverNeed("Switching production off", UNTRIABLE, "A person does that, and says so."),
+        FailoverNeed("Powering off production", UNTRIABLE, "An operator does this and confirms it."),
         _assess_redirection(known),
         *_assess_backup_commands(known),
         *_assess_backup_transfers(known),
@@ -66,7 +66,7 @@ def _assess_store(known: ReadinessInput) -> FailoverNeed:
             return FailoverNeed(what, FAILED, str(reason["message"]))
     if known.unwritable:
         return FailoverNeed(what, FAILED, f"It cannot be written, because {known.unwritable}.")
-    return FailoverNeed(what, WORKED, "This run has used them.", format_utc_time(known.now))
+    return FailoverNeed(what, WORKED, "This run used them.", format_utc_time(known.now))
 
 
 def _list_refusals(host: StandbyHost) -> list[Result]:
@@ -77,11 +77,11 @@ def _list_refusals(host: StandbyHost) -> list[Result]:
 def _assess_login(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     what = f"SSH and sudo on {host.name}"
     if host.state:
-        return FailoverNeed(what, WORKED, "This run has used them.", format_utc_time(known.now))
+        return FailoverNeed(what, WORKED, "This run used them.", format_utc_time(known.now))
     last_success = _find_last_success(known, host, "copy")
     if not known.inventory:
-        return FailoverNeed(what, UNTRIED, "It is no DR node in this inventory.", last_success)
-    return FailoverNeed(what, FAILED, f"No response: {host.silence or 'unknown why'}", last_success)
+        return FailoverNeed(what, UNTRIED, "This inventory does not list it as a DR node.", last_success)
+    return FailoverNeed(what, FAILED, f"No response: {host.silence or 'cause unknown'}", last_success)
 
 
 def _assess_rehearsed_steps(known: ReadinessInput, host: StandbyHost) -> t.Iterator[FailoverNeed]:
@@ -104,11 +104,11 @@ def _assess_step(known: ReadinessInput, host: StandbyHost, step: str, what: str)
     if attempts[-1]["result"] == "ok":
         return FailoverNeed(what, WORKED, "In a rehearsal.", worked_at)
     why = textwrap.shorten(str(attempts[-1].get("message") or "no reason was given"), 200)
-    return FailoverNeed(what, FAILED, f"At the step '{step}' of a rehearsal: {why}", worked_at)
+    return FailoverNeed(what, FAILED, f"In rehearsal step '{step}': {why}", worked_at)
 
 
 def _list_attempts(known: ReadinessInput, host: StandbyHost, step: str) -> list[Result]:
-    """Return each time that a rehearsal has run a step on a node, oldest first."""
+    """Return every rehearsal attempt at a step on a node, oldest first."""
     rehearsals = (drill for drill in known.drills if drill.get("node") == host.name and is_rehearsal(drill))
     steps = (entry for drill in rehearsals for entry in drill.get("steps") or ())
     return [entry for entry in steps if entry.get("name") == step and entry.get("result")]
@@ -119,30 +119,30 @@ def _find_last_success(known: ReadinessInput, host: StandbyHost, step: str) -> s
 
 
 def _assess_redirection(known: ReadinessInput) -> FailoverNeed:
-    what = "The redirection of clients"
+    what = "Client redirection"
     checksums = known.surroundings.get("redirections", ())
     facts = [fact for fact in redirection.build_redirection_facts(known.drills, checksums) if fact.source != UNKNOWN]
     if not facts:
         note = (
-            "No rehearsal has tried the present steps. It tries task files, but no command, and nothing that people do."
+            "No rehearsal has tested the current steps. Rehearsals test task files, but not commands or manual steps."
         )
-        return FailoverNeed(what, UNTRIED, note, None, "the redirection of clients")
+        return FailoverNeed(what, UNTRIED, note, None, "client redirection")
     tries = (drill.get("redirection") or {} for drill in known.drills)
     worked_at = max((str(one["tried_at"]) for one in tries if one and not one["problem"]), default=None)
     if wrong := [fact for fact in facts if fact.state != GOOD]:
         return FailoverNeed(what, FAILED, wrong[0].message, worked_at)
-    return FailoverNeed(what, WORKED, "Its task files, without moving a client.", worked_at)
+    return FailoverNeed(what, WORKED, "The task files were tested without redirecting clients.", worked_at)
 
 
 def _assess_backup_commands(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
-    note = "A rehearsal must make no backups. configure_backup runs the same command in production."
+    note = "A rehearsal must not take backups. configure_backup runs the same command in production."
     yield FailoverNeed("Applying config.yaml in a restored cluster", UNTRIABLE, note)
     what = "The command that starts a backup"
     started = (backup for backup in known.event_log.list_backups() if backup.get("snapshot_source") == "observed")
     if last := max((str(backup.get("snapshot_started") or "") for backup in started), default=""):
-        yield FailoverNeed(what, WORKED, "In production, and the backup has arrived.", last)
+        yield FailoverNeed(what, WORKED, "It ran in production, and the backup arrived.", last)
     else:
-        yield FailoverNeed(what, UNTRIED, "The store has no backup that a run has started.")
+        yield FailoverNeed(what, UNTRIED, "The store has no backup that was started by a playbook.")
 
 
 def _assess_backup_transfers(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
@@ -150,7 +150,7 @@ def _assess_backup_transfers(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
     places = delivery_tries.list_delivery_places(known)
     for way, place in places:
         yield _assess_tried_transfer(tries, way, place)
-    note = "The node of a rehearsal is isolated, so the login is tried from the store."
+    note = "The rehearsal node is isolated, so the login is tested from the store."
     yield FailoverNeed("The network from a restored cluster to that destination", UNTRIABLE, note)
     directories = known.surroundings.get("recovery_directories") or ()
     for path in directories:
@@ -158,25 +158,25 @@ def _assess_backup_transfers(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
         if path in known.missing_directories:
             yield FailoverNeed(what, FAILED, "It is missing.")
         else:
-            yield FailoverNeed(what, WORKED, "This run has found it.", format_utc_time(known.now))
+            yield FailoverNeed(what, WORKED, "This run found it.", format_utc_time(known.now))
     if not directories and all(way != delivery_tries.PULL for way, _place in places):
-        note = "No run has recorded a try. check_setup lists a bucket, and ship_backups reads every delivery host."
+        note = "No test has been recorded. check_setup lists a bucket, and ship_backups reads every delivery host."
         yield FailoverNeed("The store's pull from dsm_recovery_sources", UNTRIED, note)
 
 
 def _assess_tried_transfer(tries: t.Sequence[delivery_tries.DeliveryTry], way: str, place: str) -> FailoverNeed:
     if way == delivery_tries.DELIVERY:
-        what = f"The delivery to {place or 'dsm_recovery_backup'}"
-        headline = "the delivery to dsm_recovery_backup"
+        what = f"Delivery to {place or 'dsm_recovery_backup'}"
+        headline = "delivery to dsm_recovery_backup"
     else:
-        what, headline = f"The store's pull from {place}", "the pull from dsm_recovery_sources"
+        what, headline = f"The store's pull from {place}", "pulling from dsm_recovery_sources"
     decisive = delivery_tries.find_decisive_try(tries, way, place)
     if not decisive:
-        return FailoverNeed(what, UNTRIED, "No rehearsal has recorded a try.", None, headline)
+        return FailoverNeed(what, UNTRIED, "No rehearsal has recorded a test.", None, headline)
     worked = [one.at for one in tries if (one.way, one.place, one.result) == (way, place, WORKED)]
     if decisive.doubt:
         return FailoverNeed(what, UNTRIED, decisive.why, None, f"{headline} ({decisive.doubt})")
-    note = decisive.why or f"Tried by the playbook {decisive.by}."
+    note = decisive.why or f"Tested by {decisive.by}."
     return FailoverNeed(what, decisive.result, note, max(worked, default=None), headline)
 
 
@@ -194,21 +194,21 @@ def _assess_serial_number(known: ReadinessInput, host: StandbyHost) -> FailoverN
             return FailoverNeed(what, FAILED, str(reason["message"]))
     serial = host.state.get("platform_id")
     if not serial:
-        return FailoverNeed(what, UNTRIED, "It reports none. Install dmidecode there.")
+        return FailoverNeed(what, UNTRIED, "The host does not report one. Install dmidecode on it.")
     return FailoverNeed(what, WORKED, f"It is {serial}.", format_utc_time(known.now))
 
 
 def _assess_release(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
-    what = f"The DSM release of {host.name}"
+    what = f"The DSM version of {host.name}"
     release = str(host.state.get("version") or "")
     if not release:
-        note = "It is unknown, because dsm_version_argv is not set or prints none. Another release cannot join."
-        return FailoverNeed(what, UNTRIED, note, None, "the release of spare nodes (dsm_version_argv)")
+        note = "Unknown: dsm_version_argv is not set or prints no version. Only the same version can join."
+        return FailoverNeed(what, UNTRIED, note, None, "the spare nodes' DSM version (dsm_version_argv)")
     wanted = str(known.production.get("version") or known.event_log.version)
     if not wanted:
-        return FailoverNeed(what, UNTRIED, f"It is {release}, and that of production is unknown.")
+        return FailoverNeed(what, UNTRIED, f"It is {release}, but production's version is unknown.")
     if versions.releases_differ(release, wanted):
-        return FailoverNeed(what, FAILED, f"It is {release}, and production runs {wanted}.")
+        return FailoverNeed(what, FAILED, f"It is {release}, but production runs {wanted}.")
     return FailoverNeed(what, WORKED, f"It is {release}, as in production.", format_utc_time(known.now))
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Readiness as OpenMetrics text. Pure.
+"""Formats readiness as OpenMetrics text. No side effects.
 
 Times for alarms are absolute, so that an alarm also fires when the file is no longer written.
 """
@@ -40,7 +40,7 @@ def format_readiness_metrics(reports: t.Iterable[Report]) -> str:
 
 
 def _build_metric_values(report: Report) -> dict[str, float]:
-    """Return the values of a report; unknown ones are left out, never zero."""
+    """Return a report's values. Unknown values are omitted rather than reported as zero."""
     passed = [drill["began"] for drill in report["drills"] if drill["result"] == "passed"]
     moments = {
         "backup_taken_timestamp_seconds": report["recovery"]["taken_at"],

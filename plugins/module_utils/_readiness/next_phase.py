@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Serves the released option ``next_phase`` of module ``ledger``, which no role uses."""
+"""Implements the released option ``next_phase`` of module ``ledger``, which no role uses."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class BegunPhase(t.TypedDict):
 
 
 def begin_next_phase(store: ClusterStore, phase: t.Mapping[str, t.Any]) -> BegunPhase | None:
-    """Begin a step if another one is running. Only then can it be withdrawn, should the next plan choose otherwise."""
+    """Begin a step only if another is running, so that it can be withdrawn if the next plan differs."""
     record = drill_files.read_drill(store, drill_files.build_file_name(phase["id"]))
     if record is None or not drill_record.find_running_step(record):
         return None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists what is done after a failover or a move, and what is left until production is protected again. Pure."""
+"""Lists the steps that protect production again after a failover or a move. No side effects."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from .fact_harm import rate_fact
 from .readiness_types import AT_RISK, GOOD, OBSERVED, ReadinessFact, ReadinessInput
 
 _DELIVER_AT_HOME = (
-    "Give dsm_backup its value from before the failover, which discover keeps as a comment, and add its password. Put "
-    "that delivery host into dsm_backup_sources in place of the present one. Then: "
+    "Give dsm_backup its value from before the failover, which discover keeps as a comment, and add its password. "
+    "Replace the current host in dsm_backup_sources with that delivery host. Then: "
     f"{format_command('configure_backup')}. "
     "Or, to go on delivering there, give dsm_recovery_backup and dsm_recovery_sources another directory."
 )
@@ -34,7 +34,7 @@ def _capitalise(text: str) -> str:
 
 
 class ProtectionChecklist:
-    """The facts about what has to follow production. Each is good, or has the command that ends it."""
+    """The follow-up tasks after production has changed. Each is either done or has a command that completes it."""
 
     def __init__(self, known: ReadinessInput) -> None:
         self._known = known
@@ -56,7 +56,7 @@ class ProtectionChecklist:
         if not self._since:
             return [fact for fact in (*self._store(), *self._next_destination()) if fact.state != GOOD]
         can_take_over = [self._done("DR_NODE", f"{dr_node} can take over")] if dr_node else []
-        no_kit = self._done("RECOVERY_KIT", "there is no recovery kit that would have to be built again")
+        no_kit = self._done("RECOVERY_KIT", "there is no recovery kit to rebuild")
         facts = [
             *self._former_production(),
             *self._size(),
@@ -75,36 +75,38 @@ class ProtectionChecklist:
 
     def _former_production(self) -> t.Iterator[ReadinessFact]:
         if hosts := ", ".join(self._around["unsaved"]):
-            message = f"the former production has no last backup: only {hosts} have what clients wrote there last"
+            message = f"the former production cluster has no final backup: its latest writes exist only on {hosts}"
             yield self._left("LAST_BACKUP", message, format_command("save_former_production"))
 
     def _size(self) -> t.Iterator[ReadinessFact]:
         if (size := len(self._around["members"])) < ENOUGH:
-            message = f"production has {size} of {ENOUGH} nodes: it stops if one of them fails"
+            message = f"production has {size} of {ENOUGH} nodes: one failure will stop it"
             yield self._left("TOO_FEW_NODES", message, format_command("expand_cluster"))
 
     def _inventory(self) -> ReadinessFact:
         members = ", ".join(self._around["members"])
         if set(self._around["listed"]) == set(self._around["members"]):
-            return self._done("INVENTORY", "the inventory has the members of production")
-        remedy = f"Change the groups yourself, or in an inventory that discover wrote: {format_command('discover')}"
-        return self._left("INVENTORY", f"the inventory is outdated: dsm_nodes has to be {members}", remedy)
+            return self._done("INVENTORY", "the inventory lists the production nodes")
+        remedy = (
+            f"Update the groups manually or, if discover generated the inventory, run: {format_command('discover')}"
+        )
+        return self._left("INVENTORY", f"the inventory is outdated: dsm_nodes must list {members}", remedy)
 
     def _delivers_as_the_recovery(self) -> bool:
-        """Return whether a recovery has moved home, and the inventory still has its destination for production."""
+        """Return whether production has failed back while the inventory still has the failover's backup destination."""
         record = self._log.generation(self._log.production)
         is_shared = any(reason["code"] == "DIRECTORY_REUSED" for reason in self._around.get("destination_problems", ()))
         return bool(record.get("backup") and record.get("moved_at")) and is_shared
 
     def _destination(self) -> ReadinessFact:
         if self._delivers_as_the_recovery():
-            message = "production has moved, and dsm_backup still has the destination of the recovery"
+            message = "production has moved, but dsm_backup still points to the failover destination"
             return self._left("BACKUP_DESTINATION", message, _DELIVER_AT_HOME)
         if self._around["is_configured"]:
-            return self._done("BACKUP_DESTINATION", "the destination of the backups is set for these nodes")
+            return self._done("BACKUP_DESTINATION", "the backup destination is set for these nodes")
         if remedy := self._around.get("to_enable_backups"):
-            return self._left("BACKUP_DESTINATION", "production makes no backups", _capitalise(remedy))
-        message = "the destination of the backups was not set for these nodes: DSM delivers where it did before"
+            return self._left("BACKUP_DESTINATION", "production is not making backups", _capitalise(remedy))
+        message = "the backup destination was not set for these nodes: DSM still delivers to the previous one"
         remedy = f"Check dsm_backup, then: {format_command('configure_backup')}"
         return self._left("BACKUP_DESTINATION", message, remedy)
 
@@ -112,26 +114,26 @@ class ProtectionChecklist:
         shipped = (backup for backup in self._log.backups.values() if backup["verdict"] == "ok")
         own = (backup for backup in shipped if backup.get("fingerprint") == self._log.production)
         if any(backup["recorded_at"] >= self._since for backup in own):
-            return self._done("SHIPPING", "backups of production reach the store")
+            return self._done("SHIPPING", "production's backups are reaching the store")
         message = "no backup has reached the store since production changed"
         return self._left("SHIPPING", message, format_command("ship_backups", dsm_backup_now="true"))
 
     def _watchers(self) -> t.Iterator[ReadinessFact]:
         for host, nodes in self._around.get("watchers", {}).items():
             if set(nodes) == set(self._around["members"]):
-                yield self._done("WATCHER", f"the watcher on {host} asks the members of production")
+                yield self._done("WATCHER", f"the watcher on {host} monitors the production nodes")
             else:
-                message = f"the watcher on {host} asks other nodes than those of production: {', '.join(nodes)}"
+                message = f"the watcher on {host} is not monitoring the current production nodes: {', '.join(nodes)}"
                 yield self._left("WATCHER", message, format_command("quorum_watch"))
 
     def _labels(self) -> t.Iterator[ReadinessFact]:
-        """Yield whether the nodes have the labels for read-only mode. Their lack counts if the inventory has some."""
+        """Yield whether the nodes have data centre labels. Missing labels count only if the inventory has some."""
         labels = self._around["labels"]
         wanted = self._around["datacenters"]
         if all(labels.values()):
             yield self._done("LABELS", "the nodes have the data centre labels that read-only mode needs")
         elif all(wanted.values()):
-            message = "the nodes lack data centre labels: without a majority, read-only mode does not work"
+            message = "the nodes lack data centre labels: read-only mode will not work if quorum is lost"
             remedy = f"Set dsm_relabel_steps to the vendor's procedure, then: {format_command('label_datacenters')}"
             yield self._left("LABELS", message, remedy)
 
@@ -145,10 +147,12 @@ class ProtectionChecklist:
             remedy = f"Add a host at another site to dsm_second_store, then: {format_command('replicate_backups')}"
             yield ReadinessFact("SAME_DATACENTER", name, AT_RISK, OBSERVED, message, remedy)
         elif known := [name for name in elsewhere if stores[name] and places]:
-            yield self._done("SAME_DATACENTER", f"the store on {known[0]} is not where production is")
+            yield self._done(
+                "SAME_DATACENTER", f"the store on {known[0]} is in a different data centre from production"
+            )
 
     def _next_destination(self) -> t.Iterator[ReadinessFact]:
-        """Yield what is wrong with the place to which the next restored cluster would deliver its backups."""
+        """Yield any problems with the next restored cluster's backup destination."""
         # Until the inventory has followed production, its variables are about the recovery that has happened.
         if self._since and (self._inventory().state != GOOD or self._delivers_as_the_recovery()):
             return
@@ -156,8 +160,8 @@ class ProtectionChecklist:
             remedy = f"{_capitalise(reason['remedy'])}."
             yield ReadinessFact(reason["code"], "dsm_recovery_backup", AT_RISK, OBSERVED, reason["message"], remedy)
         for path in self._known.missing_directories:
-            message = f"the store lacks the directory to which a restored cluster would deliver: {path}"
-            remedy = "Create it there, for the account that dsm_recovery_backup names."
+            message = f"the store has no delivery directory for a restored cluster: {path}"
+            remedy = "Create it on the store for the account specified in dsm_recovery_backup."
             yield ReadinessFact("SOURCE_UNREADABLE", "dsm_recovery_sources", AT_RISK, OBSERVED, message, remedy)
 
     def _rehearsal(self, dr_node: str) -> ReadinessFact:

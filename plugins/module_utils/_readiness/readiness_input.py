@@ -52,7 +52,7 @@ def build_readiness_reports(
     else:
         stores = [ClusterStore(root, identity) for identity in read_store_identities(root).values()]
     if not stores:
-        remedy = f"If it had backups, mount its disk. Otherwise ship the first backup with {format_prepare_command()}"
+        remedy = f"If it held backups, mount its disk. Otherwise, ship the first backup with {format_prepare_command()}"
         raise Refused(f"The store {root} is empty.", "STORE_EMPTY", remedy)
     found = []
     now = time.time()
@@ -107,7 +107,7 @@ def _describe_stored_history(store: ClusterStore, entries: t.Sequence[BackupEntr
 
 
 def _list_holds(store: ClusterStore, seen: ReadinessInput) -> list[Reason]:
-    """Return the large expiries of a cluster that wait in this store, and in the second one."""
+    """Return a cluster's postponed bulk deletions in this store and in the second store."""
     own = read_expiry_record(store)
     second = seen.surroundings.get("second_store") or {}
     reported = second.get("holds", {}).get(store.identity.cluster_id)
@@ -128,9 +128,8 @@ def _is_queried_cluster(store: ClusterStore, log: EventLog, seen: ReadinessInput
 
 
 def _build_unqueried_input(log: EventLog, seen: ReadinessInput) -> ReadinessInput:
-    """Return what is known about a cluster that this run did not query: the targets, and the DR nodes in the event
-    log."""
-    silence = "this inventory does not have it"
+    """Return the targets and the recorded DR nodes of a cluster that this run did not query."""
+    silence = "it is not in this inventory"
     members = {str(member.get("name")) for member in log.accepted_members}
     prepared = [name for name, removal in log.removals.items() if removal.get("kind") == "set_aside"]
     nodes = [StandbyHost(name, "dr", silence=silence) for name in prepared if name not in members]
@@ -149,7 +148,7 @@ def _find_newest_kit_time(store: ClusterStore) -> float | None:
 
 
 def _read_build_time(directory: str, name: str) -> float:
-    """Return when a kit was built: the time of its file, or the day in its name if it was copied on another day."""
+    """Return when a kit was built: its file's timestamp, or the date in its name if it was copied later."""
     day = _parse_build_day(name)
     written = os.lstat(os.path.join(directory, name)).st_mtime
     return written if day <= written < day + 86400 else day

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The data that a readiness report is based on, and the facts that it consists of. Pure."""
+"""Defines the input of a readiness report and the facts that it contains. No side effects."""
 
 from __future__ import annotations
 
@@ -98,18 +98,18 @@ class ReadinessInput:
 
     @property
     def allowed_loss(self) -> int:
-        """Time whose data may be lost (s)."""
+        """The acceptable data loss, in seconds."""
         return self.data_loss_target or THREE_DAYS
 
     def rate_data_loss(self, seconds: float) -> str:
-        """Return the state for a data loss. Up to twice the allowed time is only a risk: the next backup ends it."""
+        """Rate a data loss. Up to twice the target is only a risk, because the next backup will resolve it."""
         if seconds <= self.allowed_loss:
             return GOOD
         return AT_RISK if seconds <= 2 * self.allowed_loss else BAD
 
 
 class ReadinessFact(t.NamedTuple):
-    """One fact that the verdict depends on; ``until`` is when a good fact turns bad if nothing is done."""
+    """One fact that the verdict depends on. ``until`` is when a good fact will turn bad if nothing is done."""
 
     code: str
     subject: str

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Estimates how long a recovery takes, from the rehearsals and recoveries that have passed. Pure."""
+"""Estimates how long a recovery takes, from the rehearsals and recoveries that have passed. No side effects."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ MARGIN = 1.25
 
 
 def estimate_recovery_time(drills: t.Iterable[Drill], size: int) -> tuple[int | None, int | None, str]:
-    """Estimate the least and the most time (s) for a backup of ``size`` bytes, and say what the estimate is based on.
+    """Return the shortest and longest expected time (s) for a backup of ``size`` bytes, and the estimate's basis.
 
-    The time that is spent waiting for people does not count.
+    Time spent waiting for operators is excluded.
     """
     measured = [
         drill for drill in drills if drill.get("result") == "passed" and drill["recovery_time"]["seconds"] is not None
@@ -45,7 +45,7 @@ def compare_with_target(seconds: int | None, target: int | None) -> dict[str, t.
 
 
 def _scale_recovery_time(drill: Drill, size: int) -> float:
-    """Return what the recovery of a drill would take with a backup of another size."""
+    """Return how long a drill's recovery would take with a backup of a different size."""
     then = int((drill.get("backup") or {}).get("bytes") or 0)
     by_size = sum(float(step["seconds"]) for step in drill.get("steps") or () if step["name"] in BY_SIZE)
     growth = size / then - 1 if size and then else 0.0

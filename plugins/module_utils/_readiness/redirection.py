@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Whether the redirection of clients worked when a rehearsal last tried it, and what that left open. Pure."""
+"""Reports the last test of client redirection, and what that test did not cover. No side effects."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _CHANGED = "that clients can be redirected: dsm_open_service_steps has changed s
 
 
 def record_redirection_try(drill: Result, now: float, problem: str, findings: Result) -> dict[str, t.Any]:
-    """Return the record of a rehearsal with that try. Its result is about the keys, and stays as it is.
+    """Return a rehearsal record with this test added. Its result concerns only the keys and is unchanged.
 
     :param findings: as :class:`site_task_files.RedirectFindings` with the ``checksums`` of the steps, or empty
     """
@@ -47,7 +47,7 @@ def record_redirection_try(drill: Result, now: float, problem: str, findings: Re
 
 
 def build_redirection_facts(drills: t.Sequence[Result], checksums: t.Collection[str] = ()) -> list[ReadinessFact]:
-    """Return the facts about the last try of the present steps. Only a failure lowers the verdict.
+    """Return the facts about the last test of the current steps. Only a failure lowers the verdict.
 
     :param drills: oldest first
     :param checksums: of the steps in the inventory; empty if they are unknown
@@ -66,7 +66,7 @@ def build_redirection_facts(drills: t.Sequence[Result], checksums: t.Collection[
 
 
 def _has_tried(drill: Result, checksums: t.Collection[str], is_last: bool) -> bool:
-    """Return whether a rehearsal has tried these steps. Without checksums to compare, only the last one counts."""
+    """Return whether a rehearsal tested these steps. Without checksums, only the last rehearsal counts."""
     if not drill.get("redirection"):
         return False
     recorded = set(drill["redirection"].get("checksums") or ())
@@ -74,27 +74,33 @@ def _has_tried(drill: Result, checksums: t.Collection[str], is_last: bool) -> bo
 
 
 def _describe_untried_claim(claim: str) -> str:
-    return f"Not tried: {claim}"
+    return f"Not tested: {claim}"
 
 
 def _judge_try(passed: t.Sequence[Result]) -> ReadinessFact:
     last, node = passed[-1]["redirection"], str(passed[-1]["node"])
     at = last["tried_at"]
     if not last["problem"]:
-        message = f"the redirection last worked on {format_time(at)}, when it was tried without moving a client"
+        message = f"client redirection last passed a test on {format_time(at)}, without redirecting any clients"
         return ReadinessFact("REDIRECTION", node, GOOD, PROVED, message, "", at)
     worked = _list_working_tries(passed)
     before = (
         f"It last worked on {format_time(worked[-1]['tried_at'])}" if worked else "It has never worked in a rehearsal"
     )
-    message = f"the redirection failed when it was tried on {format_time(at)}: {last['problem']}. {before}"
+    message = f"client redirection failed a test on {format_time(at)}: {last['problem']}. {before}"
     return ReadinessFact(
-        "REDIRECTION", node, AT_RISK, PROVED, message, f"Repair that, then: {format_rehearse_command(node)}", at
+        "REDIRECTION",
+        node,
+        AT_RISK,
+        PROVED,
+        message,
+        f"Fix the problem, then rehearse again: {format_rehearse_command(node)}",
+        at,
     )
 
 
 def _read_ttl(drills: t.Sequence[Result]) -> int:
-    """Return for how long clients may keep the old address (s). A try that has failed may not have seen that."""
+    """Return how long clients may cache the old address (s). A failed test may not have recorded this."""
     passed = _list_passed_rehearsals(drills)
     if not passed or not passed[-1].get("redirection"):
         return 0
@@ -103,20 +109,18 @@ def _read_ttl(drills: t.Sequence[Result]) -> int:
 
 
 def add_ttl(estimate: Estimate, drills: t.Sequence[Result]) -> Estimate:
-    """Return an estimate of the recovery time whose upper end is when the last client has followed."""
+    """Return a recovery time estimate whose upper bound includes the TTL, when all clients have switched."""
     low, high, based_on = estimate
     seconds = _read_ttl(drills)
     if high is None or not seconds:
         return estimate
-    return low, high + seconds, f"{based_on}, plus {format_seconds(seconds)} for the TTL of the service name"
+    return low, high + seconds, f"{based_on}, plus {format_seconds(seconds)} for the service name's TTL"
 
 
 def advise_on_ttl(drills: t.Sequence[Result]) -> str:
-    """Return how to shorten a recovery by its TTL, with a blank before it, or an empty text."""
+    """Return advice on lowering the TTL, with a leading space, or an empty string."""
     seconds = _read_ttl(drills)
-    return (
-        f" The TTL of the service name adds {format_seconds(seconds)}: lower it, and rehearse again." if seconds else ""
-    )
+    return f" The service name's TTL adds {format_seconds(seconds)}. Lower it and rehearse again." if seconds else ""
 
 
 def _list_passed_rehearsals(drills: t.Sequence[Result]) -> list[Result]:

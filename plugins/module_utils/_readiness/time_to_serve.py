@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Records how long a recovery took until clients were served, and what that time was spent on. Pure.
+"""Records how long a recovery took until clients were served, and how that time was spent. No side effects.
 
-A recovery may take several runs. Each adds its own time to the record, and the time between them is nobody's.
+A recovery may take several runs. Each run adds its own time, and the time between runs is reported separately.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ class RunTime(t.TypedDict):
 
 
 def record_run_time(drill: Drill, run: RunTime, now: float) -> Data:
-    """Return the record with the time of a run, in place of what that run has reported before."""
+    """Return the record with a run's time, replacing any time that this run reported earlier."""
     if drill.get("served"):
         return dict(drill)
     others = [other for other in drill.get("runs", ()) if other["id"] != run["id"]]
@@ -40,7 +40,7 @@ def record_run_time(drill: Drill, run: RunTime, now: float) -> Data:
 
 
 def derive_runs_from_steps(drill: Drill) -> Data:
-    """Return a record that has steps and no runs, as earlier releases wrote it, with these steps as its first run."""
+    """Convert a record from an earlier release, which has steps but no runs, into a record with one run."""
     if "runs" in drill or not drill["steps"]:
         return dict(drill)
     spent = drill["spent"]
@@ -49,7 +49,7 @@ def derive_runs_from_steps(drill: Drill) -> Data:
 
 
 def record_clients_served(drill: Drill, now: float, *, is_complete: bool, proved: t.Sequence[str] = ()) -> Data:
-    """Return the record of a recovery that clients use. Only the first time counts.
+    """Record that clients are using the restored cluster. Later calls do not change the recorded time.
 
     :param is_complete: whether the run that led them there has reported its time up to now
     :param proved: claims that the record has as not proved so far

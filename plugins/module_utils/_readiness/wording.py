@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats a readiness report as text: one line, or one for each problem and its remedy. Pure."""
+"""Formats a readiness report as text: one line, or one for each problem and its remedy. No side effects."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ Report = t.Mapping[str, t.Any]
 
 
 def format_verdict_line(report: Report) -> str:
-    """Return cluster, verdict and the reason for it, in one line."""
+    """Return the cluster, its verdict and the reason on one line."""
     return f"{name_cluster(report)}: {report['sentence']}"
 
 
@@ -62,7 +62,7 @@ def _format_findings(facts: t.Sequence[Report]) -> t.Iterator[str]:
 
 
 def _describe_recovery(report: Report) -> str:
-    """Return the node and the backup that a recovery would use. Nothing is promised of a node that is silent."""
+    """Return the node and the backup that a recovery would use, with a caveat if the node is unreachable."""
     node = report["recovery"]["node"]
     if not node:
         return ""
@@ -72,13 +72,13 @@ def _describe_recovery(report: Report) -> str:
 
 
 def _format_untried_needs(report: Report) -> list[str]:
-    """Return a line with what is untried although a run may be able to try it. The page has the whole list."""
+    """Return a line that lists what a run could test but has not. The HTML report has the full list."""
     untried = [need["headline"] for need in report.get("needs", ()) if need["result"] == UNTRIED and need["headline"]]
-    return [f"Untried: {', '.join(dict.fromkeys(untried))}."] if untried else []
+    return [f"Not tested: {', '.join(dict.fromkeys(untried))}."] if untried else []
 
 
 def format_protection_checklist(report: Report) -> list[str]:
-    """Return what is done after a failover or a move, then what is left, in the words of the readiness report."""
+    """Return the completed and outstanding steps after a failover or a move."""
     if not report["protection"]:
         return []
     done: list[str] = []
@@ -89,7 +89,7 @@ def format_protection_checklist(report: Report) -> list[str]:
         else:
             done.append(f"- {fact['message']}")
     beginning = ["Done:", *done] if done else []
-    end = ["Left until production is protected again, in this order:", *left] if left else ["Nothing is left to do."]
+    end = ["To protect production again, complete these steps in order:", *left] if left else ["Nothing is left to do."]
     return beginning + end
 
 

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""The filters that read groups and host variables, and pass them to the code that decides for playbooks."""
+"""Filters that read groups and host variables, and pass them to the playbooks' decision logic."""
 
 from __future__ import annotations
 
@@ -165,7 +165,7 @@ def _list_set_variables(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: 
 
 
 def _choose_inventory_directory(known: t.Mapping[str, t.Any], directory: str, writer: str) -> tuple[str, str]:
-    """Return the directory of the inventory that gets the new production, and why it cannot be written, if so.
+    """Return the inventory directory to update with the new production, and any reason that it is not writable.
 
     Unless the user has named a directory, that is the inventory that was read, not the one in the default directory.
 
@@ -183,7 +183,7 @@ def _choose_inventory_directory(known: t.Mapping[str, t.Any], directory: str, wr
 
 
 def _read_existing_files(slurped: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[dict[str, str], dict[str, str]]:
-    """Return the texts and the modes of the files that ``slurp`` has read, each by path."""
+    """Return the contents and modes of the files that ``slurp`` read, keyed by path."""
     texts = {}
     modes = {}
     for result in slurped:
@@ -272,13 +272,13 @@ def list_api_endpoints(
 
 
 def _read_node_api_port(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], host: str) -> int:
-    """Return the port of the API on a node. One that the inventory lacks has that of the first host."""
+    """Return a node's API port. A node that is not in the inventory uses the first host's port."""
     known = hostvars[host if host in hostvars else next(iter(hostvars))] if hostvars else {}
     return appliance.read_api_port(host_variables.read_variables(known, ["dsm_appliance"]).get("dsm_appliance"))
 
 
 def normalize_endpoints(given: t.Iterable[t.Mapping[str, t.Any]], host: str = "") -> list[dict[str, t.Any]]:
-    """Return endpoints that people have listed, in the form of :func:`list_api_endpoints`.
+    """Convert user-supplied endpoints to the format of :func:`list_api_endpoints`.
 
     Only ``address`` is required.
     """
@@ -359,7 +359,7 @@ def _read_required_values(
 def _explain_missing_sources(
     required: t.Mapping[str, t.Mapping[str, t.Any]], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 ) -> dict[str, Reason]:
-    """Return the hosts that lack a source because ``dsm_backup``, its origin, is incomplete or cannot be read."""
+    """Return the hosts that have no backup source because ``dsm_backup`` is incomplete or unreadable."""
     found = {}
     for host, given in required.items():
         if "dsm_backup_source" in given and not given["dsm_backup_source"]:
@@ -372,7 +372,7 @@ def _explain_missing_sources(
 
 
 def _check_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterable[str]) -> list[Reason]:
-    """Find names that YAML has changed, and wrong variables that the user set for this run."""
+    """Find names that YAML has converted to another type, and invalid variables that were set for this run."""
     named = {host: _select_readable(known, value_checks.NAMES) for host, known in hosts.items()}
     nodes = [str(host_names["dsm_node_name"]) for host_names in named.values() if host_names.get("dsm_node_name")]
     first = next(iter(hosts.values()), {})
@@ -393,7 +393,7 @@ def _select_readable(known: t.Mapping[str, t.Any], names: t.Collection[str]) -> 
 
 
 def _find_unreadable_names(known: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Return the message of Ansible for each variable that would count as not set, so that a check is skipped."""
+    """Return Ansible's error for each unreadable variable that would otherwise count as unset and skip a check."""
     errors = host_variables.find_unreadable_variables([name for name in _READ_LENIENTLY if name in known], known.get)
     # Earlier releases cannot distinguish an undefined variable from braces in a string. The planner checks each step.
     detects_undefined = not host_variables.BEFORE_2_19
@@ -471,7 +471,7 @@ def choose_target_hosts(
     confirm: str = "",
     first: bool = True,
 ) -> str:
-    """Return what a playbook runs on: the named host, else the confirmed one, else the first one or the group."""
+    """Return a playbook's target: the specified host, the confirmed host, or else the group or its first host."""
     # Names are often pasted with blanks.
     host = str(host or "").strip()
     typed = str(confirm or "").strip()
@@ -514,7 +514,7 @@ def collect_host_aliases(
 
 
 def list_host_aliases(variables: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the other names of a host. With a port of its own, it may share ``ansible_host`` with other hosts."""
+    """Return a host's aliases. A host with its own port may share ``ansible_host``, so that is omitted."""
     found = host_variables.read_variables(
         variables, ("dsm_node_name", "dsm_address", "dsm_serial", "ansible_host", "ansible_port")
     )

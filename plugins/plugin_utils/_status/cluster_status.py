@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Combines the health checks of production's nodes with the site's open work into the status summary. Pure."""
+"""Combines the health checks of production's nodes with the site's open work into the status summary.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -77,7 +80,7 @@ def build_status_summary(
     worst_finding = [] if has_command or not found.is_writable else of_readiness[:1]
     fields = build_work_fields([*items, *worst_finding], [*selected, *worst_finding])
     if worst_finding and len(of_readiness) > 1:
-        more = f"List all {len(of_readiness)} readiness findings: {format_command('report_readiness')}"
+        more = f"Review the other readiness findings: {format_command('report_readiness')}"
         fields = fields.extended(SummaryFields(next=[more]))
     fields = fields._replace(
         result=[f"{_STATE_WORDS[found.state]}. {status_report.format_headline(found)}"],

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Says what the API has answered to one host, before a run knows anything else. Pure.
+"""Reports the API's responses to one host, before the run has any other information. No side effects.
 
-That host may be cut off, and the inventory may be outdated. So nothing is called down, and there is no advice.
+That host may be disconnected and the inventory may be outdated, so no node is reported as down and no advice is given.
 """
 
 from __future__ import annotations
@@ -16,21 +16,21 @@ from .status import Result
 
 _WRITES = "reads and writes work"
 _READS = "only reads work"
-_READS_UNPROVED = "no writes, and reads are not proved"
-_READ_FAILED = "no writes, and a read has failed"
+_READS_UNPROVED = "writes are failing, and reads are unconfirmed"
+_READ_FAILED = "writes are failing, and a read failed"
 _ERROR = "the API reports an error"
 _NOT_TRUSTED = "the certificate is not trusted"
-_UNCLEAR = "the answer is unclear"
+_UNCLEAR = "the response is unclear"
 
 
 def format_first_answer(probe: Result, nodes: t.Collection[str], asked_from: str) -> list[str]:
-    """Return a line for each kind of answer. That of the service name comes first: only it speaks for clients.
+    """Return a line for each kind of response. The service name comes first, because clients use it.
 
     :param probe: result of ``health_info`` on the host ``asked_from``. If that has failed, the status says why later.
     """
     checks = probe.get("endpoints") or ()
     place = "here" if asked_from == "localhost" else asked_from
-    silence = f"no answer from {place}; asking the other hosts"
+    silence = f"no response when queried from {place}; checking from the other hosts"
     of_service = Counter(_describe_answer(check) or silence for check in checks if check["service"])
     of_nodes = Counter(_describe_answer(check) or silence for check in _select_single_nodes(checks))
     lines = []
@@ -41,20 +41,20 @@ def format_first_answer(probe: Result, nodes: t.Collection[str], asked_from: str
         )
         # The name may lead to an isolated recovery, which lets this host pass and no client.
         is_unconfirmed = answer == _WRITES and not of_nodes[answer]
-        doubt = f" from {place}, which may not hold for clients" if is_unconfirmed else ""
+        doubt = f" from {place}, but clients may see a different result" if is_unconfirmed else ""
         lines.append(f"{' and '.join(filter(None, subjects)).capitalize()}: {answer}{doubt}.")
     return lines
 
 
 def _select_single_nodes(checks: t.Sequence[Result]) -> list[Result]:
-    """Return the checks of nodes. An address that several nodes have speaks for none of them."""
+    """Return the nodes' health checks, ignoring any address that several nodes share."""
     of_nodes = [check for check in checks if not check["service"]]
     holders = Counter(check["address"] for check in of_nodes)
     return [check for check in of_nodes if holders[check["address"]] == 1]
 
 
 def _describe_answer(check: Result) -> str:
-    """Return what an endpoint has shown, or "" if it was silent."""
+    """Describe an endpoint's response, or return "" if it was unreachable."""
     state, answers = check["state"], check["answers"]
     if state == "unreachable":
         return ""

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats which failures a layout of nodes in data centres survives, on one screen of a terminal. Pure."""
+"""Formats a one-screen report of the failures that a node layout can survive. No side effects."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ WIDTH = 69
 #: Maximum number of names in a list. The others are only counted.
 _NAMES = 3
 
-_RELIES = "This relies on every node holding all data: nodetool status KEYSPACE must show 100 % for each."
+_RELIES = "These results assume that every node holds all data: nodetool status KEYSPACE must show 100 % for each node."
 _WORKS = {quorum.FULL: "reads and writes", quorum.READ_ONLY: "reads only", quorum.DOWN: "nothing"}
 _DONE = {layouts.ADD: "added in", layouts.MOVE: "moved from", layouts.REMOVE: "removed from"}
 
@@ -91,14 +91,14 @@ def _format_loss_rows(
 
 def _format_fewest_failures(layout: layouts.Layout, labelled: bool, now: layouts.LayoutStrength) -> list[str]:
     where = format_name_list(now.critical, "or") if now.critical else _format_datacenter_count(now.datacenters)
-    lines = wrap_text(f"The fewest failures that stop writes: {_format_node_count(now.nodes)}, or all of {where}.")
+    lines = wrap_text(f"Writes can stop if you lose {_format_node_count(now.nodes)}, or all of {where}.")
     if not labelled:
-        return lines + wrap_text("The same stops everything: without labels there is no read-only mode.")
+        return lines + wrap_text("Reads then stop too, because read-only mode requires labels.")
     worst = format_name_list(
         [f"{quorum.count_tolerated_failures(count) + 1} in {name}" for name, count in layout.items()], "and"
     )
-    lines += wrap_text(f"The fewest that stop everything: {_format_node_count(now.everything)} ({worst}).")
-    return lines + wrap_text("Without writes, reads go on where more than half of a data centre's nodes are up.")
+    lines += wrap_text(f"All reads can stop if you lose {_format_node_count(now.everything)} ({worst}).")
+    return lines + wrap_text("If writes stop, reads continue wherever more than half of a data centre's nodes are up.")
 
 
 def _format_change_rows(
@@ -125,8 +125,12 @@ def _format_strength_cells(found: layouts.LayoutStrength) -> tuple[str, ...]:
 def _format_placement_advice(layout: layouts.Layout, labelled: bool, number: int) -> list[str]:
     """Return the lines that recommend data centres for the next nodes, with and without a new data centre."""
     best, existing = (layouts.choose_best_datacenters(layout, labelled, number, new) for new in (True, False))
-    text = f"The best place for {'one more node' if number == 1 else f'{number} more'}: {_describe_placement(best)}"
-    return wrap_text(f"{text}." if best == existing else f"{text}; without a new one: {_describe_placement(existing)}.")
+    text = (
+        f"Best location for {'one more node' if number == 1 else f'{number} more nodes'}: {_describe_placement(best)}"
+    )
+    if best == existing:
+        return wrap_text(f"{text}.")
+    return wrap_text(f"{text}. Without a new data centre: {_describe_placement(existing)}.")
 
 
 def _describe_placement(found: layouts.NodePlacement) -> str:
@@ -152,7 +156,7 @@ def wrap_text(text: str, width: int = WIDTH) -> list[str]:
 
 
 def format_name_list(names: t.Sequence[str], word: str) -> str:
-    """Return the names as one text. A long list ends after the first names with the number of the others."""
+    """Join names into a list. A long list is cut short and ends with the number of remaining names."""
     if len(names) > _NAMES + 1:
         return f"{', '.join(names[:_NAMES])} {word} {len(names) - _NAMES} more"
     return f" {word} ".join(filter(None, (", ".join(names[:-1]), names[-1])))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Merges the work from health checks and readiness findings into the site's list of open work. Pure.
+"""Merges the work from health checks and readiness findings into the site's list of open work. No side effects.
 
 The site's own items have been planned in advance, so their ways replace those of the other sources.
 """

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the open work that follows from the health checks of production's nodes. Pure."""
+"""Lists the open work that follows from the health checks of production's nodes. No side effects."""
 
 from __future__ import annotations
 

@@ -4,7 +4,7 @@
 
 """Calculates which failures a layout of nodes survives, and what adding, removing or moving one node changes.
 
-Pure. A layout is the number of nodes in each data centre. The quorum rules are in :mod:`quorum`.
+No side effects. A layout is the number of nodes in each data centre. The quorum rules are in :mod:`quorum`.
 """
 
 from __future__ import annotations
@@ -83,7 +83,7 @@ def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, 
         reasons.add("LABELLED_INVALID", message, "use true or false")
     if not isinstance(layout, t.Mapping) or not layout:
         message = "the layout is empty" if not layout else f"the layout is not a dictionary: {layout!r}"
-        reasons.add("LAYOUT_INVALID", message, "specify the number of nodes of each data centre")
+        reasons.add("LAYOUT_INVALID", message, "specify the number of nodes in each data centre")
         return {}, bool(has_labels), _add_example(reasons)
     unnamed = [repr(name) for name in layout if not isinstance(name, str)]
     if unnamed:
@@ -95,14 +95,14 @@ def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, 
     if wrong:
         reasons.add(
             "COUNT_INVALID",
-            f"not a number of nodes: {', '.join(wrong)}",
-            "use whole numbers from 1, and omit data centres without nodes",
+            f"invalid node count: {', '.join(wrong)}",
+            "use whole numbers of at least 1, and omit data centres without nodes",
         )
     elif sum(counts.values()) > MOST_NODES:
         reasons.add(
             "TOO_MANY_NODES",
-            f"the layout has {sum(counts.values())} nodes, the simulation takes {MOST_NODES}",
-            "count the nodes of one cluster",
+            f"the layout has {sum(counts.values())} nodes, but the simulation supports at most {MOST_NODES}",
+            "specify the nodes of a single cluster",
         )
     return counts, bool(has_labels), _add_example(reasons)
 

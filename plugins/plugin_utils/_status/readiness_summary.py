@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the summary fields of a readiness report, with its findings merged into the site's open work. Pure."""
+"""Builds the summary fields of a readiness report, with its findings merged into the site's open work.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +19,7 @@ from ...module_utils._plan.observe.host_reports import Result
 from ...module_utils._readiness import wording
 from ...module_utils._readiness.readiness_types import UNTRIED
 from ...module_utils._report.formatting import format_duration_range, format_seconds, format_time
+from ...module_utils._store.backups.freshness import format_age
 from .merged_work import list_readiness_work
 from .site_summary import RecordedProduction, build_work_fields, read_site_state, read_standing
 
@@ -75,7 +79,7 @@ def _describe_data_loss(report: Result) -> list[str]:
     loss = report["data_loss"]
     if loss["seconds"] is None:
         return []
-    target = _format_target(loss) or f"default target: {format_seconds(THREE_DAYS)}"
+    target = _format_target(loss) or f"default target: {format_age(THREE_DAYS)}"
     return [f"{format_seconds(loss['seconds'])} if you failed over now ({target})"]
 
 
@@ -90,11 +94,11 @@ def _describe_recovery_time(report: Result) -> list[str]:
 def _format_target(measured: Result) -> str:
     if measured["target"] is None:
         return ""
-    return f"target: {format_seconds(measured['target'])}{', missed' if measured['met'] is False else ''}"
+    return f"target: {format_age(measured['target'])}{', missed' if measured['met'] is False else ''}"
 
 
 def _describe_chosen_backup(report: Result) -> list[str]:
-    """Return the node and the backup that a recovery would use. Nothing is promised for an unreachable node."""
+    """Return the node and the backup that a recovery would use, with a caveat if the node is unreachable."""
     node = report["recovery"]["node"]
     if not node:
         return []

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells whether a second cluster runs beside production, such as a replaced one that has power again. Pure.
+"""Detects a second cluster running alongside production, such as a replaced one that has restarted.
 
-This is the alarm of playbooks that observe no site. It leads to ``cluster_status``, which asks the planner.
+No side effects. Playbooks that do not observe the whole site use this alarm. It refers to ``cluster_status``.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _WHICH = f"Do not power off any host until you know which cluster clients are us
 
 
 def find_second_cluster(log: EventLog, names: Names, asked: t.Sequence[Result], read: t.Iterable[Result]) -> Answer:
-    """Return what is known of a second cluster. Its hosts may hold another one by now, so the fingerprint decides.
+    """Return what is known about a second cluster. It is identified by fingerprint, as hosts can be reused.
 
     :param asked: the ``clusters`` of an earlier call, as ``health_info`` returns them
     :param read: results of ``cluster_info`` from a loop over the ``unidentified`` of an earlier call
@@ -76,7 +76,7 @@ def _format_alarm_and_advice(
 
 
 def _holds_another_cluster(result: Result) -> bool:
-    """Return whether a host reports another cluster than the event log has there, or none. Silence proves nothing."""
+    """Return whether a host reports no cluster, or one other than recorded. No response proves nothing."""
     recorded = result["__dsm_endpoint"]["cluster"]
     return result.get("membership") == "none" or result.get("fingerprint") not in (None, recorded)
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats what the status says of the DR nodes and spare nodes, and of a recovery on them. Pure."""
+"""Formats the status of the DR nodes and spare nodes, including any restored cluster. No side effects."""
 
 from __future__ import annotations
 
@@ -34,15 +34,15 @@ def format_standby_report(plans: t.Mapping[str, Result], dr_nodes: t.Collection[
 
 
 def _describe_use(state: Result, is_dr_node: bool) -> str:
-    """Return what a host is used for, or "" if it is silent. A spare node needs to decrypt no backup."""
+    """Return what a host is used for, or "" if it is unreachable. Spare nodes need not decrypt backups."""
     if state["kind"] == "unknown" and "access" not in state:
         return ""
     return "empty" if state["kind"] == "empty" and not is_dr_node else str(state["why"])
 
 
 def _describe_obstacles(state: Result) -> list[str]:
-    """Return what a failover to a host would refuse for. The remedies would compete with the next step."""
+    """Return why a failover to a host would be refused. Fixes are omitted so as not to compete with the next step."""
     if state["kind"] not in _WAITING or not state["lost"]["reasons"]:
         return []
     reasons = dict.fromkeys(reason["message"].rstrip(".") for reason in state["lost"]["reasons"])
-    return [f"On {state['node']}, fail_over refuses: {'; '.join(reasons)}."]
+    return [f"A failover to {state['node']} would be refused: {'; '.join(reasons)}."]

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Determines what works in a cluster, from health checks of its nodes that several hosts sent.
+"""Determines a cluster's state from health checks that several hosts sent to its nodes.
 
-Pure. The input is the result of ``health_info`` on each of these hosts. A node only counts as working if it responds
-itself. It only counts as down if it does not respond to two hosts, or to one host and the database of another node.
-The first result is that of the host that sends the requests of a run, usually the controller.
+No side effects. The input is each host's ``health_info`` result. A node counts as working only if it responds itself.
+It counts as down only if two hosts cannot reach it, or one host and another node's database. The first result comes
+from the host that sends the run's requests, usually the controller.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ Result = t.Mapping[str, t.Any]
 
 
 class NodeFinding(enum.Enum):
-    """What is wrong with a node itself. Each has its own advice. The loss of the global quorum is none of them."""
+    """A node's own problem, each with its own advice. Loss of the global quorum is not included."""
 
     NONE = enum.auto()
     #: nothing shows that the host is up
@@ -55,12 +55,12 @@ class NodeFinding(enum.Enum):
 
     @property
     def is_unchecked(self) -> bool:
-        """Whether a node with this finding may well work."""
+        """Whether a node with this finding may nevertheless be operational."""
         return self.is_unlisted or self in (NodeFinding.NOT_TRUSTED, NodeFinding.NO_ADDRESS, NodeFinding.UNCLEAR)
 
     @property
     def is_unlisted(self) -> bool:
-        """Whether the inventory does not have the node among the members."""
+        """Whether the inventory omits the node from the members."""
         return self in (NodeFinding.NOT_LISTED, NodeFinding.GUEST)
 
 
@@ -183,14 +183,14 @@ def derive_cluster_status(declared: t.Sequence[DeclaredNode], results: t.Mapping
 
 
 def _find_cut_off_host(nodes: t.Sequence[NodeStatus], results: t.Mapping[str, Result]) -> str:
-    """Return the first host that sent health checks, if it is the only one to which the nodes do not respond."""
+    """Return the first checking host, if it is the only host that the nodes do not respond to."""
     first = _format_host(next(iter(results), ""))
     unheard = {node.unheard for node in nodes if node.heard}
     return first if unheard == {(first,)} else ""
 
 
 def _nothing_responds(results: t.Mapping[str, Result]) -> bool:
-    """Return whether the controller has tried other hosts, and has had no sign of life from any of them."""
+    """Return whether the controller queried other hosts and none of them responded."""
     if any(_is_up(place, results) for place in results if _format_host(place) != CONTROLLER):
         return False
     checks = [check for result in results.values() for check in result.get("endpoints") or ()]
@@ -203,7 +203,7 @@ def _nothing_responds(results: t.Mapping[str, Result]) -> bool:
 
 
 def _is_up(host: str, results: t.Mapping[str, Result]) -> bool:
-    """Return whether a host has answered, if only to refuse the login."""
+    """Return whether a host responded, even if only to refuse the login."""
     result = results.get(host)
     if result is None:
         return False
@@ -282,7 +282,7 @@ def _find_ring_entry(known: t.Iterable[str], ring: t.Mapping[str, _RingEntry]) -
 
 
 def _build_unlisted_status(name: str, seen: _KubeNode, database: _RingEntry) -> NodeStatus:
-    """Return a member that Kubernetes knows, and the inventory lacks."""
+    """Return a member that is in Kubernetes but not in the inventory."""
     return NodeStatus(
         name,
         datacenter=seen.label,
@@ -302,7 +302,7 @@ def _build_node_status(
     kubernetes: t.Mapping[str, _KubeNode],
     ring: t.Mapping[str, _RingEntry],
 ) -> NodeStatus:
-    """Return the state of a node of the inventory, from what all hosts found out about it."""
+    """Return an inventory node's state, based on the checks from all hosts."""
     kube_name = _find_kubernetes_name(declared, kubernetes)
     kube_node = kubernetes.get(kube_name)
     label = kube_node.label if kube_node else None
@@ -411,7 +411,7 @@ def _choose_worst_check(checks: t.Sequence[Result]) -> Result:
 
 
 def _add_certificate_problem(node: NodeStatus, check: Result) -> NodeStatus:
-    """Return the node with what is wrong with its certificate, or unchanged if the check did not fail for that."""
+    """Return the node with its certificate problem, or unchanged if the certificate was not the cause."""
     for answer in check["answers"].values():
         if answer["failure"] == "tls":
             problem = str(answer["why"] or check["reason"])
@@ -428,7 +428,7 @@ def _rank_check(endpoint: Result) -> int:
 
 
 def _judge_silence(asked: t.Mapping[str, Result], database: _RingEntry) -> tuple[str, str]:
-    """Return state and reason of a node that responded to no host."""
+    """Return the state and reason for a node that no host could reach."""
     answers = [answer for check in asked.values() for answer in check["answers"].values()]
     what = "no response to"
     if answers and all(answer["failure"] == "refused" for answer in answers):
@@ -437,9 +437,9 @@ def _judge_silence(asked: t.Mapping[str, Result], database: _RingEntry) -> tuple
         what = "connected, but no response to"
     why = f"{what} {_format_hosts(list(asked))}" if asked else "was not queried"
     if database.code.startswith("D"):
-        return DOWN, f"{why}, and down for the database of {database.reported_by}"
+        return DOWN, f"{why}, and {database.reported_by} reports its database as down"
     if database.code:
-        return UNKNOWN, f"{why}, but its database is up for {database.reported_by}"
+        return UNKNOWN, f"{why}, but {database.reported_by} reports its database as up"
     return (DOWN, why) if len(asked) > 1 else (UNKNOWN, why)
 
 
@@ -452,12 +452,12 @@ def _judge_response(endpoint: Result) -> tuple[str, str]:
     if state == "read_only" and endpoint["confirmed_by"] == "login":
         return READ_ONLY, "no global quorum; a login works"
     if state == "read_only" or reading == "refused":
-        known = "the API key was refused" if reading == "refused" else "no API key to prove that reads work"
+        known = "the API key was refused" if reading == "refused" else "no API key to test reads"
         return LIKELY, f"no global quorum; {known}"
     if reading == "blocked":
-        return LIKELY, "no global quorum; a firewall or a proxy refused the request that proves that reads work"
+        return LIKELY, "no global quorum; a firewall or a proxy refused the read test"
     if reading == "late":
-        return UNKNOWN, "no global quorum, and no response to a login in time"
+        return UNKNOWN, "no global quorum, and a login timed out"
     if reading == "failed":
         return DOWN, "no global quorum, and a login fails"
     return (DOWN if state == "down" else UNKNOWN), str(endpoint["reason"])

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats the state of a cluster: a headline that says what is working, and a row for each group of nodes. Pure."""
+"""Formats the state of a cluster: a headline that says what is working, and a row for each group of nodes.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -60,7 +63,7 @@ def format_headline(found: ClusterStatus) -> str:
 
 
 def _format_cut_off_headline(found: ClusterStatus) -> str:
-    """Return the headline if nodes take writes, and the host that sends the requests of a run reaches none of them."""
+    """Return the headline for when nodes accept writes but the run's querying host cannot reach any of them."""
     total = len(found.nodes)
     writing = found.working(FULL)
     share = f"all {total}" if len(writing) == total else f"{len(writing)} of {total}"
@@ -80,7 +83,7 @@ def format_node_table(found: ClusterStatus) -> list[str]:
 
 
 def _format_silent_nodes(nodes: t.Sequence[NodeStatus]) -> list[str]:
-    """Return a sentence for the nodes with the same state and reason. In a column, it would fill the screen."""
+    """Return a sentence for nodes with the same state and reason, which would be too long for a table."""
     alike: dict[tuple[str, str], list[NodeStatus]] = {}
     for node in nodes:
         alike.setdefault((node.works, node.why), []).append(node)

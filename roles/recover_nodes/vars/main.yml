@@ -14,7 +14,8 @@ __recover_nodes_complete:
   result: "OPERATIONAL. All {{ cluster_status_found.nodes | length }} nodes have rejoined. Their pods and databases are healthy."
 __recover_nodes_missing:
   result: "{{ ['FAILED. ' ~ __recover_nodes_count ~ ' (NODES_MISSING).'] + __dsm_status.fields.result }}"
-  error: "{{ __recover_nodes_reasons + __dsm_status.fields.error | default([]) }}"
+  # If no node responds, the status already says so.
+  error: "{{ (__recover_nodes_reasons if cluster_status_found.nodes | selectattr('responds') | list else []) + __dsm_status.fields.error | default([]) }}"
   table: []
   next: "{{ __dsm_status.fields.next if cluster_status_found.state != 'full' else ['Find out why these pods are not ready (kubectl get pods), then rerun.'] }}"
   severity: bad

@@ -69,7 +69,7 @@ def test_only_a_failed_try_lowers_the_verdict(outcomes: list[tuple[str, str]], r
     assert [fact.code for fact in delivery_tries.build_delivery_facts(known)] == ["DELIVERY_FAILED"] * (
         result == "failed"
     )
-    (listed,) = [one for one in failover_needs.list_failover_needs(known) if "The delivery" in one.what]
+    (listed,) = [one for one in failover_needs.list_failover_needs(known) if "Delivery to" in one.what]
     assert listed.result == result
     assert listed.worked_at == (DRILLED if (HERE, "worked") in outcomes else None)
 
@@ -90,10 +90,9 @@ def test_only_another_outcome_is_news() -> None:
 
 def test_a_record_of_an_earlier_release_counts_as_untried() -> None:
     report = judge()
-    assert report["verdict"] == "ready" and need(report, "The delivery")["result"] == "untried"
-    assert (
-        "Untried: the redirection of clients, the delivery to dsm_recovery_backup."
-        in wording.format_readiness_report([report])
+    assert report["verdict"] == "ready" and need(report, "Delivery to")["result"] == "untried"
+    assert "Not tested: client redirection, delivery to dsm_recovery_backup." in wording.format_readiness_report(
+        [report]
     )
     assert "cannot be tested" in page.render_report_page(report).partition("Failover requirements")[2]
 
@@ -118,16 +117,16 @@ def test_each_step_of_a_rehearsal_counts_for_its_node() -> None:
 
 def test_an_unknown_release_of_a_spare_is_said_and_is_no_risk() -> None:
     report = judge(standby=(host(), SPARES[0], host("spare2", "empty", "spare", version="")))
-    assert report["verdict"] == "ready" and need(report, "release of spare1")["result"] == "worked"
-    assert "dsm_version_argv" in need(report, "release of spare2")["note"]
-    assert "the release of spare nodes" in "".join(wording.format_readiness_report([report]))
+    assert report["verdict"] == "ready" and need(report, "version of spare1")["result"] == "worked"
+    assert "dsm_version_argv" in need(report, "version of spare2")["note"]
+    assert "the spare nodes' DSM version" in "".join(wording.format_readiness_report([report]))
 
 
 def test_a_spare_that_cannot_join_is_named() -> None:
     other = host("spare3", "empty", "spare", version=NEW)
     enough = judge(standby=(host(), *SPARES, other, StandbyHost("spare4", "spare", silence="timed out")))
     assert enough["verdict"] == "ready"
-    assert need(enough, "release of spare3")["result"] == need(enough, "sudo on spare4")["result"] == "failed"
+    assert need(enough, "version of spare3")["result"] == need(enough, "sudo on spare4")["result"] == "failed"
 
 
 @pytest.mark.parametrize(("code", "what"), [("SERIAL_MISMATCH", "number of spare1"), ("STORE_UNREADABLE", "its disk")])

@@ -34,7 +34,7 @@ def test_what_is_left_open_stands_on_the_page_and_is_no_risk() -> None:
     drill = redirection.record_redirection_try(
         redirection.record_redirection_try(PASSED, NOW, "ended", FINDINGS), NOW, "", FINDINGS
     )
-    assert drill["not_proved"] == ["Not tried: that the key may write"]
+    assert drill["not_proved"] == ["Not tested: that the key may write"]
     assert [(fact.state, fact.source) for fact in redirection.build_redirection_facts([drill])] == [
         ("good", "proved"),
         ("good", "unknown"),
@@ -50,7 +50,7 @@ def test_a_rehearsal_without_task_files_leaves_the_redirection_untried() -> None
     (fact,) = redirection.build_redirection_facts(
         [redirection.record_redirection_try(PASSED, NOW, "", FINDINGS), PASSED]
     )
-    assert (fact.state, fact.source) == ("good", "unknown") and fact.message.startswith("Not tried")
+    assert (fact.state, fact.source) == ("good", "unknown") and fact.message.startswith("Not tested")
 
 
 def test_the_ttl_counts_as_recovery_time_until_a_try_sees_a_shorter_one() -> None:
@@ -61,7 +61,7 @@ def test_the_ttl_counts_as_recovery_time_until_a_try_sees_a_shorter_one() -> Non
     report = judged(slow, failed)
     assert [report["recovery_time"][key] for key in ("low", "high", "met")] == [400, 86900, False]
     (fact,) = (fact for fact in report["facts"] if fact["code"] == "RECOVERY_TIME")
-    assert fact["state"] == "at_risk" and "The TTL of the service name adds" in fact["remedy"]
+    assert fact["state"] == "at_risk" and "TTL adds" in fact["remedy"]
     assert (
         judged(slow, redirection.record_redirection_try(PASSED, NOW, "", {"ttl": 60}))["recovery_time"]["high"] == 560
     )

@@ -247,8 +247,8 @@ def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
     found = ship_plan.build_shipment_report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
     assert found["lines"] == [
         "New backups: 2 of 3 delivered, 14 bytes transferred in 1.3 s.",
-        "2, 7 bytes, stored, dr1 has decrypted it",
-        "3, 7 bytes, to be stored, dr1 cannot decrypt it",
+        "2 (7 bytes) is stored. dr1 has decrypted it.",
+        "3 (7 bytes) is to be stored. dr1 cannot decrypt it.",
     ]
     assert (
         found["golden"] == ["1", "2"] and ship_plan.build_shipment_report({"backups": BACKUPS}, "dr2")["golden"] == []
@@ -291,7 +291,7 @@ def test_what_a_former_production_delivers_is_left_where_it_is():
 def test_a_backup_of_an_unknown_release_is_not_promised(made_by, running, words):
     sealing = {"sealed_for": [{"node": "dr1", "version": "5.4.1"}], "pairs": [{"node": "dr1", "kind": "presumed"}]}
     result = {"backups": [{**BACKUPS[1], **sealing, "version": made_by}]}
-    assert ship_plan.build_shipment_report(result, release=running)["lines"][1].endswith(f"dr1 {words}")
+    assert ship_plan.build_shipment_report(result, release=running)["lines"][1].endswith(f"dr1 {words}.")
 
 
 @pytest.mark.parametrize(
@@ -308,14 +308,14 @@ def test_what_a_node_reports_counts_before_the_records(kind, serial, release, wo
     sealed = {"node": "dr1", "platform_id": "SN-1", "version": "5.4.1"}
     backup = {**BACKUPS[1], "version": "5.4.1", "sealed_for": [sealed], "pairs": [{"node": "dr1", "kind": kind}]}
     nodes = {"dr1": {"platform_id": serial, "version": release}}
-    assert ship_plan.build_shipment_report({"backups": [backup]}, _nodes=nodes)["lines"][1].endswith(f"dr1 {words}")
+    assert ship_plan.build_shipment_report({"backups": [backup]}, _nodes=nodes)["lines"][1].endswith(f"dr1 {words}.")
 
 
 def test_many_backups_share_their_lines_and_one_that_differs_stands_out():
     backups = [shipped(str(number), kind="impossible" if number == 24 else "proved") for number in range(1, 26)]
     assert ship_plan.build_shipment_report({"backups": backups})["lines"][1:] == [
-        "23, 7 bytes, stored, dr1 has decrypted it",
+        "23 (7 bytes) is stored. dr1 has decrypted it.",
         "The same applies to the previous 22 backups, starting with 1.",
-        "24, 7 bytes, stored, dr1 cannot decrypt it",
-        "25, 7 bytes, stored, dr1 has decrypted it",
+        "24 (7 bytes) is stored. dr1 cannot decrypt it.",
+        "25 (7 bytes) is stored. dr1 has decrypted it.",
     ]

@@ -25,10 +25,10 @@ def tell(*checks: dict[str, Any], asked_from: str = "localhost") -> list[str]:
     [
         (check("a", "degraded"), "reads and writes work"),
         (check("a", "read_only", confirmed_by="login"), "only reads work"),
-        (check("a", "read_only", confirmed_by="version"), "no writes, and reads are not proved"),
-        (check("a", "unknown", 503, reading="refused"), "no writes, and reads are not proved"),
-        (check("a", "unknown", 503, reading="failed"), "no writes, and a read has failed"),
-        (check("a", "unknown", failure="timeout", reading="refused"), "the answer is unclear"),
+        (check("a", "read_only", confirmed_by="version"), "writes are failing, and reads are unconfirmed"),
+        (check("a", "unknown", 503, reading="refused"), "writes are failing, and reads are unconfirmed"),
+        (check("a", "unknown", 503, reading="failed"), "writes are failing, and a read failed"),
+        (check("a", "unknown", failure="timeout", reading="refused"), "the response is unclear"),
         (check("a", "unknown", failure="tls"), "the certificate is not trusted"),
         (check("a", "down", 503), "the API reports an error"),
     ],
@@ -39,15 +39,16 @@ def test_each_answer_has_its_words(answered: dict[str, Any], words: str) -> None
 
 def test_working_nodes_do_not_speak_for_a_silent_service_name() -> None:
     assert tell(*(check(node, "full") for node in "abc"), check("lb", "unreachable", service=True)) == [
-        "The service name: no answer from here; asking the other hosts.",
+        "The service name: no response when queried from here; checking from the other hosts.",
         "All 3 nodes: reads and writes work.",
     ]
 
 
 def test_one_address_does_not_speak_for_the_whole_service_name() -> None:
     assert tell(check("a", "unreachable", service=True), check("b", "full", service=True), asked_from="Jump") == [
-        "1 of 2 addresses of the service name: reads and writes work from Jump, which may not hold for clients.",
-        "1 of 2 addresses of the service name: no answer from Jump; asking the other hosts.",
+        "1 of 2 addresses of the service name: reads and writes work from Jump, "
+        "but clients may see a different result.",
+        "1 of 2 addresses of the service name: no response when queried from Jump; checking from the other hosts.",
     ]
 
 
@@ -58,5 +59,7 @@ def test_a_shared_address_and_a_failed_probe_say_nothing() -> None:
 
 def test_a_service_name_that_works_without_any_node_may_lead_to_an_isolated_recovery() -> None:
     service = check("dr", "full", service=True)
-    assert tell(service, check("a", "unreachable"))[0].endswith("work from here, which may not hold for clients.")
+    assert tell(service, check("a", "unreachable"))[0].endswith(
+        "work from here, but clients may see a different result."
+    )
     assert tell(service, check("a", "full")) == ["The service name and 1 of 3 nodes: reads and writes work."]

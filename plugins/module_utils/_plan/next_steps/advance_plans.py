@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans the command of a way before it is offered, assuming that its manual steps have been done. Pure.
+"""Plans the command of a way before it is offered, assuming that its manual steps have been done. No side effects.
 
 Only hard refusals block a way. A refusal that can be overridden remains a question for the run itself.
 """

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the ways to a prepared DR node for a production cluster that has none. Pure."""
+"""Lists the ways to a prepared DR node for a production cluster that has none. No side effects."""
 
 from __future__ import annotations
 

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds faults in the inventory that hide part of production, so that all other advice would be a guess. Pure."""
+"""Finds faults in the inventory that hide part of production, so that all other advice would be a guess.
+
+No side effects.
+"""
 
 from __future__ import annotations
 

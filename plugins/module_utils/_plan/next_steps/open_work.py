@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists all open work on a site, sorted by harm. Every summary takes its next steps from this list. Pure."""
+"""Lists all open work on a site, sorted by harm. Every summary takes its next steps from this list. No side effects."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the work for a production cluster that clients cannot use, or that has lost members. Pure."""
+"""Lists the work for a production cluster that clients cannot use, or that has lost members. No side effects."""
 
 from __future__ import annotations
 
@@ -100,7 +100,8 @@ def build_previewed_failover_way(host: str, situation: Situation) -> Way:
     """Return a new failover to a host, planned in advance."""
     way = build_failover_way(ClusterOverview(kind=BEGUN, hosts={host: ""}), situation)
     if situation.is_unreachable(host):
-        way = way._replace(first=(ManualStep(Action.START, (host,)), *way.first))
+        start = ManualStep(Action.START, (host,), "a failover needs this DR node")
+        way = way._replace(first=(start, *way.first))
     variables = dict(way.command.variables) if way.command else {}
     selection = {name: variables[name] for name in ("dsm_dr_host", "dsm_confirm") if name in variables}
     return plan_way(way._replace(preview=AnsibleCommand("fail_over", selection, check=True)), situation)

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists what an operational production cluster lacks: backups, three nodes, and a current inventory. Pure."""
+"""Lists what an operational production cluster lacks: backups, three nodes, and a current inventory.
+
+No side effects.
+"""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the work for restored clusters that have not become production. Pure.
+"""Lists the work for restored clusters that have not become production. No side effects.
 
 An abandoned recovery is only ever wiped. An operational production cluster is stopped only if the operator says so.
 """

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the work for a former production cluster whose hosts are running. Pure.
+"""Lists the work for a former production cluster whose hosts are running. No side effects.
 
 A cluster is powered off only after the service name has left it, and never as the only or the first way.
 """
@@ -64,7 +64,7 @@ def build_replaced_cluster_work(old: ClusterOverview, situation: Situation, is_u
         return work._replace(ways=tuple(_list_ways_during_outage(old, situation)))
     if old.is_saved:
         caution = (
-            f"Keep clients away from {old.names}. The backup store has that cluster's last backup; rerun "
+            f"Keep clients away from {old.names}. The backup store has that cluster's final backup; rerun "
             "save_former_production only if clients may have written there since."
         )
         return work._replace(cautions=(caution,), ways=tuple(_list_ways_after_saving(old, situation)))

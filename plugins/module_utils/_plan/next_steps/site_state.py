@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the private result ``state`` of a status plan: production's hosts and the site's open work. Pure."""
+"""Builds the private result ``state`` of a status plan: production's hosts and the site's open work.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -57,7 +60,7 @@ def _describe_absent_failover(situation: Situation) -> str:
     if may_be_running or may_be_over or not situation.groups.dr_nodes:
         return ""
     if unseen := [host for host in situation.groups.dr_nodes if host not in situation.site.nodes]:
-        return f"A failover to {join_hosts(unseen)} would not be visible."
+        return f"This run cannot detect a failover to {join_hosts(unseen)}."
     return f"No failover to {join_hosts(situation.groups.dr_nodes)} has been detected."
 
 

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Bundles the facts from which open work is listed, and answers the questions that several lists share. Pure."""
+"""Bundles the facts from which open work is listed, and answers the questions that several lists share.
+
+No side effects.
+"""
 
 from __future__ import annotations
 

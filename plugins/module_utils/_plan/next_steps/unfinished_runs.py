@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the work that an interrupted run has left on production or on a standby host. Pure."""
+"""Lists the work that an interrupted run has left on production or on a standby host. No side effects."""
 
 from __future__ import annotations
 

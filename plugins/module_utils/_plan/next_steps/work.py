@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Defines open work: what is wrong with a site, how harmful it is, and the ways to resolve it. Pure.
+"""Defines open work: what is wrong with a site, how harmful it is, and the ways to resolve it. No side effects.
 
 Texts in these types are only printed. Every decision uses the enumerations, the hosts and the command.
 """

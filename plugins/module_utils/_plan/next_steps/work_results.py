@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Converts open work to and from plain data, so that it can pass through module results and facts. Pure."""
+"""Converts open work to and from plain data, so that it can pass through module results and facts. No side effects."""
 
 from __future__ import annotations
 

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns open work into the entries of a summary. This is the only place that words conditions and steps. Pure."""
+"""Turns open work into the entries of a summary. This is the only place that words conditions and steps.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ _CONDITIONS = {
     When.KEEP_CLUSTER: "if you are keeping the cluster on {hosts}",
     When.USED_AND_KEPT: "if clients are using {hosts} and you want to keep that cluster",
     When.UNUSED: "if no client has written to {hosts}",
-    When.UNUSABLE: "only if clients cannot use {hosts}, or the data there is corrupt",
+    When.UNUSABLE: "only if clients cannot use {hosts} or the data there is corrupt",
     When.WANTS_EARLIER_DATA: "if you still want the earlier backup on {hosts}",
     When.WANTS_FAILBACK: "if you want to fail back to {hosts} now",
     When.NOT_TESTED: "if test_dr_node has not passed on {hosts} yet",
@@ -71,7 +74,7 @@ def format_way(way: Way, is_alternative: bool = False) -> list[str]:
         entries[0] = f"{way.loss}\n{entries[0]}".lstrip()
         return entries
     if way.loss:
-        return ["\n".join(map(_format_sentence, [f"{opening}, {_lower_first(way.loss)}", *clauses]))]
+        return ["\n".join(map(_format_sentence, [f"{opening}, do the following. {way.loss}", *clauses]))]
     first, *later = map(_lower_first, clauses)
     return ["\n".join(map(_format_sentence, [f"{opening}, {first}", *(f"then {clause}" for clause in later)]))]
 
@@ -106,6 +109,8 @@ def _format_step(step: ManualStep) -> str:
         detail=step.detail,
         addresses=", ".join(f"{address} ({host})" for host, address in addresses.items()),
     )
+    if step.action is Action.START and step.detail:
+        return f"{clause}, because {step.detail}"
     if step.action is not Action.POWER_OFF:
         return clause
     commands = [f"ssh {shlex.quote(address or host)} sudo poweroff  # {host}" for host, address in addresses.items()]

@@ -55,7 +55,6 @@ def told(seen, log=None):
             "its certificate is not trusted",
         ),
         "one survivor": (site(production("p1", quorum=False, why="1 of 3"), service=ALL), "has no quorum: 1 of 3."),
-        "nothing responds": (site(silent=ALL, store=None), "your own connection"),
         "two clusters": (
             site(production(), recovery(), service="p1 d1"),
             "one on p1, p2, p3 and another on d1",
@@ -70,6 +69,10 @@ def told(seen, log=None):
 )
 def test_each_finding_has_its_own_words(seen, expected):
     assert expected in told(seen)
+
+
+def test_it_leaves_unreachable_hosts_to_the_rest_of_the_summary():
+    assert told(site(silent=ALL, store=None)) == "Not detected on any cluster."
 
 
 def test_it_names_who_has_accepted_production_and_when():
