@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the summary fields that describe a whole site, for the status and for the end of a job. Pure."""
+"""Builds the summary fields that describe a whole site, for the status and for the end of a job. No side effects."""
 
 from __future__ import annotations
 

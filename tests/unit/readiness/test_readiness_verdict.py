@@ -325,7 +325,7 @@ def test_after_a_failover_it_names_the_next_dr_node_and_the_way_home() -> None:
     folded = {**FOLDED, "generations": [accepted], "accepted_members": [{"name": "dr1"}, {"name": "spare1"}]}
     former = (StandbyHost("dc1-n1", "former"), host("dc2-n1", "retired", "former"))
     first = readiness_verdict.judge_readiness(replace(READY, folded=folded, standby=former))["facts"][0]
-    assert "on dr1, spare1 since 22 Dec 2026 (decided by Ada), with no DR node" in first["message"]
+    assert "on dr1, spare1 since 22 Dec 2026 (approved by Ada), with no DR node" in first["message"]
     assert 'dsm_confirm=dc2-n1 -e "dsm_attested_by' in first["remedy"]
     assert first["remedy"].endswith("fail_back --check")
 
@@ -463,7 +463,7 @@ def test_a_store_that_cannot_be_written_comes_before_what_follows_from_it(
 def test_a_production_that_responds_is_not_called_silent(silence: str) -> None:
     facts = readiness_verdict.judge_readiness(replace(READY, production={}, silence=silence))["facts"]
     (message,) = (fact["message"] for fact in facts if fact["code"] == "PRODUCTION")
-    assert silence in message and "does not respond" not in message
+    assert silence in message and "is not responding" not in message
 
 
 @pytest.mark.parametrize(("others", "end"), [((), "UTC, but not until dr1 responds."), ((host("dr2"),), "UTC.")])
@@ -475,7 +475,7 @@ def test_no_recovery_is_promised_on_a_silent_node(others: tuple[StandbyHost, ...
 def test_a_release_that_was_never_known_is_not_named() -> None:
     folded = {**UNPROVED, "joins": {"dr1": {"joined_at": JOINED}}}
     found = readiness_verdict.judge_readiness(replace(READY, folded=folded, standby=(host(version=""), *SPARES)))
-    question = "- it is not known whether dr1 runs the same DSM release as when it joined"
+    question = "- cannot confirm that dr1 runs the same DSM version as when it joined"
     assert question in wording.format_readiness_report([found])
 
 

@@ -46,8 +46,10 @@ def test_working_nodes_do_not_speak_for_a_silent_service_name() -> None:
 
 def test_one_address_does_not_speak_for_the_whole_service_name() -> None:
     assert tell(check("a", "unreachable", service=True), check("b", "full", service=True), asked_from="Jump") == [
-        "1 of 2 addresses of the service name: reads and writes work from Jump, "
-        "but clients may see a different result.",
+        (
+            "1 of 2 addresses of the service name: reads and writes work from Jump, "
+            "but clients may see a different result."
+        ),
         "1 of 2 addresses of the service name: no response when queried from Jump; checking from the other hosts.",
     ]
 

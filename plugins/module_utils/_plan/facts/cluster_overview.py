@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Identifies production and the other clusters of a site, and compares them with the inventory. Pure."""
+"""Identifies a site's clusters, including production, and compares them with the inventory. No side effects."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Ends the summary of a planned run with the site's open work. Pure."""
+"""Ends the summary of a planned run with the site's open work. No side effects."""
 
 from __future__ import annotations
 
