@@ -21,7 +21,7 @@ pytestmark = pytest.mark.slow(reason="plays a failover and a workflow of several
 
 SURVEY = {"dsm_attested_by": "Ada", "dsm_confirm": "dr1,spare1,spare2"}
 CONFIRM, CHECK = "confirm that clients are redirected home", "check clients and give home the majority"
-RISK = "A failback is half done: 3 nodes at home, 3 at the DR site. Losing either site stops writes."
+RISK = "3 nodes at the home site, 3 at the DR site. Losing either site will stop writes."
 
 
 class Failback:
@@ -30,17 +30,20 @@ class Failback:
     def __init__(self, site: GuideSite, answers: Iterable[str], survey: Mapping[str, Any] = SURVEY) -> None:
         self.site = site
         self.summaries: dict[str, str] = {}
+        self.played: dict[str, Played] = {}
         self.output = ""
         wanted = walker.objects("dr1", "store1", by_hand=True)
         self.status, steps = walker.walk(wanted, self._run, answers, survey, "DSM fail back")
         self.failed = [step.name for step in steps if step.status == "failed"]
-        self.report = self.summaries[steps[-1].name]
+        self.end = steps[-1].name
+        self.report = self.summaries[self.end]
 
     def _run(self, job: walker.Job) -> walker.JobResult:
         if job.step in ("status", "readiness", "plan"):
             return walker.JobResult(0)
         played, artefacts = play_job(self.site, job)
         self.summaries[job.step] = artefacts["kmsops_summary"].replace("\n  ", " ")
+        self.played[job.step] = played
         self.output += played.output
         print(f"\n-- {job.step}", artefacts["kmsops_summary"], sep="\n")
         return walker.JobResult(played.code, played.output, artefacts)
@@ -88,11 +91,11 @@ def test_a_manual_failback_takes_one_launch_and_no_job_fails(away: GuideSite, ha
     launch = Failback(away, approve())
     assert (launch.status, launch.failed) == ("successful", [])
     assert [*members_at_approval, count_members(away)] == [6, 5, 3]
-    assert launch.summaries["clients follow"].startswith(RISK)
+    assert RISK in launch.played["clients follow"].field("Warning")
     assert away.world.hosts["dc1-n1"].address in launch.summaries["clients follow"]
 
 
-def test_each_report_states_the_risk_first_and_prints_the_launch_that_continues(away: GuideSite) -> None:
+def test_each_report_warns_of_the_risk_and_prints_the_launch_that_continues(away: GuideSite) -> None:
     expired = Failback(away, [APPROVED, APPROVED, TIMED_OUT])
     assert expired.failed == [CONFIRM, f"report: {CONFIRM}"]
 
@@ -103,12 +106,12 @@ def test_each_report_states_the_risk_first_and_prints_the_launch_that_continues(
     assert f"({185 // 5 + 1} retries left)" not in too_early.output
     assert count_members(away) == 6
     for launch in (expired, too_early):
-        assert launch.report.startswith(RISK)
+        assert RISK in launch.played[launch.end].field("Warning")
         assert away.world.hosts["dc1-n1"].address in launch.report
 
     away.world.lead_to(away.world.hosts["dc1-n1"])
     resumed = Failback(away, [APPROVED, APPROVED, APPROVED, DENIED], too_early.read_next_survey())
     assert resumed.failed[0] == "approve the removal"
     # Clients have already moved, so the sites do not stay equal until the confirmation.
-    assert "3 nodes at home, 2 at the DR site" in resumed.summaries["clients follow"]
+    assert "3 nodes at the home site, 2 at the DR site" in resumed.played["clients follow"].summary
     assert count_members(away) == 5

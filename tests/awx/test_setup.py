@@ -309,7 +309,7 @@ def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, pl
     assert done.returncode == 0, done.stdout
     new = applied.objects("workflow_job_templates")[name]["id"]
     assert new != old
-    assert "with the role Execute in the organization, ada can restore" in " ".join(done.stdout.split())
+    assert "Execute role for the whole organization, ada can restore" in " ".join(done.stdout.split())
 
     # The run is killed before the new workflow has its name.
     simulated.objects["workflow_job_templates"][new]["name"] += kit.UNFINISHED
@@ -324,11 +324,11 @@ def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, pl
 @pytest.mark.parametrize(
     ("fault", "told"),
     [
-        ({"hosts_in_git": []}, "in Git has no host"),
+        ({"hosts_in_git": []}, "in Git contains no hosts"),
         ({"git_responds": False}, 'of the inventory" was not updated'),
         (
             {"import_error": f"ERROR! No {{{{ vault }}}} secret\n  key: {SECRETS[0]}\n"},
-            "failed. No {{ vault }} secret. What",
+            "failed. No {{ vault }} secret. Fix:",
         ),
     ],
 )
@@ -373,7 +373,7 @@ def test_a_wrong_token_is_told_with_what_to_do(awx: Awx, place: Path) -> None:
     done = run(place, awx._replace(token="no-token-of-this-awx"))
     told = " ".join(done.stdout.partition("SUMMARY")[2].split())
     assert done.returncode != 0 and "AWX_REFUSES: Invalid authentication credentials" in told, done.stdout
-    assert "What to do: " in told
+    assert "Fix: " in told
 
 
 def test_all_that_is_missing_is_told_at_once(place: Path) -> None:
@@ -389,18 +389,18 @@ def test_all_that_is_missing_is_told_at_once(place: Path) -> None:
     assert done.returncode != 0
     told = " ".join(done.stdout.split())
     for part in (
-        "COLLECTION_MISSING: awx.awx is not installed",
+        "COLLECTION_MISSING: the awx.awx collection",
         "ansible-galaxy collection install awx.awx",
         "CONTROLLER_HOST is empty",
         "CONTROLLER_OAUTH_TOKEN is empty",
         "dsm_awx_project_url is empty",
         "dsm_awx_image is empty",
         "DR_HOST_UNCLEAR",
-        "dsm_awx_schedules has reherse",
+        "dsm_awx_schedules contains the unknown key reherse",
         "use every, day and at instead of hour; day must be a number from 1 to 28",
-        "dsm_awx_credentials is no dictionary",
+        "dsm_awx_credentials is not a dictionary",
         "dsm_awx_approval_timeout is 4M",
-        "dsm_awx_time_zone is CET; now",
+        "dsm_awx_time_zone is not a valid time zone: CET; now",
         "dsm_awx_notification has no type",
     ):
         assert part in told, f"{part}\n{done.stdout}"

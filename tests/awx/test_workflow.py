@@ -93,7 +93,7 @@ def test_each_step_fails_once_and_the_reports_lead_to_served_clients(prepared: G
     first = {"dsm_accepted_by": "Ada", "dsm_disaster_at": time.strftime("%FT%TZ", time.gmtime(site.world.now()))}
 
     site.world.hosts["dr1"].alive = False
-    survey = Launch(site, first).read_next_survey("plan", "dr1 does not respond")
+    survey = Launch(site, first).read_next_survey("plan", "dr1 is not responding")
     site.world.hosts["dr1"].alive = True
 
     launch = Launch(site, survey, DENIED, killed=())
@@ -106,7 +106,7 @@ def test_each_step_fails_once_and_the_reports_lead_to_served_clients(prepared: G
 
     launch = Launch(site, survey, APPROVED)
     survey = launch.read_next_survey("data loss", "NEWER_BACKUP")
-    assert "Nothing was changed" not in launch.report
+    assert "made no changes" not in launch.report
 
     launch = Launch(site, survey, APPROVED, TIMED_OUT)
     survey = launch.read_next_survey("approve the redirection of clients", "was not given")
@@ -132,9 +132,10 @@ def test_each_step_fails_once_and_the_reports_lead_to_served_clients(prepared: G
     launch = Launch(site, survey, APPROVED, APPROVED)
     assert launch.status == "successful" and first.items() <= survey.items()
     assert {site.cluster_on(host) for host in ("dr1", "spare1", "spare2")} == {site.world.service}
-    for fact in ("old at the disaster", "THIS LOSS IS ACCEPTED by Ada", "AWX user launcher", "the name Ada"):
+    for fact in ("old at the disaster", "THIS LOSS IS ACCEPTED by Ada", "AWX user launcher", "survey is Ada"):
         assert fact in launch.report
-    assert "nothing to do" not in launch.report and "approved by Ada" not in launch.report
+    assert "nothing to do" not in launch.report.lower()
+    assert "approved by Ada" not in launch.report
 
 
 @pytest.mark.slow(reason="plays a workflow of several jobs")
@@ -164,7 +165,7 @@ def test_a_failover_by_hand_takes_one_launch_and_no_job_fails(recovered: GuideSi
     assert launch.status == "successful" and not any(played.code for played in launch.played.values())
     assert node.address in launch.artefacts["redirect clients"]["kmsops_verdict"]
     assert len(recovered.world.members(recovered.served_by())) == 3 and recovered.back_up("dr1", "afterwards")
-    assert "Data loss" in launch.report
+    assert launch.played[launch.end].field("Data loss")
     assert "Clients were served after at most" in launch.report
 
 

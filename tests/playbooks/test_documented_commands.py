@@ -25,7 +25,7 @@ from guide_site import (
     UndiscoveredSite,
     examples,
 )
-from playbook_site import API_KEY, NODES, Site, opened
+from playbook_site import API_KEY, NODES, Played, Site, opened
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 
@@ -46,13 +46,13 @@ def commands(page: str, section: str = "") -> list[list[str]]:
     return [shlex.split(line, comments=True) for line in lines if line.startswith("ansible-playbook ")]
 
 
-def printed(summary: str) -> list[list[str]]:
+def printed(played: Played) -> list[list[str]]:
     """The lines of a summary that are commands."""
-    return [shlex.split(line) for line in summary.split("\n") if line.lstrip().startswith("ansible-playbook ")]
+    return [shlex.split(line) for line in played.summary_lines if line.lstrip().startswith("ansible-playbook ")]
 
 
-def succeeded(site: Site, found: list[list[str]]) -> str:
-    """Type commands on the simulated site, and return the summary of the last one."""
+def succeeded(site: Site, found: list[list[str]]) -> Played:
+    """Type commands on the simulated site, and return the output of the last one."""
     assert found
     for words in found:
         typed = [re.sub("|".join(NAMES), lambda name: NAMES[name[0]], word) for word in words[1:]]
@@ -64,9 +64,9 @@ def succeeded(site: Site, found: list[list[str]]) -> str:
         with opened(site.top) as world:
             site.world = world
         assert code == 0 and "hunter2" not in output and API_KEY not in output, f"{shlex.join(words)}\n{output}"
-        summary = output.partition("\nSUMMARY ")[2].partition("\n")[2]
-        print(f"$ {shlex.join(words)}\n{summary}")
-    return summary
+        played = Played(code, output, calls=[])
+        print(f"$ {shlex.join(words)}", *played.summary_lines, sep="\n")
+    return played
 
 
 def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered: UndiscoveredSite) -> None:
@@ -78,8 +78,8 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
         site.file(name, "/etc/dsm/config.yaml").unlink()
     (site.top / "simulated.yml").write_text(yaml.safe_dump(SIMULATION))
     site.inventory, reach = "inventory", ["-e", "@simulated.yml"]
-    assert "other members may: set dsm_config_path" in succeeded(site, [appliance + reach])
-    assert "marked UNKNOWN" in succeeded(site, [discover + reach])
+    assert "other members: set dsm_config_path" in succeeded(site, [appliance + reach]).summary
+    assert "marked UNKNOWN" in succeeded(site, [discover + reach]).field("Next")
 
     filled = examples(page.partition("\n## 7. ")[0])
     assert set(filled) == {
@@ -94,15 +94,16 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
     (site.top / "inventory" / VAULT_FILE).write_text(
         site.encrypted({**SECRETS, "vault_dsm_scp_password": SCP_PASSWORD})
     )
-    created, checked = (" ".join(succeeded(site, [words + reach]).split()) for words in (account, check))
-    assert checked.startswith("Nothing is wrong with the setup.")
-    for summary in (created, checked):
+    created, checked = (succeeded(site, [words + reach]) for words in (account, check))
+    assert checked.field("Result").startswith("Nothing is wrong with the setup.")
+    for summary in (created.summary, checked.summary):
         assert "backups works" not in summary
-        assert summary.count("the scp of OpenSSH on spare2 (8.2) does not use SFTP") == 1
+        assert summary.count("spare2 (8.2) does not use SFTP") == 1
 
     told = {words[3].split(".")[2]: succeeded(site, [words + reach]) for words in others}
-    assert told["test_dr_node"].startswith("Passed on dr1")
-    assert told["rehearse"].startswith("Passed on dr1") and ".html" in told["rehearse"]
+    assert told["test_dr_node"].field("Result").startswith("Passed on dr1")
+    assert told["rehearse"].field("Result").startswith("Passed on dr1")
+    assert ".html" in told["rehearse"].field("Report")
     assert site.file("dr1", "/etc/dsm/config.yaml").stat().st_mode & 0o777 == 0o600
     for playbook in ("configure_backup", "test_dr_node", "prepare_dr_node"):
         following = shlex.join(printed(told[playbook])[-1]).replace(f" {shlex.join(reach)}", "")
@@ -112,21 +113,24 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
 @pytest.mark.slow(reason="a rehearsal and a whole disaster; CI plays the runbook")
 def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepared: Site) -> None:
     told = succeeded(prepared, commands("docs/daily-operation.md")[:1])
-    assert succeeded(prepared, printed(told)).startswith("Passed on dr1")
+    assert succeeded(prepared, printed(told)).field("Result").startswith("Passed on dr1")
     prepared.lose_production()
     wait, plan, *_others = printed(succeeded(prepared, commands("docs/disaster-runbook.md", "1. Decide")))
     assert wait[-1].endswith(".recover_nodes")
     (redirect,) = printed(succeeded(prepared, [plan, [word for word in plan if word != "--check"]]))
     told = succeeded(prepared, [redirect])
-    assert told.startswith("Clients reach dr1")
-    assert len(told.splitlines()) <= 12, told
+    assert told.field("Result").startswith("FAILOVER COMPLETE")
+    assert told.field("Clients").startswith("Served by dr1")
+    assert len(told.summary_lines) <= 12, told.output
     (expand,) = printed(told)
     (discover,) = printed(succeeded(prepared, [expand]))
     told = succeeded(prepared, [discover])
-    assert "now has the new production" in " ".join(told.split())
+    assert "new production" in told.field("Result")
     (what_is_left,) = printed(told)
     left = prepared.paste(shlex.join(what_is_left))
-    assert left.code != 0 and "NOT READY" in left.summary and "with no DR node" in left.summary, left.output
+    assert left.code != 0, left.output
+    assert left.field("Result").startswith("NOT READY"), left.output
+    assert "no DR node" in left.field("Error"), left.output
 
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
@@ -147,7 +151,8 @@ def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
         next(line for line in run.stdout if "steps/back_up.yml" in line)
         run.send_signal(signal.SIGINT)
         output = run.stdout.read()
-    assert output.count("Run the same command again") == 1 and "Traceback" not in output, output
+    assert output.count("Rerun the same command") == 1, output
+    assert "Traceback" not in output, output
     with opened(site.top) as world:
         site.world = world
     assert site.cluster_on("dr1")
@@ -161,10 +166,11 @@ def test_the_pages_work_behind_a_jump_host(undiscovered: UndiscoveredSite) -> No
     site.world.has_jump_host = True
     _appliance, discover, *others = commands("docs/first-day.md")
     site.inventory = "inventory"
-    assert "dsm_api_host" in succeeded(site, [[*discover, f"--ssh-common-args={jump}", "-e", json.dumps(SIMULATION)]])
+    discovered = succeeded(site, [[*discover, f"--ssh-common-args={jump}", "-e", json.dumps(SIMULATION)]])
+    assert "dsm_api_host" in discovered.summary
     assert any(jump in path.read_text() for path in site.top.glob("inventory/**/*.yml"))
     (site.top / "inventory/group_vars/all/site.yml").write_text(yaml.safe_dump({**SIMULATION, **FILLED_IN, **SECRETS}))
-    assert "set dsm_api_host" in " ".join(site.play("check_setup", dsm_api_host="localhost").summary.split())
+    assert "set dsm_api_host" in site.play("check_setup", dsm_api_host="localhost").summary
     succeeded(site, [words for words in others if words[3].endswith((".prepare_dr_node", ".rehearse"))])
     status, _ship, *failover = commands("docs/disaster-runbook.md")
     succeeded(site, [status])
@@ -188,7 +194,7 @@ def test_no_job_fails_after_an_upgrade_by_the_guide(just_prepared: Site) -> None
     for job in ("ship_backups", "verify_backups", "prune_backups", "clean_sources", "report_readiness"):
         played = site.play(job)
         assert played.code == 0, played.output
-    assert ": READY." in played.summary
+    assert played.field("Result").startswith("READY")
 
 
 def test_the_runbook_ends_a_false_alarm(recovered: Site) -> None:

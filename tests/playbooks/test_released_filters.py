@@ -79,7 +79,7 @@ def test_a_dr_node_is_ready_by_all_filters(prepared: Site) -> None:
         "listed == groups.dsm_nodes",
         "replacement.steps == ['join', 'remove'] and replacement.reasons == []",
         "cancelling == []",
-        "(state | kmsops.fortanix_dsm.dsm_node_report)[0] == 'dr1: a DR node with a backup that it can open'",
+        "(state | kmsops.fortanix_dsm.dsm_node_report)[0] == 'dr1: a DR node with a backup that it can decrypt'",
     )
 
 
@@ -116,7 +116,7 @@ def test_filters_go_by_their_arguments(prepared: Site) -> None:
         f"state | F.preparation_reasons(again, members, backups={{'sources': []}}) {codes} == ['SOURCE_MISSING']",
         f"state | F.preparation_reasons([], members, rotated_at='today') {codes} == ['ROTATION_TIME_INVALID']",
         "(own | F.node_state('dr1', version='DSM 9.9.1')).version == '9.9.1'",
-        f"'fail_over refuses: MADE_UP: m. What to do: r.' in state | F.node_report({refused})",
+        f"'fail_over refuses: MADE_UP: m. Fix: r.' in state | F.node_report({refused})",
         f"(new | F.replacement_plan(own, 'dc3-n1', members, {refused})).reasons {codes} == ['MADE_UP']",
         f"(new | F.replacement_plan(own, 'dc3-n1', members, {{}}, {refused})).reasons {codes} == ['MADE_UP']",
     )

@@ -124,8 +124,9 @@ def test_a_preparation_checks_its_options_before_the_join(site: Site) -> None:
     site.create_store_directories()
     site.world.clusters[site.production].labels = {name: name[:3] for name in NODES}
     played = own(site, role("dr_node", {"store_datacenter": "dc2", "minimum_size": 4}))
-    assert "the store is in dc2, like production" in played.output, played.output
-    assert "BELOW_MINIMUM: production has 3 of at least 4 nodes" in played.output and not played.ran("cluster_join")
+    assert "the store is in dc2, the same data centre as production" in played.output, played.output
+    assert "BELOW_MINIMUM: production has only 3 of the required 4 nodes" in played.output
+    assert not played.ran("cluster_join")
 
 
 def test_a_run_tries_no_more_backups_than_it_may(prepared: GuideSite) -> None:

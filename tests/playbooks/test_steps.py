@@ -79,16 +79,18 @@ def test_a_good_failover_says_each_thing_once_in_40_lines_without_red(prepared: 
     assert "\x1b[" in played.output and not RED.search(played.output)
     assert "\nStep 1 of 9: copy the backup to dr1 ... " in output
     assert re.findall(r"(?m)^Step (\d) of 9: .+ \.\.\. \d+ (?:s|min)", output) == list("123456789")
-    for words in ("redirect clients to dr1", "lacks writes since", "cannot read the delivery host"):
+    for words in ("redirect clients to dr1", "All writes after backup", "cannot read the delivery host"):
         assert output.count(words) == 1, output
     assert output.index("cannot read the delivery host") < output.index("Step 1 ")
     # The path of the report is too long here to share a line with its label.
     assert len([line for line in played.summary_lines if line != "Report:"]) <= 8, played.summary
-    assert output.count("SUMMARY") == 1 and "Keep dc1-n1, dc2-n1, dc3-n1 switched off" in played.summary
+    assert output.count("SUMMARY") == 1
+    assert "Keep dc1-n1, dc2-n1, dc3-n1 powered off" in output.partition("SUMMARY")[2]
     status = prepared.play("cluster_status").summary
-    assert "decided by Ada" in status and "The failover to dr1 was begun by Bob at " in status
+    assert "approved by Ada" in status
+    assert "The failover to dr1 was started by Bob at " in status
     (page,) = (prepared.top / "reports").glob("recovery-*.html")
-    assert re.search("Begun by</dt><dd>Bob, <time.*Decided by</dt><dd>Ada, <time", page.read_text(), re.DOTALL)
+    assert re.search("Started by</dt><dd>Bob, <time.*Approved by</dt><dd>Ada, <time", page.read_text(), re.DOTALL)
 
 
 def test_a_shipment_has_10_lines_at_most(prepared: Site, steps: None) -> None:
@@ -110,7 +112,7 @@ def test_a_task_file_is_heard_and_its_failure_is_told_in_full(recovered: Site, s
     assert "Failed on localhost: Log in\n  no_log hides" in output
     assert "Failed on localhost: Ask the balancer\n  assertion: dsm_step.settings.pool == 'other'\n" in output
     assert "It has no such pool." in played.summary
-    assert "The task 'Switch the second balancer' has failed, and its file ignores that: It is busy." in played.summary
+    assert "'Switch the second balancer' failed, but its task file ignores the error: It is busy." in played.summary
     assert SECRET not in output and "None" not in output
 
 
@@ -119,7 +121,8 @@ def test_a_run_that_waits_for_people_names_no_failed_task(recovered: Site, steps
     for _run in ("asks", "checks"):
         played = recovered.play("fail_over", **OPEN)
         assert "REDIRECT_BY_HAND" in played.summary, played.output
-        assert played.code == 2 and "Restored. Waiting for you to redirect clients." in played.summary
+        assert played.code == 2
+        assert "Restored. Waiting for you to redirect clients" in played.summary
         assert "fail" not in plain(played.output).lower().replace("fail_over", "").replace("failover", "")
         assert re.search(r"\.\.\. waits for you\n", plain(played.output)) and not RED.search(played.output)
 

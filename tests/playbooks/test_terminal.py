@@ -30,18 +30,21 @@ def test_steps_are_numbered_as_in_the_plan_which_is_text(recovery: tuple[Site, P
 
 @pytest.mark.core
 def test_a_recovery_is_restored_and_names_the_lost_hosts_once(recovery: tuple[Site, Played]) -> None:
-    assert recovery[1].summary.startswith("No cluster is seen to serve clients.")
-    assert "Restored on dr1" in recovery[1].summary
-    assert recovery[1].summary.count("(dc1-n1, dc2-n1, dc3-n1) does not respond") == 1
+    assert recovery[1].field("Result").startswith("Restored on dr1")
+    assert recovery[1].field("Clients").startswith("Not detected on any cluster")
+    assert recovery[1].summary.count("dc1-n1, dc2-n1, dc3-n1") == 1
 
 
 @pytest.mark.core
 def test_long_tasks_name_their_time_limit_and_a_good_run_has_no_warning(preparation: tuple[Site, Played]) -> None:
     played = preparation[1]
     assert "Wait until the node reports that it has joined (at most 1 h)]" in played.output
-    assert "at most" not in played.summary and "A backup is started" not in played.summary
+    assert "at most" not in played.summary
+    assert "copies new backups" in played.output
+    assert "copies new backups" not in played.summary
     assert "[WARNING]" not in played.output
-    assert "has to approve dr1" in played.output and "has to approve" not in played.summary
+    assert "must approve dr1" in played.output
+    assert "must approve" not in played.summary
 
 
 @pytest.mark.core
