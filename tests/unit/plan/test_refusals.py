@@ -530,7 +530,7 @@ TABLE = [
     Row(
         "NO_PROGRESS",
         HARD,
-        "should point to d1",
+        "should point only to d1",
         after(OPEN._replace(accept=names("IS_IT_OFF")), "redirect", nodes=names("d1")),
         lost(accepted_recovery(), recorded=[ProductionGeneration(3, "rec", names("d1"))]),
     ),
