@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from .._plan.next_steps.work import Harm
+from .._base.harm import Harm
 from .readiness_types import BAD
 
 _HARM = {

@@ -20,6 +20,7 @@ from .common_ways import (
     build_dns_step,
     build_going_back_way,
     build_replace_command,
+    identify_host,
     join_hosts,
 )
 from .recoveries import build_failover_way
@@ -102,9 +103,8 @@ def build_previewed_failover_way(host: str, situation: Situation) -> Way:
     if situation.is_unreachable(host):
         start = ManualStep(Action.START, (host,), "a failover needs this DR node")
         way = way._replace(first=(start, *way.first))
-    variables = dict(way.command.variables) if way.command else {}
-    selection = {name: variables[name] for name in ("dsm_dr_host", "dsm_confirm") if name in variables}
-    return plan_way(way._replace(preview=AnsibleCommand("fail_over", selection, check=True)), situation)
+    preview = AnsibleCommand("fail_over", identify_host(host, situation), check=True)
+    return plan_way(way._replace(preview=preview), situation)
 
 
 def _rank_backup(host: str, situation: Situation) -> int:

@@ -12,20 +12,13 @@ from __future__ import annotations
 import enum
 import typing as t
 
+from ..._base.harm import Harm
 from ..._base.output.command_lines import AnsibleCommand
 
-
-class Harm(enum.IntEnum):
-    """The consequence of leaving work undone, worst first."""
-
-    TWO_CLUSTERS = enum.auto()
-    NO_SERVICE = enum.auto()
-    KEYS_AT_RISK = enum.auto()
-    NO_BACKUPS = enum.auto()
-    TOO_FEW_NODES = enum.auto()
-    NO_DR_NODE = enum.auto()
-    NO_MARGIN = enum.auto()
-    CHORE = enum.auto()
+__all__ = [
+    "Action", "Blocker", "Condition", "Groups", "Harm", "Kind", "ManualStep", "Way", "When", "Work",
+    "select_next_work", "sort_by_harm",
+]  # fmt: skip
 
 
 class Kind(enum.IntEnum):
