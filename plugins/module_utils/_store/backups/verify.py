@@ -508,7 +508,7 @@ class Verification:
             old = all(reason.code in ("STALE", "LATE") for reason in standing)
             return f"{intact}, but {newest} is too old." if old else f"{intact}, but other checks failed."
         ages = [entry.taken.age(time.time()) for entry in list_distinct_backups(entries)[-1:]]
-        return f"{intact}, {newest} is {freshness.format_age(ages[0])} old." if ages else f"{intact}."
+        return f"{intact}. {newest.capitalize()} is {freshness.format_age(ages[0])} old." if ages else f"{intact}."
 
     def _not_checked(self) -> str:
         """Return a sentence about the backups that are not known to be complete; "" if there is none."""

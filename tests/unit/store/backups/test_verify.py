@@ -77,8 +77,8 @@ def test_the_answer_is_one_sentence(filler: Filler, monkeypatch: pytest.MonkeyPa
     )
     for size in range(13):
         fill(filler, "ok", files=(("backup", archive(30_000 + size)),))
-    assert verify(filler).summary == "All 14 backups are intact, the newest is 52 minutes old."
-    assert verify(filler, slice="auto/7").summary.startswith("Read 2 of 14 backups and found no damage, the newest is")
+    assert verify(filler).summary == "All 14 backups are intact. The newest is 52 minutes old."
+    assert verify(filler, slice="auto/7").summary.startswith("Read 2 of 14 backups and found no damage. The newest is")
     assert verify(filler, max_age=60).summary == "All 14 backups are intact, but the newest is too old."
 
 
@@ -87,7 +87,7 @@ def test_a_backup_that_cannot_be_read_to_its_end_is_not_checked_and_still_counts
     fill(filler, "", files=(("backup", b"Salted__" + bytes(30_000)),))
     sentence = "1 backup was not checked for completeness: the format is unknown, or encrypted."
     result = verify(filler)
-    assert result.summary.startswith("All 2 backups match their checksums, the newest is")
+    assert result.summary.startswith("All 2 backups match their checksums. The newest is")
     assert sentence in result.summary
     assert [(verdict.verdict, bool(verdict.not_checked)) for verdict in result.verdicts] == [("ok", 0), ("ok", 1)]
     catalogue = module("backup_info", filler)
