@@ -78,7 +78,7 @@
 - name: Show what will be done
   kmsops.fortanix_dsm.show:
     plan: >-
-      {{ 'backup_ship_now' | kmsops.fortanix_dsm._option | ternary('A backup has been started. ', '') }}{{ backup_ship_store }} copies new backups from
+      {{ 'backup_ship_now' | kmsops.fortanix_dsm._option | ternary('A backup will be started. ', '') }}{{ backup_ship_store }} copies new backups from
       {{ __backup_ship_from.places | join(', ') }} and verifies them.
   no_log: false
 
