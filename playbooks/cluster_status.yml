@@ -16,7 +16,7 @@
     __dsm_reads_ahead: true
 
 # Runs on all hosts, so that --limit cannot skip it, but connects to none.
-- name: Ask the planner which cluster is production, and which one clients use
+- name: Determine which cluster is production and which cluster clients are using
   hosts: localhost:all
   strategy: ansible.builtin.linear
   any_errors_fatal: false
@@ -24,15 +24,15 @@
   vars_files: [vars/hosts.yml]
   run_once: true
   tasks:
-    - name: Find the members of production
+    - name: Find the production members
       ansible.builtin.import_tasks: private/tasks/find_members.yml
 
-    - name: Show who serves clients, whether a failover has begun, and which hosts are production
+    - name: Show which cluster is serving clients, whether a failover has begun, and which hosts are production
       kmsops.fortanix_dsm.show:
         fields: "{{ hostvars.localhost.__dsm_advice.fields | kmsops.fortanix_dsm._from_host }}"
       no_log: false
 
-# With localhost, the run goes on to the status even if all other hosts fail here.
+# Including localhost lets the run continue to the status even if all other hosts fail here.
 - name: Show the state of the DR nodes and spare nodes, and whether production could be recovered now
   hosts: "{{ __dsm_dr_nodes_group }}:{{ __dsm_spare_nodes_group }}:{{ __dsm_store_group }}:localhost"
   strategy: ansible.builtin.linear
@@ -56,7 +56,7 @@
         __dsm_just_observed: true
       register: node_state_planned
 
-    - name: Show what these nodes are used for
+    - name: Show how the standby nodes are being used
       kmsops.fortanix_dsm.show:
         note: "{{ __dsm_report.notes }}"
         warning: "{{ __dsm_report.warnings }}"
@@ -68,11 +68,11 @@
           {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'node_state_planned')))
              | kmsops.fortanix_dsm._format_standby_report(__dsm_dr_nodes, ansible_verbosity) }}
 
-    - name: End the play for all hosts but the store
+    - name: End the play on all hosts except the store
       ansible.builtin.meta: end_host
       when: __dsm_store_group not in group_names
 
-    - name: Compare what a recovery needs with what there is
+    - name: Check the recovery prerequisites
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.readiness
       when: not __dsm_is_silent_store
@@ -81,13 +81,13 @@
         readiness_members: >-
           {{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host
              if readiness_dr_nodes | length > 0 or __dsm_production_works else [] }}
-        # The nodes that a move has wiped are DR nodes before the inventory says so.
+        # Nodes wiped by a move count as DR nodes even before the inventory is updated.
         readiness_dr_nodes: "{{ hostvars.localhost.__dsm_production.groups[__dsm_dr_nodes_group] | default(__dsm_dr_nodes) | kmsops.fortanix_dsm._from_host }}"
         readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
         readiness_metrics: ''
         readiness_output: ''
         __readiness_is_brief: true
-        # The details above have them.
+        # The details above already include the failover previews.
         __readiness_takeovers: []
 
     - name: Show the verdict
@@ -95,7 +95,7 @@
         fields: "{{ ({} if __dsm_is_silent_store else readiness_found) | kmsops.fortanix_dsm._build_backup_outlook(inventory_hostname) }}"
       no_log: false
 
-# A limit may leave only standby nodes, and the status has to be shown all the same.
+# A limit may leave only standby nodes, but the status must still be shown.
 - name: Show the status of production
   hosts: >-
     {{ (hostvars | default({})).localhost.__dsm_advice.hosts | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group]

@@ -15,15 +15,15 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Read config.yaml and what would change in it
+    - name: Read config.yaml and determine the required changes
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_config
         tasks_from: look.yml
 
-    - name: Compare the files, and select the node whose file is applied
+    - name: Compare the files and select the node whose file will be applied
       ansible.builtin.import_tasks: private/tasks/compare_config_files.yml
 
-- name: Configure the backups of production
+- name: Configure production backups
   hosts: "{{ __dsm_nodes_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -44,7 +44,7 @@
         - inventory_hostname != __dsm_config_first
         - backup_config_look.config is defined
 
-    - name: Find the site's next step
+    - name: Determine the operator's next step
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
         tasks_from: find_next_step.yml

@@ -20,7 +20,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Record the cluster, its nodes and who decided this
+    - name: Record the cluster, its nodes and the confirming operator
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
         rolespec_validate: false
@@ -30,7 +30,7 @@
           checks:
             - refuse: "{{ 'dsm_attested_by' | kmsops.fortanix_dsm._setting | string | length == 0 }}"
               code: NOT_ATTESTED
-              message: correcting the event log requires the name of a person who confirms it
+              message: correcting the event log requires the name of the operator who confirms the correction
               remedy: &by_name add -e "dsm_attested_by='YOUR-NAME'"
               offers: [{text: *by_name, variables: {dsm_attested_by: YOUR-NAME}}]
 

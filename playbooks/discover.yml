@@ -20,20 +20,20 @@
     - name: Read the nodes and write hosts.yml and group_vars
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.discover
-        # That would evaluate the commands, whose templates may name variables that only DSM nodes have.
+        # Validation would evaluate the commands, whose templates may use variables that exist only on DSM nodes.
         rolespec_validate: false
       vars:
         discover_production_hosts: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
         discover_inventory_outdated: "{{ hostvars.localhost.__dsm_production.outdated | kmsops.fortanix_dsm._from_host }}"
         discover_new_groups: "{{ hostvars.localhost.__dsm_production.groups | default({}) | kmsops.fortanix_dsm._from_host }}"
         discover_groups: "{{ __dsm_groups | combine({'dsm_home_nodes': __dsm_home_nodes_group}) }}"
-        # Jobs in AWX connect to these, too, and need their keys.
+        # AWX jobs also connect to these hosts and need their host keys.
         __discover_more_hosts: >-
           {{ groups[__dsm_second_store_group] | default([]) + groups[__dsm_watch_group] | default([])
              + ['dsm_control_host', 'dsm_api_host', 'dsm_isolate_host', 'dsm_open_service_host', 'dsm_client_host']
              | map('kmsops.fortanix_dsm._setting') | select('in', groups['all']) | list }}
 
-    - name: Find the next step of the site
+    - name: Determine the operator's next step
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
         tasks_from: find_next_step.yml

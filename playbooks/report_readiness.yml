@@ -6,7 +6,7 @@
   vars:
     dsm_if_outdated: report
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
-    # The list of backups comes with the event log, which is then read once.
+    # Fetch the backup list together with the event log, so that the log is read only once.
     __dsm_needs_backups: true
     dsm_runs_on: "{{ [__dsm_store_group] }}"
     __dsm_tells_production: true
@@ -22,18 +22,18 @@
   vars_files: [vars/hosts.yml]
   ignore_unreachable: true
   tasks:
-    - name: Compare what is needed with what there is
+    - name: Check the recovery prerequisites
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.readiness
       vars:
         readiness_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
-        # The nodes that a move has wiped are DR nodes before the inventory says so.
+        # Nodes wiped by a move count as DR nodes even before the inventory is updated.
         readiness_dr_nodes: "{{ hostvars.localhost.__dsm_production.groups[__dsm_dr_nodes_group] | default(__dsm_dr_nodes) | kmsops.fortanix_dsm._from_host }}"
         readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
         readiness_former_nodes: "{{ groups[__dsm_home_nodes_group] | default([]) + __dsm_nodes }}"
         readiness_second_store: "{{ groups[__dsm_second_store_group] | default([]) | first | default('') }}"
 
-    - name: List the site's open work
+    - name: List the outstanding work
       kmsops.fortanix_dsm.plan:
         goal: status
       no_log: false

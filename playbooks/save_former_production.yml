@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The first thing to run once the old site has power. Changes no cluster.
+# Run this first once the old site has power again. It does not modify any cluster.
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
@@ -14,7 +14,7 @@
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
-- name: Keep what clients wrote to the former production after its last backup
+- name: Save the client writes made to the former production cluster after its last backup
   hosts: "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
@@ -23,10 +23,10 @@
   vars:
     __dsm_former: "{{ __dsm_event_log.folded | default({}) | kmsops.fortanix_dsm._find_former_production }}"
   tasks:
-    - name: Ship what the former production has delivered
+    - name: Ship the former production cluster's delivered backups
       ansible.builtin.import_tasks: private/tasks/ship_former_backups.yml
 
-    - name: Take, ship and pin a last backup
+    - name: Take, ship and pin a final backup
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
         rolespec_validate: false

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Sets the fact __dsm_advice of localhost, which later plays read.
-- name: Plan what clients need to use production
+# Sets the fact __dsm_advice on localhost for later plays.
+- name: Determine what is required for production to serve clients
   kmsops.fortanix_dsm.plan:
     goal: status
   no_log: false
@@ -11,10 +11,10 @@
     __dsm_just_observed: true
   register: __dsm_planned
 
-- name: Choose the hosts to report on, and list the site's open work
+- name: Select the hosts to report on and list the outstanding work
   ansible.builtin.set_fact:
     __dsm_advice: >-
       {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._build_site_status(__dsm_planned) }}
-  # An inventory may have the controller as 127.0.0.1.
+  # An inventory may list the controller as 127.0.0.1.
   delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
   delegate_facts: true

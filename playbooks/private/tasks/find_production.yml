@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Sets the fact __dsm_production of localhost. The play defines __dsm_compared.
+# Sets the fact __dsm_production on localhost. The play defines __dsm_compared.
 - name: Read the event log of the store
   kmsops.fortanix_dsm.ledger:
     store: "{{ hostvars[__dsm_store] | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
@@ -21,9 +21,9 @@
     ansible_ssh_timeout: 10
   register: __dsm_event_log
 
-# A replaced production that has power again is a second cluster, and clients may still know its addresses.
-# A playbook that observes the site asks the hosts of the inventory then, so only the others are asked here.
-- name: Check whether another cluster runs beside production
+# A replaced production cluster that is powered on again runs as a second cluster, and clients may still have its addresses.
+# A playbook that observes the site queries the inventory hosts later, so only the other hosts are queried here.
+- name: Check whether another cluster is running alongside production
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __dsm_recorded | map('combine', {'host': 'dsm_service_name' | kmsops.fortanix_dsm._setting}) | list }}"
     ca_path: >-
@@ -46,11 +46,11 @@
   ignore_errors: true
   register: __dsm_health
 
-- name: Read which cluster the hosts outside of production hold
+- name: Identify the clusters on hosts outside production
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
   delegate_to: "{{ __dsm_outsider }}"
-  # A host outside of the inventory is in no group that has a login.
+  # A host outside the inventory does not inherit login settings from any group.
   remote_user: "{{ hostvars[__dsm_nodes | first | default('localhost')].ansible_user | default(omit) }}"
   become: "{{ hostvars[__dsm_nodes | first | default('localhost')].ansible_become | default(omit) }}"
   loop: "{{ __dsm_compared.unidentified if __dsm_health.endpoints is defined else [] }}"
@@ -72,11 +72,11 @@
   ansible.builtin.set_fact:
     __dsm_production: "{{ __dsm_compared }}"
   run_once: true
-  # An inventory may have the controller as 127.0.0.1.
+  # An inventory may list the controller as 127.0.0.1.
   delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
   delegate_facts: true
 
-- name: Fail if the inventory has a production that was replaced
+- name: Fail if the inventory lists a former production cluster
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ hostvars.localhost.__dsm_production.reasons | kmsops.fortanix_dsm._from_host }}"
     accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"

@@ -15,7 +15,7 @@
         state: directory
         mode: '0755'
 
-    - name: Write the page about readiness
+    - name: Write the readiness page
       kmsops.fortanix_dsm.report_page:
         document: "{{ readiness_found.report }}"
         path: "{{ dsm_report_directory }}/readiness.html"
@@ -23,7 +23,7 @@
           signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"
       register: __dsm_page
 
-- name: Sign the page, and show the answer also if that fails
+- name: Sign the page, and show the result even if signing fails
   block:
     - name: Sign the page
       ansible.builtin.include_role:
@@ -48,7 +48,7 @@
         details: "{{ readiness_found.lines if ansible_verbosity else [] }}"
       no_log: false
 
-- name: Fail if the verdict is as bad as dsm_fail_when
+- name: Fail if the verdict meets the dsm_fail_when threshold
   ansible.builtin.fail:
     msg: "{{ readiness_found.line }}"
   no_log: false

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Sets the fact __dsm_first_status of localhost. An endpoint that is slow gets more time in the observation, and an error
-# is reported by the last query of the status.
-- name: Ask the API of the nodes and the service name
+# Sets the fact __dsm_first_status on localhost. Slow endpoints are given more time during observation, and errors are reported by
+# the final status query.
+- name: Query the API on each node and at the service name
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __dsm_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=__dsm_service) }}"
     service_name: "{{ __dsm_service | default(omit, true) }}"
@@ -25,16 +25,16 @@
     ansible_ssh_timeout: 5
   register: __dsm_first_probe
 
-- name: Show the first answer
+- name: Show the initial status
   kmsops.fortanix_dsm.show:
     details: "{{ __dsm_first_probe | kmsops.fortanix_dsm._format_first_answer(__dsm_nodes, __dsm_api_host) }}"
   no_log: false
   vars:
     __dsm_shows_at_once: true
 
-- name: Choose the nodes that ask the silent ones again
+- name: Select the nodes that will probe the unreachable nodes
   ansible.builtin.set_fact:
     __dsm_first_status: "{{ __dsm_nodes | kmsops.fortanix_dsm.dsm_cluster_status(hostvars, {__dsm_api_host: __dsm_first_probe}) }}"
-  # An inventory may have the controller as 127.0.0.1.
+  # An inventory may list the controller as 127.0.0.1.
   delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
   delegate_facts: true

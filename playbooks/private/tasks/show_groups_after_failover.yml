@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Read the event log of the store
+- name: Read the store's event log
   kmsops.fortanix_dsm.ledger:
     store: "{{ hostvars[__dsm_store] | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
     cluster_id: "{{ hostvars[__dsm_store].dsm_cluster_id | default(omit, true) }}"
@@ -15,7 +15,7 @@
     __dsm_reuse_seconds: 30
   register: __dsm_event_log
 
-- name: Show how the inventory has to change
+- name: Show the required inventory changes
   kmsops.fortanix_dsm.show:
     details: "{{ __dsm_now.regrouping }}"
   no_log: false

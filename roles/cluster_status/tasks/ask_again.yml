@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # A node that does not respond to one host may be down, or that host may be disconnected.
-- name: Query unresponsive nodes from other hosts and read labels and database ring
+- name: Query unresponsive nodes from other hosts, and read the labels and the database ring
   kmsops.fortanix_dsm.health_info:
     endpoints: >-
       {{ __cluster_status_endpoints | selectattr('name', 'in', __cluster_status_decided.ask_again) | list }}

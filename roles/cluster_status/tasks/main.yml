@@ -26,10 +26,10 @@
     __cluster_status_decided: "{{ __cluster_status_before }}"
   run_once: true
 
-- name: Ask again from other hosts
+- name: Repeat the query from other hosts
   ansible.builtin.import_tasks: ask_again.yml
 
-- name: Combine the state of the nodes with the site's open work
+- name: Combine the node states with the outstanding work
   ansible.builtin.set_fact:
     __dsm_status: "{{ __cluster_status_now }}"
   run_once: true

@@ -9,8 +9,9 @@
     witnesses_members: "{{ readiness_members }}"
     witnesses_kubeconfig: "{{ readiness_kubeconfig }}"
 
-# A recovery has the apps of production, so a key that is rejected here cannot prove one. The planner gets the result.
-- name: Try the API key in production, without writing
+# A restored cluster has production's apps, so an API key rejected here cannot verify a restore either. The planner receives the
+# result.
+- name: Test the API key in production without writing
   kmsops.fortanix_dsm.canary:
     endpoint:
       address: "{{ witnesses_address }}"
@@ -33,7 +34,7 @@
     - witnesses_address | length > 0
     - "'dsm_api_key' | kmsops.fortanix_dsm._setting | length > 0"
 
-- name: Determine the state of the nodes that stand by
+- name: Determine the state of the standby nodes
   kmsops.fortanix_dsm.plan:
     goal: status
     host: "{{ __readiness_node }}"
@@ -46,8 +47,8 @@
     __dsm_just_observed: true
   register: __readiness_states
 
-# They show whether a restored cluster would deliver to the store.
-- name: Read the addresses of the store
+# The addresses show whether a restored cluster would deliver to the store.
+- name: Read the store's addresses
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
   delegate_to: "{{ readiness_store }}"
@@ -61,7 +62,7 @@
     __dsm_skip_if_silent: true
     __dsm_reuse_seconds: 60
 
-- name: Try the Python with which the store copies backups
+- name: Test the Python environment that the store uses to copy backups
   ansible.builtin.command:
     argv: ["{{ __readiness_store_python }}", -c, import paramiko]
     stdin: ''
@@ -76,7 +77,7 @@
   when: __readiness_store_state.no_response is not defined
   register: __readiness_python
 
-- name: Determine what is set up around production
+- name: Check the setup of the supporting hosts
   kmsops.fortanix_dsm.plan:
     goal: status
   no_log: false
@@ -85,7 +86,7 @@
     __dsm_just_observed: true
   register: __readiness_planned
 
-- name: Read the configuration of the quorum watcher, which may have a token
+- name: Read the quorum watcher's configuration, which may contain a token
   ansible.builtin.slurp:
     src: /opt/kmsops/quorum-watch/config.json
   delegate_to: "{{ __readiness_watcher }}"
@@ -100,8 +101,8 @@
     ansible_ssh_timeout: 5
   register: __readiness_watchers
 
-# Its timers prune while nobody is watching.
-- name: Ask the second store whether a large expiry waits there
+# The second store's timers prune unattended.
+- name: Check whether a large expiry is on hold on the second store
   kmsops.fortanix_dsm.backup_table:
     store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(readiness_second_store) }}"
     keep: 1
@@ -144,7 +145,7 @@
     __dsm_skip_if_silent: true
   register: __readiness_first
 
-- name: Ask the second store, because the first one has no answer
+- name: Query the second store if the first did not return a report
   kmsops.fortanix_dsm.report_readiness: *report
   delegate_to: "{{ readiness_second_store | default(readiness_store, true) }}"
   failed_when: false
@@ -157,7 +158,7 @@
     - readiness_second_store | length > 0
   register: __readiness_second
 
-- name: Save the answer
+- name: Record the result
   ansible.builtin.set_fact:
     readiness_found: >-
       {{ __readiness_first if __readiness_first.report is defined

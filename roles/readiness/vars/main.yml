@@ -5,7 +5,7 @@ __readiness_members: "{{ [readiness_members] | select | flatten(levels=1) }}"
 __readiness_dr_nodes: "{{ [readiness_dr_nodes] | select | flatten(levels=1) }}"
 __readiness_spare_nodes: "{{ [readiness_spare_nodes] | select | flatten(levels=1) }}"
 __readiness_former_nodes: "{{ [readiness_former_nodes] | select | flatten(levels=1) }}"
-# Members of production do not stand by, so nothing reads a plan about them.
+# Production members are not standby nodes, so no plan is needed for them.
 __readiness_other_standby: "{{ (__readiness_spare_nodes + __readiness_former_nodes) | reject('in', __readiness_members) | list }}"
 __readiness_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
 __readiness_store_python: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting(readiness_store) }}"
@@ -31,7 +31,7 @@ __readiness_second_holds:
 __readiness_unknown:
   fails: true
   line: >-
-    Not ready: nothing to restore is known on {{ readiness_store }}: {{ __readiness_first.msg | default('no response') }}
+    Not ready: no restorable backup is known on {{ readiness_store }}: {{ __readiness_first.msg | default('no response') }}
     {{ __readiness_first.remedy | default('') }}
   problem: >-
     Cannot query {{ readiness_store }} for restorable backups: {{ __readiness_first.msg | default('no response') }}

@@ -9,7 +9,7 @@
     cluster_status_store: "{{ recover_nodes_store }}"
     __cluster_status_is_interim: true
 
-- name: Determine when the wait ends
+- name: Compute the deadline
   ansible.builtin.set_fact:
     __recover_nodes_deadline: "{{ now(utc=true).timestamp() + 'recover_nodes_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
   run_once: true
@@ -46,7 +46,7 @@
     - not ansible_check_mode
     - cluster_status_found.state != 'full'
 
-- name: Wait until the pods and the database of each node are ready
+- name: Wait until each node's pods and database are ready
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: member_ready
     node: "{{ 'dsm_node_name' | kmsops.fortanix_dsm._setting(__recover_nodes_node) | default(__recover_nodes_node, true) }}"
