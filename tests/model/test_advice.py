@@ -110,6 +110,41 @@ def test_a_site_that_was_never_prepared_has_nothing_to_restore() -> None:
     assert walk(f"write; A burns; {WITHOUT_A}").end is End.NOTHING_TO_RESTORE
 
 
+#: Stories in which the advice once broke a rule
+MISADVISED = {
+    "an upgrade while production is away": f"{FAILED_OVER}; production upgraded; follow advice",
+    "a lost failback destination": f"{FAILED_OVER}; {GROWN}; join at a1,a2,a3 accepting RETIRED_MEMBER; {WITHOUT_A}",
+    "a dead delivery host": "prepare d1; delivery host dies; follow advice",
+    "an unverified backup": "prepare d1; newest backup damaged; follow advice",
+    "a dead guest": "prepare d1 cut after join_as_guest; d1 dies; follow advice",
+    "an unreachable production": "prepare d1; a3 dies; controller cut off from A; follow advice",
+    "a failover to an unprepared host": f"prepare d1; start_over s1 accepting NO_BACKUP:s1:records; {WITHOUT_A}",
+    "a failover to a member that clients could reach": (
+        f"prepare d1; replace a3 by d1; A burns; start_over d1 before now accepting STRANDED_MEMBER:d1:c1; {WITHOUT_A}"
+    ),
+    "no record of production": "inventory without A; store dies; follow advice",
+    "a stranger on the first day": f"{BALANCER}; somebody uses d2; follow advice",
+    "members that the inventory lacks": f"{BALANCER}; {FAILED_OVER}; inventory without d1 and s1; follow advice",
+    "a wrong address": f"{FAILED_OVER}; expand d2 with d1; d2 has the address of a3; follow advice and fail back",
+    "an unmounted store": f"{FAILED_OVER}; store not mounted; follow advice and fail back",
+    "a guest outside dsm_dr_nodes": (
+        f"{FAILED_OVER}; {GROWN}; prepare a1 accepting RETIRED_MEMBER:a1 cut after join_as_guest; follow advice"
+    ),
+}
+
+
+@pytest.mark.parametrize("case", MISADVISED)
+def test_the_advice_restores_service_where_it_once_failed(case: str) -> None:
+    walked = walk(MISADVISED[case])
+    assert walked.end in (End.PROTECTED, End.NEEDS_HARDWARE), (walked.findings, list(map(str, walked.moves)))
+    assert walked.world.used()
+
+
+def test_an_inventory_without_production_hosts_still_gets_a_failover() -> None:
+    walked = walk(f"{SAVED}; power lost at A; inventory without A; {WITHOUT_A}")
+    assert walked.moves[0].way.command.playbook == "fail_over"
+
+
 # -- the follower -----------------------------------------------------------------------------------------------------
 
 

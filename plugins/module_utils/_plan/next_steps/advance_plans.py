@@ -114,6 +114,8 @@ def _predict_site(step: ManualStep, site: Site, situation: Situation) -> Site:
         return stopped._replace(api_writes=site.api_writes - nodes, reached_by_store=site.reached_by_store - nodes)
     if step.action is Action.POINT_DNS:
         return site._replace(service=nodes, service_is_assumed=False, balancer_has_no_node=False)
+    if step.action is Action.ADD_TO_DNS:
+        return site._replace(service=site.service | nodes)
     if step.action is Action.INSTALL:
         upgraded = {host: site.nodes[host]._replace(release=step.detail) for host in step.hosts}
         return site._replace(nodes={**site.nodes, **upgraded})

@@ -24,6 +24,7 @@ from .common_ways import (
     join_hosts,
 )
 from .recoveries import build_failover_way
+from .replaced_cluster import CLIENTS_UNKNOWN
 from .situation import Situation
 from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
@@ -53,8 +54,9 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
     ways = [build_restart_way(unreachable, when) if unreachable else _build_repair_way(hosts)]
     if offers_failover:
         ways += list_failover_ways(situation)
-    if not unreachable and not situation.production.name and situation.groups.store and not site.store:
-        # The listed hosts may be empty because production has moved, which only the event log can show.
+    has_dr_node = any(host in site.nodes for host in situation.groups.dr_nodes)
+    if site.nodes and not has_dr_node and situation.groups.store and not site.store:
+        # Only the store can show that production has moved, or that a responding host can decrypt a backup.
         ways.append(Way(first=(ManualStep(Action.START, (situation.groups.store,)),)))
     finding = f"Production ({names}) is not operational."
     return Work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, (finding,), tuple(ways), tuple(cautions))
@@ -75,8 +77,8 @@ def _build_repair_way(hosts: tuple[str, ...]) -> Way:
 def list_failover_ways(situation: Situation) -> list[Way]:
     """Return a failover to the DR node that would lose the least data."""
     candidates = [host for host in situation.groups.dr_nodes if not situation.is_member(host)]
-    if not candidates:
-        candidates = [host for host in _list_unlisted_standby_hosts(situation) if _rank_backup(host, situation) >= 0]
+    if not any(_rank_backup(host, situation) >= 0 for host in candidates):
+        candidates += [host for host in _list_unlisted_standby_hosts(situation) if _rank_backup(host, situation) >= 0]
     if not candidates:
         support = "call Fortanix support, because the inventory has no DR node that could take over"
         condition = Condition(When.STAYS_DOWN, situation.production_hosts)
@@ -145,6 +147,9 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
         keep_used = build_going_back_way(Condition(When.KEEP_CLUSTER, used), situation, loss)
         keep_production = redirect._replace(condition=Condition(When.KEEP_CLUSTER, hosts))
         return work._replace(ways=(keep_production, keep_used), forbids_start=True)
+    if situation.production.works and site.service_is_assumed and situation.overview.others:
+        # No run could see that a redirection has worked, so the item about the other cluster has the steps.
+        return work._replace(cautions=(CLIENTS_UNKNOWN,))
     if situation.production.works:
         return work._replace(ways=(redirect,))
     if remedy.action is RemedyAction.FIND_CLIENTS:

@@ -57,10 +57,11 @@ def find_missing_backups(situation: Situation) -> Work | None:
         return Work(Kind.BACKUPS_DISABLED, Harm.NO_BACKUPS, hosts, (finding,), (configure,))
 
     stored = [backup for backup in site.backups if backup.cluster == production.name and not backup.is_damaged]
-    if any(not backup.is_old for backup in stored):
+    is_any_verified = any(backup.verified for backup in stored)
+    if is_any_verified and any(not backup.is_old for backup in stored):
         return _find_unreadable_deliveries(situation)
-    finding = "The backup store has no intact backup of production."
-    if stored:
+    finding = "The backup store has no verified backup of production."
+    if is_any_verified:
         finding = f"The newest stored backup was taken at {stored[-1].taken_text}, which misses the RPO target."
     way = Way(command=build_command("ship_backups", dsm_backup_now="true"), purpose="take and ship a backup")
     if obstacle.cause in (BackupCause.NOT_SHIPPED, BackupCause.NOT_CHECKED):

@@ -69,7 +69,13 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
 
 
 def _leave_cluster_if_needed(way: Way, begun: ClusterOverview, situation: Situation) -> Way:
-    """Return a way that first points the service name back, if it has to wipe the cluster that the name points to."""
+    """Return a way that first points the service name back, if the name points to the host of the recovery."""
+    site = situation.site
+    is_in_dns = not site.is_balanced and not site.service.isdisjoint(map(situation.name_node, begun.hosts))
+    others = [host for host in situation.production_hosts if host not in begun.hosts]
+    if is_in_dns and others and any(map(situation.is_member, begun.hosts)):
+        # The host was a member of production. No cluster is created on a host that clients could reach.
+        return way._replace(first=(build_dns_step(others, situation), *way.first))
     if not begun.led or not plan_way(way, situation).blocked:
         return way
     point_dns = build_dns_step(situation.production_hosts, situation)
@@ -218,17 +224,23 @@ def _list_ways_beside_production(restored: ClusterOverview, wipe: Way, situation
     return [wipe, switch._replace(condition=build_condition(When.KEEP_CLUSTER, restored))]
 
 
+def _list_remaining_members(situation: Situation) -> tuple[str, ...]:
+    """Return production's hosts, except those that are now empty or hold another cluster."""
+    elsewhere = situation.site.nodes_without(situation.production.name)
+    return tuple(host for host in situation.production_hosts if situation.name_node(host) not in elsewhere)
+
+
 def _build_outage_condition(situation: Situation) -> Condition:
-    """Return the condition that production stays down. A member that now holds a recovery cannot return to it."""
-    hosts = [host for host in situation.production_hosts if host not in situation.overview.restarted]
-    return Condition(When.STAYS_DOWN, tuple(hosts))
+    """Return the condition that production stays down. It names the unreachable members, if there are any."""
+    remaining = _list_remaining_members(situation)
+    unreachable = tuple(filter(situation.is_unreachable, remaining))
+    wiped = tuple(filter(situation.is_empty, situation.production_hosts))
+    return Condition(When.STAYS_DOWN, unreachable or remaining or wiped)
 
 
 def _list_fencing_steps(situation: Situation) -> tuple[ManualStep, ...]:
     """Return the step that stops production. Hosts that now hold another cluster must keep running."""
-    site = situation.site
-    elsewhere = site.nodes_without(situation.production.name)
-    hosts = tuple(host for host in situation.production_hosts if situation.name_node(host) not in elsewhere)
+    hosts = _list_remaining_members(situation)
     return (ManualStep(Action.KEEP_OFF, hosts),) if hosts else ()
 
 

@@ -100,7 +100,7 @@ def _list_ways_while_unknown(old: ClusterOverview, situation: Situation) -> list
         _build_keeping_production_way(build_condition(When.CLIENTS_USE, old), old, situation),
     ]
     if not situation.production.works:
-        return [*ways, Way(first=(build_power_off_step(old),))]
+        return [*ways, *_list_ways_during_outage(old, situation)]
     if old.is_saved:
         return [*ways, *_list_ways_after_saving(old, situation)]
     return [*ways, *_list_saving_ways(None, old, situation)]
