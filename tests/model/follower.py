@@ -249,7 +249,9 @@ def _is_futile(refusal: Refusal, world: World) -> bool:
 
 
 def _repair_surroundings(world: World) -> World:
-    """Repair what a failed or refused run names: settings, commands, the network and the backup store."""
+    """Repair what a failed or refused run names: settings, commands, the network, the API key and the backup store."""
+    if world.used():
+        world = world._replace(api_key=world.clusters[world.used()].api_key or world.api_key)
     return repair_store(world)._replace(failing=NONE, unset=NONE, cut=NONE, tells=True)
 
 
@@ -272,16 +274,19 @@ def _withholds_writes(before: World, after: World, operator: Operator) -> bool:
 def _judge_refusals(before: World, move: Move, operator: Operator) -> Iterator[Finding]:
     """A command that was offered as runnable is not refused outright.
 
-    Two kinds of refusal cannot be foreseen, although advice that repeats them still counts as a loop:
+    Three kinds of refusal cannot be foreseen, although advice that repeats them still counts as a loop:
 
     - A run finds the reason by trying something, such as a restore or a canary write.
     - A powered-off host without a cluster is started, and turns out to have been exchanged or upgraded.
+    - Hosts have to be started first, and the summary prints only a preview, whose purpose is to show the refusals.
     """
     if not move.way.command or not move.outcome.refusals:
         return
     ready = reduce(operator.perform, move.way.first, before).started()
     refusals = list_outright_refusals(ready, move.way.command)
     started = {name for name, host in ready.hosts.items() if host.up and not before.hosts[name].up}
+    if started and move.way.preview:
+        return
     if unknown := {name for name in started if not before.hosts[name].cluster}:
         refusals = [refusal for refusal in refusals if refusal.about in before.hosts.keys() - unknown]
     if codes := sorted({refusal.code for refusal in refusals}):
