@@ -30,8 +30,10 @@
       changed_when: true
       register: rehearsed
       failed_when: >-
-        rehearsed.rc != 0 or 'dr1 can only decrypt golden backups' not in rehearsed.stdout
-        or 'prepare it every 3 days' not in rehearsed.stdout
+        rehearsed.rc != 0 or 'dr1 can only decrypt golden backups' not in unwrapped
+        or 'prepare it every 3 days' not in unwrapped
+      vars:
+        unwrapped: "{{ rehearsed.stdout.split() | join(' ') }}"
 
 - name: Check that other playbooks give the same advice
   ansible.builtin.import_playbook: ../ask.yml

@@ -26,7 +26,7 @@
     - name: Run replace_node twice
       ansible.builtin.command:
         argv: ["{{ checkout }}/molecule/play", kmsops.fortanix_dsm.replace_node, -e, "{{ replacement | to_json }}"]
-      loop: [1. remove dc2-n1 from the cluster, nothing was replaced]
+      loop: [1. remove dc2-n1 from the cluster, Nothing was replaced]
       changed_when: true
       register: replaced
 

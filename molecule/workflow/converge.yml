@@ -36,8 +36,8 @@
     - name: Check that the last report has got the artefacts of the steps
       ansible.builtin.assert:
         that:
-          - "'Data loss' in report"
+          - "'Data loss: ' in report"
           - "'Clients were served after' in report"
           - followed.results[-1].stdout_lines | select('match', 'successful +(redirect clients|check clients and enable backups)$') | length == 2
       vars:
-        report: "{{ followed.results[-1].stdout.split('SUMMARY ') | last }}"
+        report: "{{ followed.results[-1].stdout.split('SUMMARY ')[-1].split() | join(' ') }}"

@@ -375,7 +375,7 @@
             that:
               - "'HOST_NOT_DECLARED: ' in ansible_failed_result.msg"
               - "'CONFIRM_OTHER_HOST: ' in ansible_failed_result.msg"
-              - "'What to do: ' in ansible_failed_result.msg"
+              - "'Fix: ' in ansible_failed_result.msg"
             success_msg: "{{ ansible_failed_result.msg }}"
             fail_msg: "answered with {{ ansible_failed_result }}"
 

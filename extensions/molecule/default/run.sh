@@ -14,7 +14,7 @@ sh "$scenario/forget.sh" rehearsal-junit.xml
 
 refuse() {
     echo "This scenario needs molecule $oldest or newer, and $1. Nothing was rehearsed." >&2
-    echo "What to do: in a virtual environment of its own, run: python3 -m pip install 'molecule>=$oldest' pytest-testinfra" >&2
+    echo "Fix: In a separate virtual environment, run: python3 -m pip install 'molecule>=$oldest' pytest-testinfra" >&2
     exit 1
 }
 

@@ -63,4 +63,5 @@ def test_the_mail_of_a_failed_job_begins_with_its_summary():
     mail = find_mails("mailbox", "dsm.lab.test: ship_backups failed")[0]
     assert mail["X-Sendmail-Arguments"] == "-oi oncall@example.com"
     first_paragraph = mail.get_payload().partition("\n\n")[0]
-    assert "ship_backups failed" in first_paragraph and "10.66.1.50" in first_paragraph
+    assert first_paragraph.startswith("Result:")
+    assert "10.66.1.50" in first_paragraph.partition("\nError:")[2]

@@ -14,7 +14,7 @@
       - item.answer.actions | length == (item.tried | default(false)) | ternary(1, 0)
       - "'Traceback' not in item.answer.msg"
     fail_msg: "{{ item.name }} was answered with {{ item.answer }}"
-    success_msg: "{{ item.name }} -> {{ item.answer.msg }} What to do: {{ item.answer.remedy }}"
+    success_msg: "{{ item.name }} -> {{ item.answer.msg }} Fix: {{ item.answer.remedy }}"
   loop: "{{ refusals }}"
   loop_control:
     label: "{{ item.name }}"

@@ -141,8 +141,8 @@ def test_clients_move_on_each_balancer_and_a_lost_one_gets_a_warning(site: Site)
         assert played.problem == ""
         assert earlier.recv(1) == b""
     assert site.enabled() == [["dsm/standby", "web/old1", "kmip/standby"]] * 2
-    assert "HAProxy on lb1, lb2 also has the nodes in web, which the step does not switch" in played.output
-    assert "A reload or restart of HAProxy on lb1, lb2 undoes the switch" in played.output
+    assert "HAProxy on lb1, lb2 also lists the nodes in web, which this step does not switch" in played.output
+    assert "HAProxy on lb1, lb2 will undo the switch" in played.output
     assert "sudo ss -tnp 'dst 127.0.0.11 or dst 127.0.0.12 or dst 127.0.0.22'" in played.output
     assert "HAProxy on lost is unreachable and was not switched" in played.output
     site.listeners["standby"].settimeout(30)
@@ -155,8 +155,8 @@ def test_a_trial_changes_nothing(site: Site) -> None:
     played = site.play([DR1], [OLD1, OLD2], trial=True)
     assert (played.problem, played.changed) == ("", False)
     assert site.enabled() == [PRODUCTION] * 2
-    assert "HAProxy on lb1 also has the nodes in web, kmip" in played.output
-    assert "Not tried: that HAProxy reaches the nodes" in played.output
+    assert "HAProxy on lb1 also lists the nodes in web, kmip" in played.output
+    assert "Not tested: that HAProxy can reach the nodes" in played.output
 
 
 @pytest.mark.parametrize("site", [DIFFICULT], indirect=True, ids=["difficult"])
@@ -167,7 +167,7 @@ def test_a_trial_finds_each_server_that_would_get_no_client(site: Site) -> None:
     assert "lb2 cannot enable tracking/standby, because it tracks health/standby, which is disabled" in problem
     assert "lb2 cannot enable copied/standby, because it tracks copied/old1, which this step disables" in problem
     assert "lb2 cannot enable unresolved/dr1, because dr1.example.test has no address" in problem
-    assert "lb2 would send no client to standby in the backend weightless" in problem
+    assert "lb2 would not send any clients to standby in the backend weightless" in problem
     assert "lb2 cannot enable template/dr1, because dsm.example.test has no address" in problem
 
 
@@ -198,7 +198,8 @@ def test_a_backend_whose_new_server_is_down_keeps_the_old_one(site: Site) -> Non
     address = site.listeners["standby"].getsockname()
     site.listeners["standby"].close()
     problem = site.play([DR1], [OLD1], hosts="lb2", backend="tracking, health").problem
-    assert "finds health/standby down (Layer4 connection problem)" in problem and "tracking/standby down" in problem
+    assert "health/standby as down (Layer4 connection problem)" in problem
+    assert "tracking/standby as down" in problem
     enabled = site.balancers["lb2"].enabled()
     assert [path for path in enabled if path.startswith(("health", "tracking"))] == ["health/old1", "tracking/old1"]
 
@@ -221,7 +222,7 @@ def test_a_backend_whose_new_server_is_down_keeps_the_old_one(site: Site) -> Non
 def test_a_trial_names_all_that_is_wrong(site: Site) -> None:
     problem = site.play([DR1], [OLD1, OLD2], trial=True, hosts=["lost", "lb1"], socket="operator").problem
     assert "lost is unreachable" in problem
-    assert "HAProxy on lb1 has the level operator on this socket" in problem
+    assert "HAProxy on lb1 grants only level operator on this socket" in problem
 
 
 @pytest.mark.slow(reason="runs plain Ansible against a real server")
@@ -229,11 +230,12 @@ def test_it_can_be_repeated_adds_members_and_leads_home(site: Site) -> None:
     assert site.play([DR1], [OLD1, OLD2]).changed
     repeated = site.play([DR1], [OLD1, OLD2])
     assert (repeated.problem, repeated.changed) == ("", False)
-    assert "undoes the switch" in repeated.output
+    assert "will undo the switch" in repeated.output
     assert site.play([DR1, SPARE], []).problem == ""
     assert site.balancers["lb1"].enabled() == ["dsm/standby", "dsm/spare1", "web/old1", "kmip/old1"]
     home = site.play([OLD1, OLD2], [DR1, SPARE])
-    assert home.problem == "" and "undoes the switch" not in home.output
+    assert home.problem == ""
+    assert "will undo the switch" not in home.output
     assert site.balancers["lb1"].enabled() == PRODUCTION
 
 
@@ -243,8 +245,8 @@ def test_it_can_be_repeated_adds_members_and_leads_home(site: Site) -> None:
     ("nodes", "settings", "said"),
     [
         ([DR1, node("dr9", "192.0.2.9")], {}, "has no server for dr9 (192.0.2.9) in the backend dsm"),
-        ([DR1], {"backend": "kms"}, "has no backend kms with servers (it has: dsm, kmip, web)"),
-        ([DR1], {"socket": "missing"}, "No such file or directory): check that it runs, and the setting socket"),
+        ([DR1], {"backend": "kms"}, "has no backend kms with servers (available: dsm, kmip, web)"),
+        ([DR1], {"socket": "missing"}, "No such file or directory): check that it is running and that the socket"),
         ([DR1], {"socket": "operator"}, "add 'level admin'"),
         ([DR1], {"hosts": ["lost"]}, "lost is unreachable"),
     ],

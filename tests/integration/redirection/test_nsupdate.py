@@ -100,7 +100,7 @@ def test_a_trial_stores_a_change_leaves_only_a_new_serial_and_names_a_long_ttl(b
     played = bind.play([DR1], trial=True, record="slow.example.test")
     assert (played.problem, played.changed) == ("", False)
     assert "slow.example.test has a TTL of 86400 seconds" in played.output
-    assert "stores a change of" not in played.output
+    assert "stores a change to" not in played.output
     after = bind.zone()
     assert after.get_soa().serial == 3
     changed = set(after.to_text().splitlines()) ^ set(before.to_text().splitlines())
@@ -108,7 +108,7 @@ def test_a_trial_stores_a_change_leaves_only_a_new_serial_and_names_a_long_ttl(b
 
 
 def test_a_trial_finds_a_server_that_takes_the_key_and_cannot_store_a_change(bind: Bind) -> None:
-    assert "it answers SERVFAIL. What to do: read the log" in bind.play([DR1], True, record="dsm.full.test").problem
+    assert "SERVFAIL. Fix: check the server's log" in bind.play([DR1], True, record="dsm.full.test").problem
     assert bind.records(zone="full.test") == PRODUCTION
 
 
@@ -123,7 +123,7 @@ def test_a_trial_never_undoes_what_somebody_has_written_meanwhile(bind: Bind) ->
 
 
 def test_a_trial_finds_a_key_that_may_not_update_the_zone(bind: Bind) -> None:
-    assert "it answers REFUSED. What to do: allow this key" in bind.play([DR1], trial=True, **OTHER_KEY).problem
+    assert "REFUSED. Fix: allow this key" in bind.play([DR1], trial=True, **OTHER_KEY).problem
 
 
 @pytest.mark.slow(reason="runs plain Ansible against a real server")
@@ -149,16 +149,16 @@ def test_settings_replace_the_name_and_the_addresses(bind: Bind) -> None:
 @pytest.mark.parametrize(
     ("trial", "settings", "said"),
     [
-        (True, {"key_secret": OTHER_SECRET}, "What to do: check key_secret"),
-        (False, {"key_secret": OTHER_SECRET, "zone": "example.test"}, "What to do: check key_secret"),
-        (True, {"key_secret": SECRET[:-3]}, "set key_secret to the Base64 text"),
+        (True, {"key_secret": OTHER_SECRET}, "Fix: check key_secret"),
+        (False, {"key_secret": OTHER_SECRET, "zone": "example.test"}, "Fix: check key_secret"),
+        (True, {"key_secret": SECRET[:-3]}, "set key_secret to the Base64-encoded key"),
         (True, {"key_name": "expired"}, "that the server still has this key"),
         (True, {"key_algorithm": "hmac-md5"}, "check key_name and key_algorithm"),
         (True, {"record": "typo.example.test"}, "typo.example.test has no A or AAAA record"),
         (True, {"record": "alias.example.test"}, "alias.example.test is a CNAME"),
         (False, {"record": "alias.example.test"}, "alias.example.test is a CNAME"),
-        (True, {"record": "dsm.unknown.test"}, "set server to the primary server"),
-        (True, {"record": "dsm.unknown.test", "zone": "unknown.test"}, "it answers NOTAUTH"),
+        (True, {"record": "dsm.unknown.test"}, "set server to the zone's primary server"),
+        (True, {"record": "dsm.unknown.test", "zone": "unknown.test"}, "returned NOTAUTH"),
         (False, {"service_name": ""}, "set dsm_service_name"),
     ],
 )
@@ -172,12 +172,12 @@ def test_what_cannot_work_is_named_and_changes_nothing(
 @pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_a_trial_finds_a_server_that_is_down(bind: Bind) -> None:
     with closed_port() as port:
-        assert "check the settings server and port" in bind.play([DR1], trial=True, port=port).problem
+        assert "check the server and port settings" in bind.play([DR1], trial=True, port=port).problem
 
 
 @pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_an_old_address_that_the_key_may_not_remove_fails_the_trial_and_the_step(bind: Bind) -> None:
-    assert "it answers REFUSED" in bind.play([DR1], trial=True, record="dsm.policy.test", **OTHER_KEY).problem
+    assert "returned REFUSED" in bind.play([DR1], trial=True, record="dsm.policy.test", **OTHER_KEY).problem
     assert bind.records(zone="policy.test") == PRODUCTION
-    assert "it answers REFUSED" in bind.play([DR1], record="dsm.policy.test", **OTHER_KEY).problem
+    assert "returned REFUSED" in bind.play([DR1], record="dsm.policy.test", **OTHER_KEY).problem
     assert bind.records(zone="policy.test") == PRODUCTION

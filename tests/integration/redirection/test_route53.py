@@ -94,7 +94,7 @@ def test_a_trial_changes_nothing_and_a_failover_replaces_both_old_addresses(moto
     zone = moto.add_zone()
     tried = moto.play([DR1], trial=True)
     assert (tried.problem, tried.changed) == ("", False)
-    assert "Not tried: that the key may change dsm.example.test in Route 53" in tried.output
+    assert "Not tested: that the key is allowed to change dsm.example.test in Route 53" in tried.output
     assert moto.records(zone) == PRODUCTION
     assert moto.play([DR1]).problem == ""
     assert moto.records(zone) == ["60 A 198.51.100.21"]
@@ -129,7 +129,8 @@ def test_of_two_zones_with_one_name_a_step_has_to_name_one(moto: Moto) -> None:
     )
     assert "Route 53 has 2 zones named example.test" in moto.play([DR1], trial=True, private_zone=True).problem
     tried = moto.play([DR1], trial=True, hosted_zone_id=second)
-    assert tried.problem == "" and f"no step changes: example.test ({first.rpartition('/')[2]})" in tried.output
+    assert tried.problem == ""
+    assert f"not changed by any step: example.test ({first.rpartition('/')[2]})" in tried.output
     assert moto.play([DR1], hosted_zone_id=second).problem == ""
     assert (moto.records(first), moto.records(second)) == (PRODUCTION, ["60 A 198.51.100.21"])
 
@@ -161,4 +162,4 @@ def test_a_trial_finds_a_key_that_is_refused(moto: Moto) -> None:
     moto.refuse_unknown_keys()
     problem = moto.play([DR1], trial=True).problem
     assert "when calling the ListHostedZones operation" in problem
-    assert "What to do: check the key" in problem
+    assert "Fix: check the key" in problem

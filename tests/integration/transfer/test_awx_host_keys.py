@@ -84,7 +84,7 @@ def wrong(top: Path, server: Sshd) -> str:
 def test_a_known_key_passes(tmp_path: Path, server: Sshd) -> None:
     has_logged_in, output = job(tmp_path, server, server.pinned(server.port), **CHECKING)
     assert has_logged_in, output
-    assert "Warning: SSH" not in output
+    assert "SSH host keys are not checked" not in output
 
 
 def test_a_wrong_key_is_refused_with_a_way_on(tmp_path: Path, server: Sshd) -> None:

@@ -221,7 +221,8 @@ def test_without_a_new_login_the_former_configuration_comes_back(store: Store) -
     )
     before = store.read_files()
     played = store.play()
-    assert played.returncode != 0 and "HOST_UNREACHABLE: no new login" in played.stdout, played.stdout[-3000:]
+    assert played.returncode != 0, played.stdout[-3000:]
+    assert "HOST_UNREACHABLE: new logins" in played.stdout, played.stdout[-3000:]
     assert store.read_files() == before
     store.prepare(f"ssh -i /etc/ssh/client {ADDRESS} true")
 

@@ -43,7 +43,7 @@ def fixture_run() -> Result:
     """Where the last `molecule converge` has rehearsed, and when it began."""
     note = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "rehearsal.json")
     if not note.exists():
-        pytest.fail("No rehearsal has begun. What to do: run molecule test.", pytrace=False)
+        pytest.fail("No rehearsal has been started. Fix: Run molecule test.", pytrace=False)
     run: Result = json.loads(note.read_text(encoding="utf-8"))
     os.environ["ANSIBLE_INVENTORY"] = ",".join(run["inventory"])
     return run

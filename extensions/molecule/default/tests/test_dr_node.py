@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-CLEAN_UP = "What to do: run molecule test again, which cleans up first"
+CLEAN_UP = "Fix: Rerun molecule test, which cleans up first"
 
 
 def test_the_node_has_no_cluster(node_state: dict[str, t.Any]) -> None:
