@@ -34,7 +34,7 @@ def contrary(site: Site, *left_out: str) -> Site:
 def pasted(played: Played) -> dict[str, Any]:
     """Return the variables that a summary prints."""
     text = "\n".join(played.summary_lines).partition("Paste this")[2].partition("\n")[2]
-    return dict(yaml.safe_load(text.partition("\nThe answers are in")[0]))
+    return dict(yaml.safe_load(text.partition("\nReport:")[0]))
 
 
 def files_of(site: Site) -> dict[str, bytes]:
@@ -66,7 +66,7 @@ def test_reading_prints_every_setting_and_changes_nothing(undiscovered: Site) ->
 def test_nothing_differs_once_the_settings_are_pasted(site: Site) -> None:
     played = contrary(site).play("check_appliance")
     assert played.code == 0, played.output
-    assert "All guesses that could be checked" in played.summary
+    assert played.field("Result").startswith("All assumptions")
     assert "Paste this" not in played.summary
 
 
@@ -100,7 +100,7 @@ def test_discover_writes_the_settings_the_path_and_the_audit_backups(undiscovere
 def test_the_vendor_s_commands_run_on_the_dr_node_alone(site: Site) -> None:
     played = contrary(site).play("test_dr_node", dsm_confirm="dr1")
     assert played.code == 0, played.output
-    assert played.summary.startswith("Passed on dr1")
+    assert played.field("Result").startswith("Passed on dr1")
     assert "is not trusted" in played.summary
     assert played.ran(*CHANGING, "isolate", "unisolate") == [
         ("isolate", "dr1"),

@@ -277,7 +277,7 @@ def test_a_fresh_host_isolates_with_the_tasks_and_the_collections_of_the_site(pr
     built = site.play("build_recovery_kit", "-vvv", dsm_recovery_kit_password_file="password")
     assert built.code == 0, built.output
     assert ("sh", "dr2") in built.ran("sh"), "its host keys are read"
-    assert "the kit does not include" not in built.summary
+    assert "the kit does not include" not in built.summary.lower()
     unpack_tarball(*archives(site), site.top / "fresh host")
     kit = Kit(site, built, site.top / "fresh host" / "recovery-kit")
     assert CANARY not in built.output

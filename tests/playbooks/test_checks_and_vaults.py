@@ -97,19 +97,21 @@ def test_clients_are_served_without_backups_if_a_person_says_so_and_backups_foll
 
     served = guide.paste(commands(refused)[-1])
     assert served.code == 0 and guide.served_by() == guide.cluster_on("dr1"), served.output
-    assert "NO BACKUPS ARE MADE" in served.summary and "complete dsm_recovery_backup" in served.summary
+    assert "NO BACKUPS ARE MADE" in served.summary
+    assert "password in dsm_recovery_backup" in served.summary
     assert "configure_backup" not in served.summary
 
     del guide.variables["dsm_recovery_backup"]
     enabled = guide.play("fail_over", **OPEN)
-    assert enabled.code == 0 and "Backups run." in enabled.summary, enabled.output
+    assert enabled.code == 0, enabled.output
+    assert enabled.field("Backups") == "Enabled.", enabled.summary
     assert yaml.safe_load(guide.file("dr1", "/etc/dsm/config.yaml").read_text())["backup"]["scp"]["password"] == (
         RECOVERY_PASSWORD
     )
     assert RECOVERY_PASSWORD not in enabled.output
 
     assert guide.play("discover").code == 0
-    assert "a restored cluster has no place of its own for backups" in guide.play("report_readiness").summary
+    assert "has no backup destination of its own" in guide.play("report_readiness").summary
 
 
 def test_a_recovery_without_audit_backups_goes_through_once_that_is_accepted(guide: GuideSite) -> None:
@@ -118,7 +120,8 @@ def test_a_recovery_without_audit_backups_goes_through_once_that_is_accepted(gui
     refused = guide.play("fail_over", **OPEN)
     assert refused.codes == {"AUDIT_LOG_LOST"} and not guide.cluster_on("dr1"), refused.output
     served = guide.paste(commands(refused)[-1])
-    assert served.code == 0 and "Backups run." in served.summary, served.output
+    assert served.code == 0, served.output
+    assert served.field("Backups") == "Enabled.", served.summary
 
 
 def test_a_password_that_the_vault_lacks_is_named_before_a_disaster(guide: GuideSite) -> None:
@@ -149,7 +152,8 @@ def test_a_closed_vault_is_named_with_the_command_that_opens_it(
     assert played.code != 0 and "VARIABLE_UNREADABLE" in played.summary, played.output
     (again,) = (command for command in commands(played) if f".{playbook}" in command)
     assert again.endswith(" --ask-vault-pass") and all(f"{name}={value}" in again for name, value in given.items())
-    assert "CANARY_NOT_PROVED" not in played.summary and "set dsm_api_key" not in played.summary
+    assert "CANARY_NOT_PROVED" not in played.summary
+    assert "set dsm_api_key" not in played.summary.lower()
     assert played.ran("cluster_join", "cluster_create") == []
 
 
@@ -170,7 +174,8 @@ def test_the_config_of_the_recovery_is_looked_for_and_no_other(site: Site) -> No
     site.contradict()
     site.variables.update(dsm_config_path=CONFIG_PATH, dsm_appliance=SETTINGS)
     checked = site.play("check_setup")
-    assert checked.code != 0 and f"dr1: there is no {SETTINGS['recovery_config_path']}" in checked.summary
+    assert checked.code != 0
+    assert f"dr1: {SETTINGS['recovery_config_path']} does not exist" in checked.field("Error")
     site.file("dr1", SETTINGS["recovery_config_path"]).write_text(site.file("dc1-n1", CONFIG_PATH).read_text())
     assert "CONFIG_HAS_SERVICE_ADDRESS" in site.play("check_setup").codes
     site.file("dr1", SETTINGS["recovery_config_path"]).write_text("cluster:\n  name: acme\n")
@@ -187,7 +192,9 @@ def test_a_path_that_makes_one_backup_of_all_is_refused_at_a_delivery_host(guide
     guide.variables["dsm_backup_source"] = {"name": LANDING, "address": address, "user": "dsmbackup", "path": DELIVERED}
     assert "BAD_SOURCE" in guide.play("check_setup").codes
     shipped = guide.play("ship_backups")
-    assert shipped.code != 0 and "would be one backup, but it seems to hold" in shipped.summary, shipped.output
+    assert shipped.code != 0, shipped.output
+    assert "STRAY_FILE" in shipped.summary
+    assert "would be stored as one backup" in shipped.summary
 
 
 def test_the_discover_of_the_guide_follows_that_of_the_readme(tmp_path: Path) -> None:

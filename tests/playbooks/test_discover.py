@@ -55,7 +55,7 @@ def test_host_keys_are_kept_beside_the_inventory_and_only_replaced_on_request(un
     site.file("dr1", "/etc/ssh/ssh_host_ed25519_key.pub").write_text("ssh-ed25519 AAAA {{ 6 * 7 }}\n")
     site.world.hosts["dc3-n1"].alive = False
     played = site.play("discover", **SIMULATION, ansible_port=2222)
-    assert f"has no SSH host key of {NODES['dc3-n1']}" in played.summary, played.output
+    assert f"no SSH host key for {NODES['dc3-n1']}" in played.field("Warning"), played.output
     file = site.top / "inventory/group_vars/known_hosts"
     names = [line.split()[0] for line in file.read_text().splitlines()[1:]]
     assert names == ["[dc1-n1]:2222", "[dr1]:2222", f"[{NODES['dc2-n1']}]:2222"]
@@ -110,7 +110,7 @@ def test_the_inventory_follows_a_recovery(completed: Site) -> None:
     assert again.code == 0 and " changed=1 " not in again.output, again.output
     assert (completed.top / "inventory" / "hosts.yml").read_text() == text
     told = completed.play("cluster_status").output
-    assert "Reads and writes work" in told and "outdated" not in told, told
+    assert "Reads and writes work" in told and "outdated" not in told.lower(), told
 
 
 @pytest.mark.slow(reason="the whole way home once more")

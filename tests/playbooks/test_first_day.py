@@ -16,14 +16,16 @@ CONFIG = "/etc/dsm/config.yaml"
 def test_a_store_that_was_never_set_up_is_no_error(preparation: tuple[Site, Played]) -> None:
     _site, played = preparation
     assert played.code == 0, played.output
-    assert "cannot be read" not in played.summary
+    assert played.entries("Error") == []
+    assert "event log" not in played.summary
+    assert "STORE_UNREADABLE" not in played.output
 
 
 def test_a_failover_is_refused_with_a_store_that_was_never_set_up(site: Site) -> None:
     site.lose_production()
     played = site.play("fail_over", dsm_confirm="dr1")
     assert "STORE_UNREADABLE" in played.codes, played.output
-    assert "mount its disk" in played.summary
+    assert "mount its disk" in played.field("Error").lower()
     assert not played.ran("cluster_create")
 
 

@@ -166,7 +166,8 @@ def test_a_clean_up_that_is_refused_says_that_the_node_stays_isolated(prepared: 
     prepared.world.fragile = ["dr1"]
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert played.code != 0 and prepared.world.hosts["dr1"].isolated, played.output
-    assert "ISOLATION_STAYS" in played.summary and "Let the rehearsal" not in played.summary
+    assert "ISOLATION_STAYS" in played.field("Error")
+    assert "let the rehearsal" not in played.summary.lower()
 
 
 def test_a_rehearsal_that_nobody_confirmed_needs_no_clean_up(prepared: Site) -> None:

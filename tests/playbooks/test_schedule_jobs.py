@@ -35,4 +35,6 @@ def test_it_refuses_in_awx(site: Site) -> None:
 
 def test_recipients_that_ansible_has_cut_off_are_refused(site: Site) -> None:
     played = site.play("schedule_jobs", "-e", "dsm_mail_to=a@example.com, b@example.com")
-    assert played.code != 0 and "without blanks" in played.summary, played.output
+    assert played.code != 0, played.output
+    assert "VARIABLE_INVALID: dsm_mail_to is cut off" in played.field("Error")
+    assert "without spaces" in played.field("Error")

@@ -114,7 +114,7 @@ def first_day(tmp_path_factory: pytest.TempPathFactory) -> FirstDay:
         type_playbooks(site, *read_blocks("first-day.md", step))
     type_playbooks(site, *read_blocks("options/without-sgx.md", "Put them into the store"))
     played = type_playbooks(site, *read_blocks("first-day.md", "6. "))
-    assert played.summary.startswith("Passed on dr1")
+    assert played.field("Result").startswith("Passed on dr1")
     type_playbooks(site, *read_blocks("options/recovery-kit.md", "Recover without AWX"))
     return FirstDay(site, files_before)
 
