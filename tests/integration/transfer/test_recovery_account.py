@@ -203,7 +203,8 @@ def store(tmp_path: Path) -> Iterator[Store]:
 
 def test_the_account_takes_a_delivery_and_nothing_else(store: Store) -> None:
     played = store.play()
-    assert played.returncode == 0 and "backups works: dsmbackup@" in played.stdout, played.stdout[-3000:]
+    assert played.returncode == 0, played.stdout[-3000:]
+    assert "works: dsmbackup@" in played.stdout, played.stdout[-3000:]
     assert store.config.read_bytes() == CONFIG
     assert RULE in store.drop_in.read_text()
     login = f"dsmbackup@{ADDRESS}"

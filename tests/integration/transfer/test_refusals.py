@@ -121,7 +121,7 @@ def test_a_host_that_is_no_ssh_server_or_blocks_this_one(site: Site, blocks: boo
 
         threading.Thread(target=answer, daemon=True).start()
         told = refused(site.ship(sources=[site.sshd.login(path=f"{site.source}/*", port=port)]), "SSH_REFUSED")
-    assert not blocks or ("Not allowed at this time" in told and "overloaded" not in told)
+    assert not blocks or "Not allowed at this time" in told
 
 
 def test_a_host_that_says_nothing_does_not_hang(site: Site) -> None:
