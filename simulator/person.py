@@ -37,8 +37,10 @@ class Person:
     lost: frozenset[str] = frozenset()
     #: Whether the operator has decided to fail over, even if production is running
     wants_failover: bool = False
+    #: Whether the operator has decided to undo a failover
+    is_false_alarm: bool = False
     wants_failback: bool = False
-    requests: Sequence[Request] = REQUESTS
+    requests: Sequence[Request] = (*TYPED_REQUESTS, *REQUESTS)
 
     def follow(self, summary: str, accepts: Callable[[str], bool] = lambda _command: True) -> Response:
         """Fix every error, and then follow the instructions up to the first command that ``accepts`` agrees to."""
@@ -70,6 +72,8 @@ class Person:
         """Return whether the operator prefers the cluster on these hosts to the other cluster."""
         if self.wants_failover:
             return set(hosts).isdisjoint(NODES)
+        if self.is_false_alarm:
+            return not set(hosts).isdisjoint(NODES)
         return self.is_used(hosts)
 
     def _follow_steps(self, steps: list[Instruction], accepts: Callable[[str], bool], response: Response) -> None:
@@ -113,13 +117,6 @@ class Person:
                 subject = "" if request is START_HOSTS else cause
                 done += request.action(self.site, Asked(found[0], subject, self.lost))
         return done
-
-
-def do_as_asked(
-    site: GuideSite, text: str, lost: frozenset[str] = frozenset(), wants_failover: bool = False
-) -> list[str]:
-    """Perform the manual steps of a summary or a typed request, and return a description of each change."""
-    return Person(site, lost, wants_failover, requests=(*TYPED_REQUESTS, *REQUESTS)).follow(text).done
 
 
 def _drop_prohibitions(words: str) -> str:

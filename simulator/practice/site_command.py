@@ -18,7 +18,7 @@ from .workspace import Refusal, Workspace
 # The modules of the simulator import the collection.
 sys.path.append(str(Workspace.of_shell().top))
 
-import person
+from person import Person
 from playbook_site import Host
 
 from . import breakdowns, exercises, verdict
@@ -216,7 +216,10 @@ def do(workspace: Workspace, words: list[str]) -> int:
         raise Refusal(
             "The last playbook did not print a summary. Run a playbook, or specify an action: site do start fra-dsm1"
         )
-    done = person.do_as_asked(site, text, lost=site.story.destroyed, wants_failover=bool(site.story.deleted))
+    story = site.story
+    is_false_alarm = story.exercise == "false-alarm"
+    operator = Person(site, story.destroyed, wants_failover=bool(story.deleted), is_false_alarm=is_false_alarm)
+    done = operator.follow(text).done
     breakdowns.forget_mended(site)
     site.store()
     say(*[f"Done by hand: {what}." for what in done] or [NOTHING_DONE])

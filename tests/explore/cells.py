@@ -120,13 +120,21 @@ def begin_preparation(unprepared: GuideSite) -> None:
     assert unprepared.cluster_on(DR_NODE) == unprepared.production and not unprepared.world.scripted
 
 
+def replace_lost_region(operator: OnCall) -> None:
+    """Lose the home region, and follow the status until three other nodes serve clients and the region is repaired."""
+    site = operator.site
+    site.lose_production()
+    operator.lost = frozenset([*NODES, LANDING])
+    operator.follow_status(lambda: len(site.world.members(site.served_by())) == len(NODES) and bool(site.served_by()))
+    operator.lost = frozenset()
+    operator.wants_failback = True
+
+
 def begin_way_home(ready: GuideSite) -> None:
-    """Fail over, grow, and play the first stage of the way home."""
-    ready.lose_production()
-    _succeed(ready, SERVE, EXPAND, _command("discover"))
-    ready.bring_production_back()
-    leaving = ready.groups["dsm_nodes"]
-    _succeed(ready, _command(f"fail_back -e dsm_confirm={','.join(leaving)} -e dsm_attested_by=Ada"))
+    """Follow the status through a failover and the first stage of the failback."""
+    operator = OnCall(ready)
+    replace_lost_region(operator)
+    operator.follow_status(lambda: ready.served_by() in map(ready.cluster_on, NODES))
 
 
 # -- from the failure on ----------------------------------------------------------------------------------------------
@@ -180,15 +188,13 @@ def _finish_preparation(operator: OnCall, _failure: Failure) -> None:
 
 
 def go_home(operator: OnCall, _failure: Failure | None = None) -> None:
-    """Ask the status how the way home goes on, until production is there."""
+    """Follow the status until production is back at the home site."""
     site = operator.site
-    status = _command("cluster_status")
 
     def is_home() -> bool:
         return set(site.world.clusters[site.world.service].nodes) == set(NODES)
 
-    while not is_home():
-        operator.follow(status, operator.run(status), is_home)
+    operator.follow_status(is_home)
     if not site.served_by():
         raise Stuck("clients are not served")
 

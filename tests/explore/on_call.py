@@ -76,19 +76,27 @@ class OnCall:
     def follow_status(self, is_done: Callable[[], bool]) -> None:
         """Start from ``cluster_status`` after every run, as a new shift would, until ``is_done``.
 
-        Only a preview or a failed run is followed by its own summary.
+        If the status only repeats itself, as after a preview or a refusal, the last run's summary says how to continue.
         """
+        recommended = line = ""
+        played: Played | None = None
         while not is_done():
-            response = self._read(self.run(STATUS))
+            status = self.run(STATUS)
+            if is_done():
+                return
+            response = self._read(status)
+            is_repeated = response.command == recommended and not response.done
+            recommended = response.command
+            if played and is_repeated:
+                response = self._read(played)
+                if response.done and not response.command:
+                    response.command = line
             if not response.command and not response.done:
-                raise Stuck("the status has no command, and asks for nothing that helps")
+                raise Stuck("the summary has no command, and asks for nothing that helps")
             if response.command:
-                self._run_to_success(response.command)
-
-    def _run_to_success(self, line: str) -> None:
-        self._note_advice(line)
-        played = self.run(line)
-        self.follow(line, played, lambda: "--check" not in self._last_success)
+                line = response.command
+                self._note_advice(line)
+                played = self.run(line)
 
     def run(self, line: str) -> Played:
         if len(self.summaries) == self.most_runs:

@@ -50,26 +50,6 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
     assert "configure_backup" in replaced.play("report_readiness", "-v").summary
 
 
-@pytest.mark.slow(reason="the whole way home, and the preparation after it")
-def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) -> None:
-    site = replaced
-    site.bring_production_back()
-    saved = site.play("save_former_production")
-    assert saved.code == 0 and "as the last backup" in saved.summary, saved.output
-    moved = site.play("fail_back", **HOME, **WHOLE)
-    assert moved.code == 0, moved.output
-    pasted = []
-    for _run in range(6):
-        report = site.play("report_readiness")
-        if "READY." in report.summary:
-            break
-        pasted.append(next(line for line in report.summary_lines if line.startswith("    ansible-playbook")))
-        played = site.paste(pasted[-1])
-        assert played.code == 0, played.output
-    assert "READY." in report.summary and "configure_backup" in pasted[0], report.output
-    assert any("apply-config" in site.world.hosts[name].operations for name in NODES)
-
-
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_a_run_that_fails_while_both_sites_are_equal_says_so_first(prepared: Site) -> None:
     prepared.fail("lead", "localhost", "DNS_REFUSED")

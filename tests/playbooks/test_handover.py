@@ -7,10 +7,8 @@ from __future__ import annotations
 import re
 
 import pytest
-from guide_site import DR_NODE, NODES, SPARE_NODES, GuideSite
+from guide_site import DR_NODE, SPARE_NODES, GuideSite
 from playbook_site import Played
-
-HOME = next(iter(NODES))
 
 
 def go_on(site: GuideSite, played: Played) -> Played:
@@ -23,31 +21,6 @@ def ends_briefly(played: Played) -> Played:
     assert played.code == 0, played.output
     assert not re.search(r" \d{4}-\d\d-\d\dT", played.summary)
     return played
-
-
-def hand_over(site: GuideSite, waiting: Played, node: str) -> Played:
-    """Change the shift before and after DNS is changed, and return the last status."""
-    request = re.search(r"redirect dsm\S+ to .*?\)\.", waiting.summary)[0]
-    assert request in site.play("cluster_status").summary
-    site.world.lead_to(site.world.hosts[node])
-    status = site.play("cluster_status")
-    assert request not in status.summary
-    return status
-
-
-def follow_runbook(site: GuideSite) -> Played:
-    site.variables["dsm_open_service_steps"] = [{"tasks": "by_hand"}]
-    site.lose_production()
-    waiting = site.play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True, dsm_accepted_by="Bob")
-    status = hand_over(site, waiting, DR_NODE)
-    assert "NO BACKUPS ARE MADE" in status.summary
-    finished = ends_briefly(go_on(site, status))
-    return ends_briefly(go_on(site, finished))
-
-
-def test_the_runbook_ends_with_the_addresses_of_the_new_nodes(recovered: GuideSite) -> None:
-    told = follow_runbook(recovered).summary
-    assert "DNS" in told and all(recovered.world.hosts[name].address in told for name in SPARE_NODES)
 
 
 def test_a_failover_goes_on_if_dns_was_changed_first(prepared: GuideSite) -> None:
@@ -92,20 +65,3 @@ def test_a_forgotten_last_step_is_made_up_with_the_new_inventory(recovered: Guid
     assert "NO BACKUPS ARE MADE" in discovered.summary
     assert "Backups run" in ends_briefly(go_on(site, discovered)).summary
     assert "NO BACKUPS ARE MADE" not in site.play("cluster_status").summary
-
-
-@pytest.mark.slow(reason="a failover and three stages, with the status at each wait")
-def test_each_stage_of_the_way_home(prepared: GuideSite) -> None:
-    site = prepared
-    ends_briefly(go_on(site, follow_runbook(site)))
-    assert site.play("report_readiness").summary.count("Later (") == 1
-    site.bring_production_back()
-    assert "To fail back now, leave them on" in site.play("cluster_status").summary
-    ends_briefly(site.play("fail_back", dsm_confirm=",".join([DR_NODE, *SPARE_NODES]), dsm_attested_by="Bob"))
-    too_early = go_on(site, site.play("cluster_status"))
-    waiting = go_on(site, too_early)
-    assert "still waits for its clients" in waiting.summary
-    ends_briefly(go_on(site, hand_over(site, waiting, HOME)))
-    at_home = ends_briefly(go_on(site, site.play("cluster_status")))
-    assert {host.name for host in site.world.members(site.served_by())} == set(NODES)
-    assert "fortanix_dsm.discover" in at_home.summary

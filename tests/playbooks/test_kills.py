@@ -7,42 +7,42 @@ Each pasted run is killed in turn, after its first step that no run was killed a
 
 from __future__ import annotations
 
+import re
+
 import pytest
+from explore.paster import fill_in
 from guide_site import GuideSite
-from playbook_site import NODES, Played
+from person import Person
+from playbook_site import NODES
 
 OUT = ["dr1", "spare1", "spare2"]
 #: More than any story has steps
 MOST_RUNS = 60
+#: The playbooks that protect production again, once the interrupted work is finished
+AFTERWARDS = re.compile(r"\.(configure_backup|prepare_dr_node|rehearse|report_readiness)\b")
 
 
-def next_command(status: Played) -> str:
-    """Return the only command of the next step, or "" if there is nothing to do."""
+def next_command(site: GuideSite, lost: frozenset[str] = frozenset()) -> str:
+    """Return the command that the status recommends, after its manual steps, or "" if there is none."""
+    status = site.play("cluster_status")
     assert status.code == 0, status.output
-    lines = status.summary_lines
-    start = next(number for number, line in enumerate(lines) if line.startswith("Next: "))
-    commands = []
-    for line in lines[start + 1 :]:
-        if not line.startswith(" "):
-            break
-        if line.lstrip().startswith("ansible-playbook "):
-            commands.append(line.strip().replace("YOUR-NAME", "Ada"))
-    assert len(commands) == (0 if "nothing to do" in lines[start].lower() else 1), status.summary
-    return "".join(commands)
+    print(*status.summary_lines, sep="\n")
+    return fill_in(Person(site, lost).follow("\n".join(status.summary_lines)).command)
 
 
 def killed_until_done(site: GuideSite, playbook: str, **variables: object) -> list[str]:
     """Begin with a playbook, and follow the status. Clients write whenever they can. Returns the steps of the kills."""
     written: set[str] = set()
+    lost = frozenset(name for name, host in site.world.hosts.items() if not host.alive)
     site.world.killed_after = []
     played = site.play(playbook, **variables)
     for number in range(MOST_RUNS):
         assert played.code in (0, -9), played.output
         if site.write(f"after run {number}"):
             written.add(f"after run {number}")
-        command = next_command(site.play("cluster_status"))
+        command = next_command(site, lost)
         print(f"killed after: {site.world.killed_after[-1]}\nnext: {command}")
-        if not command:
+        if not command or AFTERWARDS.search(command):
             break
         played = site.paste(command)
     else:
@@ -100,7 +100,7 @@ def test_the_next_shift_finishes_what_was_killed_before_a_wipe(
     if playbook == "rehearse":
         # Until its step is overdue, it cannot be told from one that runs.
         site.wait(40 * 60)
-    played = site.paste(next_command(site.play("cluster_status")))
+    played = site.paste(next_command(site))
     assert played.code == 0 and members(site) == sorted(NODES), played.output
 
 
@@ -108,7 +108,7 @@ def test_the_next_shift_goes_on_with_a_move(prepared: GuideSite) -> None:
     prepared.variables["dsm_version_argv"] = ["dsm-release"]
     prepared.world.killed_after = []
     assert prepared.play("move_production", dsm_move_to=":".join(OUT), dsm_confirm=",".join(NODES)).code == -9
-    prepared.paste(next_command(prepared.play("cluster_status")))
+    prepared.paste(next_command(prepared))
     assert prepared.cluster_on("dr1") == prepared.production, prepared.world.killed_after
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import failures
@@ -11,8 +12,8 @@ import pytest
 from explore import cells
 from explore.on_call import OnCall
 from failures import FAILURES
-from guide_site import LANDING_ADDRESS, GuideSite
-from playbook_site import NODES, Played
+from guide_site import LANDING_ADDRESS, SPARE_NODES, GuideSite
+from playbook_site import NODES, STORE, Played
 
 #: One of each part. The others are slow.
 IN_CI = (
@@ -92,12 +93,27 @@ def test_ci_plays_each_part() -> None:
     assert played == {failure.part for failure in FAILURES}
 
 
-@pytest.mark.slow(reason="two stages of a move, and three rehearsals")
-def test_the_way_home_ends_at_ready_with_backups_delivered_at_home(half_home: GuideSite, tmp_path: Path) -> None:
-    site = half_home.copy(tmp_path)
+def test_the_status_leads_from_a_lost_region_to_ready_at_home(ready: GuideSite, tmp_path: Path) -> None:
+    """The operator knows only ``cluster_status``. Every other command and each manual step comes from a summary."""
+    site = ready.copy(tmp_path)
     site.rewind_clock()
-    operator = OnCall(site)
-    cells.go_home(operator)
-    operator.keep_jobs_green([cells.READINESS])
-    assert not operator.faults and "READY." in operator.summaries[-1], "\n".join(operator.transcript)
-    assert site.world.clusters[site.served_by()].backup["scp"]["server_ip"] == LANDING_ADDRESS
+    site.variables["dsm_open_service_steps"] = [{"tasks": "by_hand"}]
+    assert site.write("only at home")
+    operator = OnCall(site, most_runs=45)
+    try:
+        cells.replace_lost_region(operator)
+        assert site.write("out of region")
+        operator.follow_status(lambda: "(status: READY)" in operator.summaries[-1])
+    finally:
+        print(*operator.transcript, sep="\n")
+    assert not operator.faults
+    assert "Next: Nothing to do" in operator.summaries[-1]
+    addresses = [site.world.hosts[name].address for name in SPARE_NODES]
+    assert any(re.search(rf"Add {'.*'.join(addresses)}.* to DNS", summary) for summary in operator.summaries)
+
+    production = site.world.clusters[site.served_by()]
+    assert set(production.nodes) == set(NODES)
+    assert {cells.LAST_KEY, "out of region"} <= production.keys.keys()
+    assert production.backup["scp"]["server_ip"] == LANDING_ADDRESS
+    stored = site.file(failures.STORE_HOST, STORE).glob("*/backups/*/data/*")
+    assert any("only at home" in path.read_text() for path in stored)

@@ -264,7 +264,7 @@ def test_a_person_does_what_the_last_summary_asks(shell: Shell) -> None:
     shell.start("false-alarm")
     shell.type(f"{PLAYBOOK}cluster_status", None)
     shell.type("site do")
-    assert {shell.read_truth()["hosts"][name] for name in PRODUCTION} == {"off"}
+    assert shell.read_truth()["served_by"] == PRODUCTION
     shell.type("site check", NOT_SOLVED)
 
 

@@ -27,3 +27,7 @@
       kmsops.fortanix_dsm.show:
         warning: "Backups of the former production cluster may still be waiting on its delivery host: {{ ansible_failed_result.msg | default('') }}"
       no_log: false
+
+    - name: Remember the failure, so that the summary does not repeat it for the last backup
+      ansible.builtin.set_fact:
+        __dsm_former_shipping_failure: "{{ ansible_failed_result.msg | default('') }}"

@@ -11,6 +11,12 @@ from pathlib import Path
 from typing import cast
 
 import pytest
+from explore.on_call import NO_RECOVERY
+from guide_site import GuideSite
+from manual_steps import REQUESTS, Request
+from person import CONDITIONS, Person
+from playbook_site import NODES, ROOT, Site
+
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
@@ -27,11 +33,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_ste
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_wording import format_way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import ServiceAddress
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary_layout
-from explore.on_call import NO_RECOVERY
-from guide_site import GuideSite
-from manual_steps import REQUESTS, Request
-from person import CONDITIONS, Person, do_as_asked
-from playbook_site import NODES, ROOT, Site
 
 PRODUCTION = tuple(NODES)
 
@@ -129,6 +130,16 @@ def test_production_is_powered_off_only_in_the_chosen_alternative(site: GuideSit
     assert list_running(site) == ([] if wants_failover else list(NODES))
 
 
+@pytest.mark.parametrize("is_false_alarm", [False, True])
+def test_the_cluster_that_clients_use_is_kept_except_after_a_false_alarm(site: GuideSite, is_false_alarm: bool) -> None:
+    node = site.world.hosts["dr1"]
+    site.world.join(node, site.world.found(), site.file("dr1", "/"))
+    site.world.lead_to(node)
+    go_back = build_way(When.KEEP_CLUSTER, "abort_recovery", ManualStep(Action.POINT_DNS, PRODUCTION))
+    Person(site, is_false_alarm=is_false_alarm).follow(lay_out(go_back))
+    assert site.served_by() == (site.production if is_false_alarm else node.cluster)
+
+
 def test_a_fix_refers_to_the_hosts_of_its_error(site: GuideSite) -> None:
     site.lose_production()
     summary = lay_out(error="SSH timed out: dc2-n1 Fix: start any hosts that are down.")
@@ -161,9 +172,9 @@ def test_the_service_name_is_updated_as_requested(site: GuideSite) -> None:
 )
 def test_words_that_do_not_ask_for_a_start_leave_hosts_off(site: GuideSite, text: str) -> None:
     site.lose_production()
-    assert do_as_asked(site, text) == []
+    assert Person(site).follow(text).done == []
 
 
 def test_the_typed_request_of_the_practice_guide_works(site: GuideSite) -> None:
-    do_as_asked(site, "switch the old production off")
+    Person(site).follow("switch the old production off")
     assert list_running(site) == []

@@ -272,7 +272,7 @@ class Verification:
     def _doubt_suspects(self, suspect: t.Sequence[BackupEntry]) -> None:
         """The newest backups are suspect, so a failover would take an older one."""
         newest = suspect[-1]
-        others = f" (as are the {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
+        others = f" (as well as {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
         message = f"the newest backup {newest.id} is suspect{others}: {suspects.describe_suspicion(newest.suspect)}"
         self._doubt(
             "SUSPECT",
