@@ -75,7 +75,7 @@ def test_a_failover_serves_clients_and_grows(prepared: GuideSite) -> None:
     assert site.play("ship_backups").code == 0
     site.lose_production()
     steps = killed_until_done(site, "fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada")
-    assert was_killed_after(steps, "isolate", "restore", "redirect", "enable the backups", "join spare2"), steps
+    assert was_killed_after(steps, "isolate", "restore", "redirect", "enable backups", "join spare2"), steps
     assert members(site) == OUT and "before the disaster" in keys(site)
     assert site.back_up("dr1", "of the new production")
 
