@@ -14,14 +14,14 @@ version_added: 0.4.0
 author:
   - The kmsops.fortanix_dsm contributors (@kmsops)
 description:
-  - For the playbooks of this collection, it prints a line for each step with its time, warnings, messages of
-    M(ansible.builtin.debug), differences with C(--diff), failures in full, and the summary.
-  - With C(--check), it prints the plan in place of the steps.
-  - While a step takes long, a line every minute names it. For a transfer, it also says how far that is.
-  - With C(-v), and for all other playbooks, the output is that of P(ansible.builtin.default#callback). The options only
-    apply to that.
+  - For this collection's playbooks, prints one line per step with its time. It also prints warnings,
+    M(ansible.builtin.debug) messages, differences (with C(--diff)), full failure details and the summary.
+  - With C(--check), it prints the plan instead of the steps.
+  - During a long step, it prints a status line every minute. For a transfer, the line includes the progress.
+  - With C(-v), and for all other playbooks, the output is the same as with P(ansible.builtin.default#callback). The
+    options apply only to that output.
 notes:
-  - There is no recap. Scripts that read it need C(ANSIBLE_STDOUT_CALLBACK=default).
+  - This callback does not print a play recap. For scripts that parse the recap, set C(ANSIBLE_STDOUT_CALLBACK=default).
 requirements:
   - C(stdout_callback = kmsops.fortanix_dsm.steps) under C([defaults]) in C(ansible.cfg), or
     C(ANSIBLE_STDOUT_CALLBACK=kmsops.fortanix_dsm.steps)

@@ -14,8 +14,9 @@ class ModuleDocFragment:
 options:
   accept:
     description:
-      - Codes of the reasons to override, for example V(UNVERIFIED). They are recorded in the result.
-      - Hard reasons (production, alive, foreign, not isolated, not a DR host) cannot be accepted.
+      - Codes of the refusals to override, for example V(UNVERIFIED). Overrides are recorded in the result.
+      - Hard refusals cannot be overridden. They apply when the target is production, is still running, belongs to
+        another cluster, is not isolated, or is not a DR host.
     type: list
     elements: str
     default: []

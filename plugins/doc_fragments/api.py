@@ -19,7 +19,8 @@ options:
     type: path
   ca_pem:
     description:
-      - Content of such a file, for hosts that do not have it, for example C(lookup('ansible.builtin.file', ...)).
+      - The CA certificates as PEM text, for hosts that do not have the file, for example
+        C(lookup('ansible.builtin.file', ...)).
     type: str
   timeout:
     description:
@@ -48,7 +49,7 @@ options:
         type: str
   api_key:
     description:
-      - API key of a crypto app that can manage and use keys in its default group. This group must not have a quorum
-        policy that requires approvals.
+      - API key of a crypto app that can manage and use keys in its default group. The group must not have a quorum
+        approval policy.
     type: str
 """

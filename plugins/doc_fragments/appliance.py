@@ -14,9 +14,10 @@ class ModuleDocFragment:
 options:
   appliance:
     description:
-      - What differs on this appliance from what the collection assumes, in the format of the variable
-        C(dsm_appliance). The playbook C(check_appliance) prints it, and C(docs/reference/appliance.md) lists its keys.
-      - An option of the module that has the same meaning as a key wins, unless it has its default.
+      - Settings in which this appliance differs from the collection's assumptions, in the format of the
+        C(dsm_appliance) variable. The C(check_appliance) playbook prints a suitable value, and
+        C(docs/reference/appliance.md) lists the keys.
+      - If a module option and a key have the same meaning, the option takes precedence unless it is set to its default.
     type: dict
     default: {}
     version_added: 0.2.0

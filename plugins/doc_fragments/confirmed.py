@@ -18,13 +18,13 @@ options:
     description:
       - Hostname of the machine to act on, exactly as C(hostname) prints it there, or in lower case as Kubernetes
         lists it.
-      - The module refuses to run with a different name. There is no prompt, because a prompt would block scheduled
+      - The module refuses to run if the name does not match. It does not prompt, because a prompt would block scheduled
         jobs.
     type: str
     required: true
   expected_addresses:
     description:
-      - Addresses that the host must have, all of them. Checked again immediately before the first change.
+      - Addresses that must all be configured on the host. They are checked again immediately before the first change.
     type: list
     elements: str
     default: []
@@ -32,12 +32,12 @@ options:
     description:
       - Serial number that the host must have (C(dmidecode -s system-serial-number)). For hardware without a serial
         number, use its UUID (C(dmidecode -s system-uuid)).
-      - Not checked if omitted, or if it is only a placeholder such as V(Default string).
+      - The check is skipped if the value is omitted or is a placeholder such as V(Default string).
     type: str
   run_id:
     description:
-      - Identifier of the run (of a rehearsal or a recovery) in journals and operation records. Use the same value to
-        continue an interrupted run.
+      - Identifier of the rehearsal or recovery run, as used in journals and operation records. Specify the same value
+        to resume an interrupted run.
     type: str
 """
 
@@ -51,9 +51,9 @@ options:
     required: true
   testimony:
     description:
-      - State that other hosts reported in this play. Set by the action plugin of the module from results of
-        M(kmsops.fortanix_dsm.cluster_info) and M(kmsops.fortanix_dsm.ledger) that are not older than two minutes.
-      - Tasks must not set it, and the module refuses to run without its action plugin.
+      - State reported by other hosts in this play. The module's action plugin sets it from
+        M(kmsops.fortanix_dsm.cluster_info) and M(kmsops.fortanix_dsm.ledger) results that are at most two minutes old.
+      - Do not set this option in a task. The module refuses to run without its action plugin.
     type: dict
 """
 
@@ -61,7 +61,7 @@ options:
 options:
   extra_args:
     description:
-      - Additional arguments of the vendor's command, for DSM releases that need them.
+      - Additional arguments for the vendor's command, for DSM versions that require them.
     type: list
     elements: str
     default: []

@@ -14,16 +14,19 @@ class ModuleDocFragment:
 options:
   isolation:
     description:
-      - What this host must be isolated from. Checked from this host, immediately before the first change.
-      - The module refuses to run if an endpoint responds. An endpoint that rejects the connection instead of not
-        responding is the overridable reason V(ISOLATION_UNPROVED), because the rejection may come from a packet filter.
+      - The endpoints from which this host must be isolated. Isolation is tested from this host immediately before the
+        first change.
+      - The module refuses to run if an endpoint responds. If an endpoint actively rejects the connection, the module
+        refuses with V(ISOLATION_UNPROVED). You can override this refusal, because the rejection may come from a packet
+        filter.
     type: dict
     required: true
     suboptions:
       service_name:
         description:
           - Host name that clients use to reach DSM. It must not point to this host.
-          - For a recovery, but not for a rehearsal, that is the overridable reason V(SERVICE_LEADS_HERE).
+          - If it does, the module refuses with V(SERVICE_LEADS_HERE). You can override this refusal for a recovery, but
+            not for a rehearsal.
         type: str
       service_address:
         description:
@@ -32,7 +35,7 @@ options:
         type: str
       production_endpoints:
         description:
-          - All endpoints of production.
+          - All production endpoints.
         type: list
         elements: dict
         required: true
@@ -49,7 +52,7 @@ options:
             default: 443
       timeout:
         description:
-          - Time after which an endpoint counts as not responding, in seconds.
+          - Time after which an endpoint is considered unreachable, in seconds.
         type: float
         default: 3
 """

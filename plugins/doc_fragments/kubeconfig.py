@@ -14,7 +14,7 @@ class ModuleDocFragment:
 options:
   kubeconfig:
     description:
-      - Path of the administrator's kubeconfig on the node. The default is that of the vendor's documentation.
+      - Path of the administrator's kubeconfig on the node. The default is the path given in the vendor's documentation.
     type: path
     default: /etc/kubernetes/admin.conf
   timeout:

@@ -14,10 +14,10 @@ class ModuleDocFragment:
 options:
   state_paths:
     description:
-      - Directories with the state of Kubernetes and the database on this node.
-      - A node is clean if none of them contains a file that proves a cluster. In a directory called C(kubernetes), that
-        is a kubeconfig, the CA or a manifest. In one called C(etcd), it is a file below C(member). In all others, it is
-        any file that is not hidden.
+      - Directories that hold the Kubernetes and database state on this node.
+      - A node is clean if none of these directories contains a cluster file. In a directory named C(kubernetes),
+        cluster files are kubeconfigs, the CA and manifests. In a directory named C(etcd), they are the files below
+        C(member). In any other directory, every file that is not hidden counts.
     type: list
     elements: path
     default:
@@ -30,7 +30,7 @@ options:
 options:
   read_back:
     description:
-      - Private. Options of M(kmsops.fortanix_dsm.cluster_info), with which the node is read afterwards. This saves a
+      - Private. M(kmsops.fortanix_dsm.cluster_info) options with which to query the node afterwards, to save a separate
         call.
     type: dict
     version_added: 0.5.0
@@ -41,7 +41,7 @@ options:
   api_address:
     description:
       - Address of this node's own DSM API.
-      - Defaults to the first address of the node. In this case, the API is only queried if O(ca_path) or O(ca_pem) is
+      - Defaults to the node's first address. With the default, the API is queried only if O(ca_path) or O(ca_pem) is
         set.
     type: str
   api_port:
@@ -60,6 +60,6 @@ options:
     type: path
   ca_pem:
     description:
-      - Content of such a file, for nodes that do not have it.
+      - The CA certificates as PEM text, for nodes that do not have the file.
     type: str
 """

@@ -13,7 +13,7 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 options:
   store:
-    description: Root directory of the store, created by role P(kmsops.fortanix_dsm.backup_store#role).
+    description: Root directory of the backup store, as created by the P(kmsops.fortanix_dsm.backup_store#role) role.
     type: path
     required: true
 """
@@ -21,17 +21,18 @@ options:
     CLUSTER = r"""
 options:
   cluster_id:
-    description: ID of the cluster. Not needed if the store only contains one cluster.
+    description: ID of the cluster. Not required if the store contains only one cluster.
     type: str
   fingerprint:
-    description: Selects the cluster like O(cluster_id), by the fingerprint of any of its generations.
+    description: Selects the cluster by the fingerprint of any of its generations, as an alternative to O(cluster_id).
     type: str
 """
 
     NEW = r"""
 options:
   new_cluster:
-    description: Whether to add another cluster to a store that already belongs to one. Only needed once.
+    description: >-
+      Whether to add a cluster to a store that already holds a different cluster. Required only on the first run.
     type: bool
     default: false
 """
@@ -40,8 +41,8 @@ options:
 options:
   run_id:
     description:
-      - Identifier of the run in the records of the store.
-      - If a run is repeated with the same value, existing records are found and not written again.
+      - Identifier of the run in the store's records.
+      - If you repeat a run with the same value, existing records are not written again.
     type: str
     default: ''
 """
@@ -50,9 +51,9 @@ options:
 options:
   if_locked:
     description:
-      - Private. What to do while another run adds or deletes backups.
-      - V(refuse) fails with V(LOCKED). So does V(look), except in check mode, where it goes on.
-      - V(wait) waits for up to an hour. So does V(queue), unless another call of this module is queued already.
+      - Private. The behaviour when another run is adding or deleting backups.
+      - V(refuse) fails with V(LOCKED). V(look) also fails, except in check mode, where it continues.
+      - V(wait) waits for up to an hour. V(queue) also waits, unless another call of this module is already queued.
     type: str
     choices: [refuse, look, wait, queue]
     default: refuse
@@ -62,10 +63,9 @@ options:
 options:
   require:
     description:
-      - Parts that a complete backup must have besides its data (M(kmsops.fortanix_dsm.backup_part)).
-      - A backup without one of them is listed as incomplete, fails verification with the overridable reason
-        V(INCOMPLETE), and does not count as a verified copy. Verification reads every byte of the newest bundle of each
-        part.
+      - Parts that a backup must have, in addition to its data, to be complete (see M(kmsops.fortanix_dsm.backup_part)).
+      - If a required part is missing, the backup is listed as incomplete, fails verification with V(INCOMPLETE) (which
+        can be overridden), and does not count as a verified copy. Verification reads each part's newest bundle in full.
     type: list
     elements: str
     choices: [config, secrets]

@@ -13,26 +13,28 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 options:
   headroom:
-    description: Additional free space to require, as a fraction of the size of the backups.
+    description: Additional free space to require, as a fraction of the backup size.
     type: float
     default: 0.1
   workers:
     description:
-      - Maximum number of parallel connections to one host, 1 to 8. One is used for each 4 MiB of a backup.
-      - Together they need less than 200 MB of memory, regardless of the size of the backups.
+      - Maximum number of parallel connections to one host, from 1 to 8. One connection is used for every 4 MiB of a
+        backup.
+      - The connections use less than 200 MB of memory in total, regardless of the backup size.
     type: int
     default: 8
   rate_limit:
     description:
-      - Maximum transfer rate of all connections and sources together, in bytes per second. Unlimited by default.
-      - Waiting for it does not count for O(stall_timeout). Below 2 MiB per second, fewer than 8 connections are used.
+      - Maximum combined transfer rate of all connections and sources, in bytes per second. Unlimited by default.
+      - Delays caused by the limit do not count towards O(stall_timeout). Below 2 MiB per second, fewer than 8
+        connections are used.
     type: int
   connect_timeout:
     description: Time to wait for a connection, in seconds.
     type: float
     default: 30
   stall_timeout:
-    description: Time without data after which a connection is closed, in seconds. There is no total timeout.
+    description: Close a connection if it transfers no data for this many seconds. There is no overall timeout.
     type: float
     default: 60
 """

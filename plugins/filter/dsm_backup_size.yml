@@ -10,8 +10,8 @@ DOCUMENTATION:
   author:
     - The kmsops.fortanix_dsm contributors (@kmsops)
   description:
-    - Based on the vendor's guideline of 800 MB for 100,000 security objects, 10,000 groups, 2,000 apps and 1,000
-      accounts, and on the sizes of earlier backups if there are any. Every backup is a full backup.
+    - The estimate uses the vendor's guideline of 800 MB for 100,000 security objects, 10,000 groups, 2,000 apps and
+      1,000 accounts, and the sizes of earlier backups if available. Every backup is a full backup.
   options:
     _input:
       description: Expected number of C(security_objects), C(groups), C(apps) and C(accounts).
@@ -23,7 +23,7 @@ DOCUMENTATION:
       elements: int
       default: []
     objects_then:
-      description: The same numbers at the time of the newest earlier backup. Defaults to the current numbers.
+      description: The object counts at the time of the most recent backup. Defaults to the current counts.
       type: dict
 
 EXAMPLES: |

@@ -10,12 +10,12 @@ DOCUMENTATION:
   author:
     - The kmsops.fortanix_dsm contributors (@kmsops)
   description:
-    - Only calculates quorums. Does not need a cluster or connect to one.
-    - DSM accepts writes while more than half of all nodes are up. Otherwise, a data centre with a label still serves
-      reads while more than half of its own nodes are up.
+    - This filter only calculates quorums. It does not require or connect to a cluster.
+    - DSM accepts writes while more than half of all nodes are up. Without that quorum, a labelled data centre still
+      serves reads while more than half of its own nodes are up.
   options:
     _input:
-      description: The number of nodes of each data centre, at most 50 in all.
+      description: The number of nodes in each data centre, up to 50 nodes in total.
       type: dict
       required: true
     labelled:
@@ -34,34 +34,34 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: Result of the calculation. Only contains C(reasons) if the layout is invalid.
+    description: Result of the calculation. If the layout is invalid, it contains only C(reasons).
     type: dict
     contains:
       reasons:
-        description: Why the layout is invalid, each with C(code), C(message) and C(remedy).
+        description: The reasons why the layout is invalid, each with C(code), C(message) and C(remedy).
         type: list
         elements: dict
       fewest:
         description:
-          - Smallest number of failures that stops writes, as C(nodes) and as whole C(datacenters).
+          - Smallest number of failures that stops writes, counted in C(nodes) and in whole C(datacenters).
           - C(everything) is the smallest number of failed nodes that also stops reads. C(critical) lists the data centres
             whose loss alone stops writes.
         type: dict
       losses:
         description:
           - The C(state) (V(full), V(read_only) or V(down)) after data centres are C(lost).
-          - With up to three data centres, every combination is listed. With more, each data centre is listed alone, and
-            the largest ones together.
+          - With up to three data centres, every combination is listed. With more, the list covers the loss of each
+            single data centre and the combined loss of the largest data centres.
         type: list
         elements: dict
       changes:
         description:
-          - Every possible C(change) of one node (V(add), V(move) or V(remove)), with the data centres C(from) and C(to),
-            and C(fewest) after the change.
+          - Every possible single-node C(change) (V(add), V(move) or V(remove)), with the affected data centres (C(from)
+            and C(to)) and the resulting value of C(fewest).
         type: list
         elements: dict
       next:
-        description: Best data centre for one more node.
+        description: Best data centre in which to add the next node.
         type: str
       report:
         description: The same information as lines of text for a terminal.

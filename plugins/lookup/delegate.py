@@ -6,12 +6,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: delegate
-short_description: (Private) Name the host to which the task is delegated
+short_description: (Private) Return the task's delegate host
 version_added: 0.4.0
 author:
   - The kmsops.fortanix_dsm contributors (@kmsops)
 description:
-  - A template cannot read this itself. Before ansible-core 2.19, that would evaluate all variables of the host.
+  - Templates cannot read the delegate host directly, because before ansible-core 2.19 doing so would evaluate all of
+    the host's variables.
 """
 
 EXAMPLES = r"""

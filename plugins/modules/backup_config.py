@@ -7,18 +7,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_config
-short_description: Configure the backups of DSM
+short_description: Configure DSM backups
 version_added: 0.1.0
 description:
-  - Edits the blocks C(backup) and C(auditBackup) of C(config.yaml) and leaves the rest of the file unchanged, including
-    comments.
-  - Keys without a matching option are kept, because not all keys are documented publicly.
-  - Fortanix does not publish the command that applies a changed configuration. Set it with O(apply_argv). It runs as a
-    detached operation. If it is missing, the module fails before it writes anything.
-  - The file of a node that M(kmsops.fortanix_dsm.cluster_join) has added to a cluster is applied once even if it does
-    not change, because the cluster was configured with another file.
-  - A file that has no sections besides these two is refused as V(CONFIG_EMPTIED), because a full disk may have emptied
-    it. Nothing is written or applied then.
+  - Edits the C(backup) and C(auditBackup) blocks in C(config.yaml). The rest of the file, including comments, is left
+    unchanged.
+  - Keys that have no corresponding option are preserved, because not all keys are publicly documented.
+  - Fortanix does not publish the command that applies a configuration change, so you must specify it in O(apply_argv).
+    The command runs as a detached operation. If it is missing, the module fails before writing anything.
+  - On a node that was added by M(kmsops.fortanix_dsm.cluster_join), the file is applied once even if it is unchanged,
+    because the cluster was configured from a different file.
+  - If the file contains no sections other than these two, the module refuses with V(CONFIG_EMPTIED), because a full
+    disk may have emptied the file. In that case, it does not write or apply anything.
   - The file is replaced atomically with mode C(0600). The previous version is kept next to it with the suffix
     C(.previous).
 options:
@@ -27,7 +27,7 @@ options:
     type: path
     required: true
   backup:
-    description: The block C(backup). Unchanged if omitted.
+    description: The C(backup) block. If omitted, the block is left unchanged.
     type: dict
     suboptions: &block
       state:
@@ -37,37 +37,39 @@ options:
         default: present
       cron_schedule:
         description:
-          - When to make a backup, in B(UTC).
-          - Five fields, or another format that Kubernetes cron jobs support, such as V(@daily).
-          - V(CRON_TZ=) is refused as V(CRON_TIME_ZONE), because DSM 4.31 and newer cannot use it.
+          - The backup schedule, in B(UTC).
+          - Use the five cron fields, or any other format that Kubernetes cron jobs support, such as V(@daily).
+          - V(CRON_TZ=) is refused with V(CRON_TIME_ZONE), because DSM 4.31 and later do not support it.
         type: str
       backup_mode:
         description: The backup mode, for instance V(snapshot).
         type: str
       exclude_auditlog:
-        description: Exclude the audit log, since DSM 3.27. It is then only backed up by O(audit_backup).
+        description: >-
+          Whether to exclude the audit log (DSM 3.27 and later). If it is excluded, only O(audit_backup) backs it up.
         type: bool
       scp:
-        description: Destination by SCP.
+        description: An SCP destination.
         type: dict
         suboptions:
           server_ip:
             description: Host that receives the backups.
             type: str
           authmode:
-            description: V(password), or the vendor's value for SSH keys, since DSM 4.6.
+            description: V(password), or the vendor's value for SSH key authentication (DSM 4.6 and later).
             type: str
           username:
-            description: User on that host.
+            description: User name on the destination host.
             type: str
           password:
-            description: Password of that user. DSM stores it in the file in plain text, so prefer SSH keys.
+            description: The user's password. DSM stores it in the file in plain text, so SSH keys are preferable.
             type: str
           path:
-            description: Directory on that host.
+            description: Directory on the destination host.
             type: str
       settings:
-        description: Other keys to merge into the block, for destinations that this module has no options for. See the
+        description: >-
+          Additional keys to merge into the block, for destination types that this module has no options for. See the
           vendor's articles.
         type: dict
       secret_settings:
@@ -79,15 +81,16 @@ options:
         elements: str
         default: []
   audit_backup:
-    description: The block C(auditBackup), since DSM 3.27. Unchanged if omitted. Has the same options as O(backup).
+    description: >-
+      The C(auditBackup) block (DSM 3.27 and later), with the same options as O(backup). If omitted, the block is left
+      unchanged.
     type: dict
     suboptions: *block
   dsm_version:
-    description: DSM release of the cluster. If set, settings that this release does not support are refused.
+    description: The cluster's DSM version. If set, the module refuses settings that this version does not support.
     type: str
   apply:
-    description: Whether to apply a change to the cluster. Use V(false) for the file of a cluster that is not created
-      yet.
+    description: Whether to apply changes to the cluster. Use V(false) if the cluster has not been created yet.
     type: bool
     default: true
   apply_argv:
@@ -99,12 +102,13 @@ options:
     type: str
     default: Fortanix DSM Backup and Restore Using SCP (Password-Based or Passwordless), section on configuring backups
   timeout:
-    description: Time to wait for the command, in seconds. The command continues after that, and a second run attaches
-      to it.
+    description: >-
+      Time to wait for the command, in seconds. After a timeout, the command keeps running and a second run attaches to
+      it.
     type: float
     default: 600
   state_dir:
-    description: Directory for the records of this collection on the node.
+    description: Directory in which this collection keeps its records on the node.
     type: path
     default: /var/lib/kmsops
 extends_documentation_fragment:
@@ -114,8 +118,8 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.node_group
 attributes:
   diff_mode:
-    details: Passwords, and the values of keys that have no option, are replaced by a placeholder that shows whether
-      they change.
+    details: Passwords, and the values of keys that have no corresponding option, are replaced by a placeholder that
+      shows whether they have changed.
 seealso:
   - name: Backup for Audit Log
     description: The vendor's article that shows both blocks.
@@ -165,22 +169,24 @@ applied:
   returned: success
   type: bool
 inherited:
-  description: Whether the node had joined its cluster since the file was last applied there.
+  description: Whether the node joined its cluster after the file was last applied on the node.
   returned: success
   type: bool
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict
 settings:
-  description: SHA-256 of every other section of the file, without comments and secrets, to compare the files of two
+  description: >-
+    SHA-256 of each of the file's other sections, excluding comments and secrets. Use it to compare the files on two
     nodes.
   returned: success
   type: dict
 before:
-  description: Both blocks, the file mode, and whether the file was applied. Passwords, and the values of keys that have
-    no option, are hidden.
+  description: >-
+    Both blocks, the file mode, and whether the file had been applied. Passwords, and the values of keys that have no
+    corresponding option, are hidden.
   returned: success
   type: dict
 after:

@@ -10,10 +10,10 @@ module: backup_info
 short_description: List the backups in the store
 version_added: 0.1.0
 description:
-  - Reads the catalogue of a store. Backups whose manifest is unreadable, empty, foreign, invalid or written by a newer
-    release of this collection are listed as failed, never omitted.
-  - Does not read the backup data itself. That is the task of M(kmsops.fortanix_dsm.backup_verify), whose last result is
-    listed here.
+  - Reads the backup store's catalogue. If a backup's manifest is unreadable, empty or invalid, belongs to another
+    cluster, or was written by a newer release of this collection, the backup is listed as failed rather than omitted.
+  - This module does not read the backup data. It reports the most recent result from
+    M(kmsops.fortanix_dsm.backup_verify), which does.
 options:
   cluster_id:
     description: List only the backups of this cluster. By default, all clusters in the store are listed.
@@ -23,8 +23,8 @@ options:
     default: true
   brief:
     description:
-      - Whether to return the backups in RV(packed) only, for M(kmsops.fortanix_dsm.plan). RV(backups), RV(sites) and
-        RV(table) are then empty.
+      - Whether to return the backups only in RV(packed), for M(kmsops.fortanix_dsm.plan). If so, RV(backups), RV(sites)
+        and RV(table) are empty.
     type: bool
     default: false
     version_added: 0.2.0
@@ -36,10 +36,10 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.store.parts
 attributes:
   check_mode:
-    details: This module only reads.
+    details: This module is read-only.
   diff_mode:
     support: none
-    details: Nothing changes.
+    details: This module makes no changes.
 seealso:
   - module: kmsops.fortanix_dsm.backup_replicate
   - module: kmsops.fortanix_dsm.backup_verify
@@ -54,20 +54,20 @@ EXAMPLES = r"""
 
 RETURN = r"""
 clusters:
-  description: The clusters of the store with their generations.
+  description: The clusters in the store, with their generations.
   returned: success
   type: list
   elements: dict
 backups:
   description:
-    - Stored and failed backups in the order of their numbers, oldest first. Stored backups have every key of
-      their manifest, and the keys of a candidate of M(kmsops.fortanix_dsm.restore).
+    - Stored and failed backups in numerical order, oldest first. Each stored backup includes all keys from its
+      manifest, and the keys that M(kmsops.fortanix_dsm.restore) expects in a candidate.
   returned: success
   type: list
   elements: dict
   contains:
     id:
-      description: ID in the store. The backup with the higher number arrived later.
+      description: ID in the store. Backups are numbered in order of arrival.
       type: str
       sample: 00000007-20261122T005300Z
     cluster_id:
@@ -88,17 +88,20 @@ backups:
       type: bool
     first_published:
       description:
-        - C(sequence) and C(published_at) of the first backup with this content. A backup that was fetched again is as
-          old as that one. Only with O(details).
+        - C(sequence) and C(published_at) of the first backup with the same content. A backup that was fetched again
+          keeps the age of that first copy. Returned only with O(details).
       type: dict
     verdict:
-      description: Result of the last verification, V(ok) or V(failed). V(unverified) if there was none.
+      description: >-
+        Result of the last verification, V(ok) or V(failed). V(unverified) if the backup has never been verified.
       type: str
     verified:
       description: Whether the last verification was successful.
       type: bool
     not_checked:
-      description: Why a verified backup is not known to be complete, such as an unknown format. Otherwise empty.
+      description: >-
+        The reason why a verified backup could not be checked for completeness, such as an unknown format. Otherwise
+        empty.
       type: str
       version_added: 0.3.0
     verified_at:
@@ -108,26 +111,30 @@ backups:
       description: Time of the last verification (UTC) if it was successful, otherwise null.
       type: str
     pin:
-      description: Who pinned it, when, why and until when. Null if the backup is not pinned.
+      description: Who pinned the backup, when, why and until when. Null if the backup is not pinned.
       type: dict
     released:
-      description: Who allowed the deletion of this golden backup, when and why. Null if it was not released.
+      description: Who released this golden backup for deletion, when and why. Null if it has not been released.
       type: dict
     notes:
-      description: Notes about the backup, each with the person, the time, and the text as C(why).
+      description: Notes about the backup, each with its author, its time and its text (C(why)).
       type: list
       elements: dict
     suspect:
-      description: Why the backup is suspect, each reason with code and message. Empty if it is not, or was cleared.
+      description: >-
+        The reasons why the backup is suspect, each with a code and a message. Empty if it is not suspect or has been
+        cleared.
       type: list
       elements: dict
       version_added: 0.2.0
     reasons:
-      description: Problems of the backup.
+      description: Problems found with the backup.
       type: list
       elements: dict
     path:
-      description: Path in the store, of the single file or of the directory with all files.
+      description: >-
+        Path in the store. This is the file itself for a single-file backup, and otherwise the directory that holds its
+        files.
       type: str
     sha256:
       description: SHA-256 of a single file, or the digest of the C(sha256sum) lines of all files sorted by path.
@@ -138,7 +145,7 @@ backups:
       type: list
       elements: dict
 packed:
-  description: What plans need to know about the backups. Its format is private, and can change at any time.
+  description: Backup information for the planner. The format is private and can change at any time.
   returned: brief is true
   type: str
   version_added: 0.2.0
@@ -149,8 +156,8 @@ incoming:
   elements: str
 sites:
   description:
-    - How recent the backups of each site are. One item is for this store, and one for the other site at the last run of
-      M(kmsops.fortanix_dsm.backup_replicate) here.
+    - How up to date each site's backups are. One item describes this store. Another describes the other site as of the
+      last M(kmsops.fortanix_dsm.backup_replicate) run on this host.
   returned: success
   type: list
   elements: dict
@@ -162,10 +169,10 @@ sites:
       description: Name of this host, or of the other site.
       type: str
     here:
-      description: Whether this item is about this store.
+      description: Whether this item describes this store.
       type: bool
     looked_at:
-      description: Time of this information (UTC).
+      description: Time at which this information was collected (UTC).
       type: str
     copies:
       description: Number of stored backups.
@@ -186,7 +193,7 @@ sites:
       description: Time at which the newest verified backup was stored (UTC).
       type: str
     missing:
-      description: Number of backups that are missing in this store.
+      description: Number of backups that are missing from this store.
       type: int
     missing_since:
       description: Time at which the oldest missing backup was stored (UTC). Null if none is missing.

@@ -10,16 +10,16 @@ module: backup_part
 short_description: Escrow config.yaml or the secrets
 version_added: 0.1.0
 description:
-  - A recovery also needs C(config.yaml) and, at a site without SGX, the Kubernetes secrets. This module stores them as
-    bundles that were encrypted for the recipients beforehand.
-  - The newest bundle of a part applies to every backup of the same generation. If a required part is missing,
+  - In addition to a backup, a recovery requires C(config.yaml) and, at sites without SGX, the Kubernetes secrets. This
+    module stores these parts as bundles, which must already be encrypted for their recipients.
+  - A part's newest bundle applies to every backup of the same generation. If a required part is missing,
     M(kmsops.fortanix_dsm.backup_info) and M(kmsops.fortanix_dsm.backup_verify) report the backups as incomplete.
-  - Files that are not encrypted are refused. Supported formats are CMS enveloped data in PEM or DER.
+  - Unencrypted files are refused. The supported format is CMS enveloped data, in PEM or DER encoding.
 options:
   fingerprint:
-    description: Fingerprint of the generation that the bundle belongs to. Defaults to the newest one.
+    description: Fingerprint of the generation that the bundle belongs to. Defaults to the newest generation.
   part:
-    description: Content of the bundle.
+    description: The part that the bundle contains.
     type: str
     choices: [config, secrets]
     required: true

@@ -10,9 +10,9 @@ module: backup_pin
 short_description: Pin, clear or annotate a backup
 version_added: 0.1.0
 description:
-  - Records who pinned a backup and why. M(kmsops.fortanix_dsm.backup_prune) never deletes pinned backups.
-  - Golden backups of DR nodes are pinned automatically, even if they failed verification and were not repaired. A
-    person can release them, but the newest backup that the node can decrypt is always kept.
+  - Pins a backup, and records who pinned it and why. M(kmsops.fortanix_dsm.backup_prune) never deletes pinned backups.
+  - The golden backups of DR nodes are pinned automatically, even if they have failed verification and have not been
+    repaired. An operator can release them, but the newest backup that the node can decrypt is always kept.
 options:
   id:
     description: ID of the backup.
@@ -21,28 +21,29 @@ options:
   state:
     description:
       - V(pinned) keeps the backup until it is unpinned, or until O(until).
-      - If two people pin the same backup, the pin that ends later applies and the other one is recorded as a note. To
+      - If a backup is pinned twice, the pin that expires later applies, and the other pin is recorded as a note. To
         shorten a pin, unpin the backup first.
-      - V(unpinned) removes the pin and the release.
+      - V(unpinned) removes the pin and cancels any release.
       - V(released) removes the pin and allows deletion even if the backup was reserved for a DR node.
       - V(noted) only records O(why) as a note.
-      - V(cleared) says that a suspect backup is good. This also clears the backups in the store that are suspect for
-        the same reasons and have a similar size. It is recorded in the event log, and cannot be undone.
+      - V(cleared) declares that a suspect backup is good. It also clears other stored backups of a similar size that
+        are suspect for the same reasons. Clearing is recorded in the event log and cannot be undone.
     type: str
     choices: [pinned, unpinned, released, noted, cleared]
     default: pinned
   who:
-    description: Name of the person who requests this.
+    description: Name of the operator who is making the request.
     type: str
     required: true
   why:
-    description: The reason, or the note. Never put a secret here.
+    description: The reason, or the text of the note. Never include secrets.
     type: str
     required: true
   until:
     description:
-      - When the pin ends (UTC, C(2026-12-31T00:00:00Z)). The backup is kept one day longer, in case a clock is wrong.
-      - Only with O(state=pinned).
+      - When the pin expires, in UTC, for example C(2026-12-31T00:00:00Z). The backup is kept for one extra day, in case
+        a clock is wrong.
+      - Valid only with O(state=pinned).
     type: str
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
@@ -55,7 +56,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Keep the backup from before the upgrade
+- name: Keep the pre-upgrade backup
   kmsops.fortanix_dsm.backup_pin:
     store: /srv/dsm-store
     id: "{{ backup_id }}"

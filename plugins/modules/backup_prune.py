@@ -10,35 +10,39 @@ module: backup_prune
 short_description: Delete expired backups
 version_added: 0.1.0
 description:
-  - This is the only module that deletes backups from the store. It first computes a plan, which lists for each backup
-    whether it is deleted or kept, with all reasons.
-  - The following are never deleted. The O(keep) newest verified copies, the O(keep) newest copies that are not verified
-    yet, copies that are pinned (M(kmsops.fortanix_dsm.backup_pin)) or being read, the newest copy that each DR node can
-    decrypt, and every golden copy of a DR node, even if it failed verification, unless it was released.
-  - Unless they were released, the backups that a recovery would try first on each machine and DSM release also stay,
-    and so do those of a cluster that was never accepted as production.
-  - So does the newest backup of each replaced cluster, unless a later production was restored from it.
-  - The newest backup that a rehearsal or a recovery has proved is never deleted.
-  - Suspect backups (see M(kmsops.fortanix_dsm.backup_ship)) do not count as copies. While the last to arrive is
-    suspect, only failed and suspect ones are deleted for space.
-  - Backups with the same content count as one, which is as old as its first copy. Names and later file times do not
-    matter. Pins and golden marks of either one apply.
-  - Only verified copies count. Copies are ordered by the time at which they were taken, and the last one that arrived
-    is kept in any case. The age of a backup is the time from when it was superseded until the newest verified copy was
-    taken. So backups do not age while no new copy is verified. If the clocks of store and source differ, the lower
-    age counts.
-  - If there is not enough free space for the next backup, surplus backups of any age are deleted, failed copies first,
-    then the oldest. If deleting all of them would not free enough space, none is deleted and the module fails with
-    V(STORE_FULL).
-  - The manifest is renamed before the data is deleted. After an interrupted run, the next one completes the deletion of
-    backups that already lost data, and stores and evaluates the others again. Deleting does not need free space.
-  - Before anything is deleted, and in check mode, every byte of the copies that the plan relies on is read.
-  - A copy with a missing or damaged file or a disk error no longer counts as verified. It is kept until
-    M(kmsops.fortanix_dsm.backup_verify) has recorded its state, even if space is needed. The module fails and reports
-    its ID.
-  - If a verification finds that a copy which should be kept is damaged, the run does not delete any more backups.
-  - Also deletes unfinished transfers and repairs that have not changed for O(incoming_grace), and damaged copies left
-    over from an interrupted repair.
+  - This is the only module that deletes backups from the backup store. It first computes a plan that shows whether each
+    backup will be deleted or kept, and why.
+  - The module never deletes the O(keep) newest verified copies, the O(keep) newest copies that have not been verified
+    yet, copies that are pinned (M(kmsops.fortanix_dsm.backup_pin)) or being read, or the newest copy that each DR node
+    can decrypt. It also keeps every golden backup of a DR node until that backup is released, even if it has failed
+    verification.
+  - The backups that a recovery would try first, for each machine and DSM version, are kept until they are released. So
+    are the backups of a cluster that was never approved as production.
+  - The same applies to the newest backup of each former production cluster, unless a later production cluster was
+    restored from that backup.
+  - The newest backup that has been proved by a rehearsal or a recovery is never deleted.
+  - Suspect backups (see M(kmsops.fortanix_dsm.backup_ship)) do not count as copies. If the most recent arrival is
+    suspect, only failed and suspect backups are deleted to free space.
+  - Backups with identical content count as one backup, which has the age of its first copy. Names and later file times
+    are ignored. A pin or golden mark on any of the copies applies.
+  - Only verified copies count towards retention. Copies are ordered by the time at which they were taken, and the most
+    recent arrival is always kept. A backup's age runs from when it was superseded to when the newest verified copy was
+    taken, so backups stop ageing if no new copies are verified. If the store's clock and the source's clock differ, the
+    lower age is used.
+  - If there is not enough free space for the next backup, surplus backups are deleted regardless of age, starting with
+    failed copies and then the oldest. If deleting all of them would still not free enough space, the module does not
+    delete any and fails with V(STORE_FULL).
+  - The manifest is renamed before the data is deleted. After an interruption, the next run finishes deleting any partly
+    deleted backups. It returns the intact backups to the store and evaluates them again. Deletion does not require free
+    space.
+  - Before deleting anything, the module reads the copies that the plan relies on in full. It also does this in check
+    mode.
+  - A copy with a missing file, a damaged file or a disk error no longer counts as verified. The module fails and
+    reports the copy's ID. The copy is kept until M(kmsops.fortanix_dsm.backup_verify) has recorded its state, even if
+    space is needed.
+  - If verification finds damage in a copy that was to be kept, the run stops deleting backups.
+  - The module also deletes unfinished transfers and repairs that have not changed for O(incoming_grace), and damaged
+    copies left over from an interrupted repair.
 options:
   keep:
     description: Number of newest verified copies that are always kept. V(0) is refused.
@@ -52,23 +56,26 @@ options:
     type: float
   keep_within:
     description:
-      - O(max_copies) does not delete backups younger than this, in seconds. This prevents anyone who can upload backups
-        from flooding the store to push out recent ones.
-      - It does not apply on a full disk. Backups of any age are deleted to make room for the next one, the oldest
-        first. Pin backups that must survive that, or keep them in a second store. Golden backups are kept.
+      - O(max_copies) does not delete backups that are younger than this many seconds. This prevents anyone with upload
+        access from flooding the store to push out recent backups.
+      - This protection does not apply when the disk is full. Backups of any age, except golden backups, are then
+        deleted to make room for the next backup, oldest first. To protect a backup in that case, pin it or keep it in a
+        second store.
     type: float
     default: 0
   keep_history:
     description:
-      - Numbers of C(daily), C(weekly) and C(monthly) backups that stay after they have expired. It deletes nothing.
-      - The first verified backup that arrived stands for its day, week and month in UTC, one for each cluster. Failed
-        and suspect ones never do. Only periods that have a backup count.
-      - If the next backup would not fit, these are deleted, daily ones first. No other backup goes in their place.
+      - Number of C(daily), C(weekly) and C(monthly) backups to keep after they have expired. This option never causes a
+        deletion.
+      - For each cluster, the first verified backup to arrive in a day, week or month (UTC) represents that period.
+        Failed and suspect backups are never chosen. Periods without a backup are not counted.
+      - If the next backup would not fit, these history backups are deleted, starting with the daily backups. Other
+        backups are not deleted in their place.
     type: dict
     default: {}
     version_added: 0.4.0
   failed_grace:
-    description: Time that a copy which failed verification is kept for repair, in seconds.
+    description: How long to keep a copy that has failed verification, so that it can be repaired, in seconds.
     type: float
     default: 604800
   fresh_within:
@@ -77,12 +84,12 @@ options:
     default: 259200
   need:
     description:
-      - Bytes that must be free for the next backup. Defaults to the size of the newest one plus O(headroom), or to the
-        size that M(kmsops.fortanix_dsm.backup_ship) requested when a larger one did not fit. With V(0), no backups are
-        deleted to free space.
+      - Free space required for the next backup, in bytes. Defaults to the size of the newest backup plus O(headroom).
+        If a larger backup did not fit, it defaults to the size that M(kmsops.fortanix_dsm.backup_ship) requested. With
+        V(0), backups are not deleted to free space.
     type: int
   headroom:
-    description: Expected growth of the next backup, as a fraction of the size of the newest one.
+    description: Expected growth of the next backup, as a fraction of the newest backup's size.
     type: float
     default: 0.1
   incoming_grace:
@@ -91,17 +98,17 @@ options:
     default: 604800
   rotated_at:
     description:
-      - When the cluster master key was last rotated, with a time zone. A DR node that was prepared before decrypts only
-        older backups, so the newest of those is kept.
+      - When the cluster master key was last rotated, including a time zone. A DR node that was prepared before the
+        rotation can decrypt only pre-rotation backups, so the newest pre-rotation backup is kept.
     type: str
     default: ''
     version_added: 0.2.0
   hold_large_expiry:
-    description: Private. Role C(backup_prune) sets it, so that a large expiry waits for 30 days.
+    description: Private. Set by the C(backup_prune) role to postpone an unusually large expiry for 30 days.
     type: bool
     default: false
   production:
-    description: Private. The cluster as playbook C(prune_backups) has seen it, which may show an upgrade.
+    description: Private. The cluster as observed by the C(prune_backups) playbook, which may reveal an upgrade.
     type: dict
     default: {}
 extends_documentation_fragment:
@@ -167,7 +174,7 @@ plan:
       description: Age of the backup under the retention policy, in seconds.
       type: int
     reasons:
-      description: All reasons, each with code and message.
+      description: All reasons for the decision, each with a code and a message.
       type: list
       elements: dict
 removed:
@@ -178,8 +185,8 @@ removed:
 cleared:
   description:
     - IDs of unfinished transfers that were deleted, and of backups whose interrupted deletion was completed.
-    - Unfinished repairs are listed as C(repair/) and the ID, damaged copies left over from a repair as the ID and
-      C(/bad).
+    - An unfinished repair is listed as C(repair/) followed by the ID. A damaged copy left over from a repair is listed
+      as the ID followed by C(/bad).
   returned: success
   type: list
   elements: str
@@ -200,29 +207,30 @@ frozen:
   returned: success
   type: str
 missing_inodes:
-  description: Inodes that are still missing for the next backup.
+  description: Number of additional inodes required for the next backup.
   returned: success
   type: int
 missing:
-  description: Bytes that are still missing for the next backup.
+  description: Number of additional bytes required for the next backup.
   returned: success
   type: int
 next_expiry:
-  description: When the next copy expires by age if new backups continue to arrive (UTC). Null if none does.
+  description: >-
+    When the next copy will expire by age, assuming that new backups keep arriving (UTC). Null if no copy will expire.
   returned: success
   type: str
 notes:
-  description: Other events, for example that two backups are identical.
+  description: Additional information, for example that two backups are identical.
   returned: success
   type: list
   elements: str
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict
 cautions:
-  description: Private. The warnings that role C(backup_prune) shows.
+  description: Private. Warnings for the C(backup_prune) role to display.
   returned: success
   type: list
   elements: str

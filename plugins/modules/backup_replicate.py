@@ -10,22 +10,24 @@ module: backup_replicate
 short_description: Replicate backups to a second store
 version_added: 0.1.0
 description:
-  - Runs on the second store and pulls from the first one. The login on the first store only needs to read the
-    directory of that store over SFTP. Role P(kmsops.fortanix_dsm.backup_store#role) sets up a key that can do no more.
-  - Backups keep their ids and manifests. Each is checked against the manifest of the other store during the transfer,
-    and read again from disk before it is stored. Bundles (M(kmsops.fortanix_dsm.backup_part)) and the records of
-    drills (M(kmsops.fortanix_dsm.drill)) are replicated as well.
-  - The second store has its own event log. Events about the cluster are copied from the other event log, events about
-    copies of backups (shipped, verified, pruned) are not. An unmodified copy of the other event log is kept
-    (C(other.jsonl)), so that it can be restored there. If the other event log is repaired
-    (M(kmsops.fortanix_dsm.ledger)), the copy from before the repair is kept as well.
-  - Backups that the other store deletes are kept here, and backups that were pruned here are not replicated again. Each
-    store has its own retention policy and its own pins.
-  - The exception is the last backup that a playbook has taken of a cluster, which alone has its last keys. It gets its
-    pin here, too, and is fetched again if it was pruned here without that pin. To let it go, release it in each store.
-  - A copy that failed M(kmsops.fortanix_dsm.backup_verify) or is lost is replaced with the copy of the other store,
-    once that copy was transferred and verified. The damaged copy is kept until then. If both copies are damaged,
-    neither is changed and the module fails.
+  - Runs on the second backup store and pulls backups from the first. The account on the first store requires only SFTP
+    read access to the store directory. The P(kmsops.fortanix_dsm.backup_store#role) role sets up a key that is
+    restricted to this access.
+  - Backups keep their IDs and manifests. Each backup is checked against the other store's manifest during the transfer,
+    and is read back from disk before it is stored. Bundles (M(kmsops.fortanix_dsm.backup_part)) and rehearsal records
+    (M(kmsops.fortanix_dsm.drill)) are also replicated.
+  - The second store has its own event log. Events about the cluster are copied from the other store's log, but events
+    about backup copies (shipped, verified, pruned) are not. The module also keeps an unmodified copy of the other
+    store's log (C(other.jsonl)), from which that log can be restored. If the other store's log is repaired
+    (M(kmsops.fortanix_dsm.ledger)), the pre-repair copy is kept as well.
+  - Each store has its own retention policy and its own pins. Backups that the other store deletes are kept here, and
+    backups that were pruned here are not replicated again.
+  - The exception is a cluster's final backup, which a playbook takes and which holds the only copy of that cluster's
+    latest keys. Its pin is replicated too, and the backup is fetched again if it was pruned here before it was pinned.
+    To allow its deletion, release it in each store.
+  - If a copy has failed M(kmsops.fortanix_dsm.backup_verify) or is lost, it is replaced with the other store's copy.
+    The damaged copy is kept until the replacement has been transferred and verified. If both copies are damaged, the
+    module fails without changing either.
   - The other store is refused if it belongs to another cluster, was written by a newer release of this collection, or
     has lost events from its event log.
 options:
@@ -53,10 +55,10 @@ options:
         type: int
         default: 22
       user:
-        description: SSH user that can read the store there.
+        description: SSH user with read access to the other store.
         type: str
       path:
-        description: Root directory of the store there.
+        description: Root directory of the other store.
         type: str
         required: true
       key_file:
@@ -105,7 +107,7 @@ EXAMPLES = r"""
       key_file: /srv/dsm-store/.ssh/id_ed25519
       known_hosts: /srv/dsm-store/.ssh/known_hosts
 
-- name: Repair damaged copies of the first store from the second
+- name: Repair the first store's damaged copies from the second store
   kmsops.fortanix_dsm.backup_replicate:
     state: repaired
     store: /srv/dsm-store
@@ -144,7 +146,7 @@ backups:
       description: Size of the backup.
       type: int
     reasons:
-      description: Why the action failed.
+      description: The reasons why the action failed.
       type: list
       elements: dict
 kept:
@@ -166,7 +168,7 @@ sites:
   type: list
   elements: dict
 bytes:
-  description: Transferred bytes.
+  description: Number of bytes transferred.
   returned: success
   type: int
 resent:
@@ -174,7 +176,7 @@ resent:
   returned: success
   type: int
 seconds:
-  description: Duration of the transfers.
+  description: Duration of the transfers, in seconds.
   returned: success
   type: float
 workers:
@@ -182,11 +184,11 @@ workers:
   returned: success
   type: int
 peak_rss:
-  description: Peak memory of the module in bytes.
+  description: The module's peak memory usage, in bytes.
   returned: success
   type: int
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -10,31 +10,33 @@ module: backup_run
 short_description: Start a backup, or wait for one
 version_added: 0.1.0
 description:
-  - Runs on a member. Returns when the snapshot of the backup started and which nodes were members at that time. A DR
-    node can only be relied on to decrypt a backup if its snapshot started while the node was a member. The vendor does
-    not document this.
-  - Fortanix does not publish the command that starts a backup. Set it with O(argv). It runs as a detached operation,
-    and must not end before the snapshot has started.
-  - With O(mode=now), the module first waits until a running scheduled backup has ended. Its snapshot is older, and the
-    two backups could not be distinguished after delivery.
-  - A backup consists of one snapshot per node, and all of them need the same database schema. So the module checks the
-    schema versions (C(nodetool describecluster)) and does not start a backup until all nodes agree. If the schema has
-    changed by the time the command ends, the backup is discarded and another one is started; with O(mode=cron) the
-    module fails. Nodes that are down are ignored.
-  - Schema changes after the module has ended are not detected. Do not upgrade the cluster or change keyspaces until the
-    backup has arrived.
+  - Runs on a member. Reports when the backup's snapshot started and which nodes were members at that time. You can rely
+    on a DR node to decrypt a backup only if the snapshot started while the node was a member. The vendor does not
+    document this requirement.
+  - Fortanix does not publish the command that starts a backup, so you must specify it in O(argv). The command runs as a
+    detached operation, and must not exit before the snapshot has started.
+  - With O(mode=now), the module first waits for any running scheduled backup to finish. That backup has an older
+    snapshot, and the two backups would be indistinguishable after delivery.
+  - A backup consists of one snapshot per node, and all snapshots must use the same database schema. The module
+    therefore checks the schema versions (C(nodetool describecluster)) and waits for all nodes to agree before it starts
+    a backup. If the schema has changed by the time the command exits, the module discards the backup and starts
+    another; with O(mode=cron), it fails instead. Nodes that are down are ignored.
+  - The module cannot detect schema changes after it has finished. Do not upgrade the cluster or change keyspaces until
+    the backup has arrived.
   - The output of the command is ignored. Use M(kmsops.fortanix_dsm.backup_ship) to check that the backup has arrived.
 options:
   mode:
     description:
       - V(now) runs O(argv).
-      - V(cron) changes nothing and waits for the next scheduled backup. The snapshot starts some seconds after the
+      - V(cron) waits for the next scheduled backup without making changes. The snapshot starts a few seconds after the
         scheduled time, so do not remove members until the backup has arrived.
     type: str
     choices: [now, cron]
     default: now
   argv:
-    description: Command that starts a backup, as a list of arguments. C({kubeconfig}) and C({run_id}) are replaced.
+    description: >-
+      Command that starts a backup, as a list of arguments. The placeholders C({kubeconfig}) and C({run_id}) are
+      expanded.
     type: list
     elements: str
   article:
@@ -46,8 +48,8 @@ options:
     type: str
   scheduled:
     description:
-      - Regular expression for the names of the CronJobs and Jobs of scheduled backups. DSM runs backups as Kubernetes
-        cron jobs, but their names are not documented by the vendor.
+      - Regular expression that matches the CronJob and Job names of scheduled backups. DSM runs backups as Kubernetes
+        cron jobs, but the vendor does not document their names.
     type: str
     default: backup
   config:
@@ -56,15 +58,14 @@ options:
     default: /etc/dsm/config.yaml
   run_id:
     description:
-      - Identifier of the run. If the first call was interrupted while it started a backup, a second call with the same
-        value attaches to that backup.
-      - Without it, the module waits for such a backup and then starts another one.
+      - Identifier of the run. If a call is interrupted while starting a backup, a second call with the same value
+        attaches to that backup.
+      - If this option is omitted, the module waits for that backup to finish and then starts a new backup.
     type: str
 notes:
-  - Reasons that can be overridden are V(BACKUP_IN_FLIGHT) (a scheduled backup does not end), V(SCHEMA_SPLIT) (the nodes
-    still disagree about the schema after O(timeout), or at the scheduled time) and V(SCHEMA_CHANGED) (the schema
-    changed during the snapshots, also during those of the second backup). If the database cannot be queried, this is
-    not a reason to refuse.
+  - You can override V(BACKUP_IN_FLIGHT) (a scheduled backup is not finishing), V(SCHEMA_SPLIT) (the nodes still
+    disagree about the schema after O(timeout), or at the scheduled time) and V(SCHEMA_CHANGED) (the schema changed
+    during the snapshots, and again during the second attempt). Failure to query the database does not cause a refusal.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.kubeconfig
@@ -98,13 +99,14 @@ EXAMPLES = r"""
 
 RETURN = r"""
 snapshot_started:
-  description: Earliest time at which the snapshot started (UTC). V(null) in check mode with O(mode=now).
+  description: Earliest possible start time of the snapshot (UTC). V(null) in check mode with O(mode=now).
   returned: success
   type: str
   sample: "2026-11-22T00:10:00Z"
 snapshot_started_before:
-  description: Latest time at which the snapshot started (UTC), provided that O(argv) does not end before that. V(null)
-    if unknown.
+  description: >-
+    Latest possible start time of the snapshot (UTC), provided that O(argv) does not exit before the snapshot starts.
+    V(null) if unknown.
   returned: success
   type: str
   sample: "2026-11-22T00:10:04Z"
@@ -114,13 +116,13 @@ trigger:
   type: str
   sample: now
 waited_for:
-  description: Scheduled backups that the module waited for. In check mode, those that are running.
+  description: Scheduled backups that the module waited for. In check mode, the scheduled backups that are running.
   returned: success
   type: list
   elements: str
   sample: []
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict
@@ -131,8 +133,8 @@ attached:
   type: bool
 schema:
   description:
-    - Version of the database schema on all nodes, before and after the backup. V(null) if a disagreement or change was
-      accepted, or if the version is unknown, which also causes a warning.
+    - The database schema version on all nodes, before and after the backup. V(null) if a schema refusal was overridden
+      or the version is unknown. An unknown version also causes a warning.
     - In check mode, the current version on all nodes.
   returned: success
   type: str
@@ -144,8 +146,7 @@ discarded:
   elements: str
   sample: []
 members:
-  description: Nodes that were members and up both before and after the backup, and had joined before the snapshot
-    started.
+  description: Nodes that joined before the snapshot started, and were running members both before and after the backup.
   returned: success
   type: list
   elements: dict

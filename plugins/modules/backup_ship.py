@@ -10,50 +10,52 @@ module: backup_ship
 short_description: Copy backups to the store or a node
 version_added: 0.1.0
 description:
-  - Runs on the store. With O(state=published) it pulls every backup that is missing in the store from the sources, over
-    SFTP with pinned host keys, from a bucket or from a local drop box, and stores each one after it was completely
-    transferred and checked.
-  - A backup is a file, a directory, several files or one directory a node. Names and formats do not matter. Backups
-    that are empty, still growing, truncated, or that contain devices or links out of their directory are refused.
-  - Data is written first, then synced and renamed, and the manifest is written last. The next run continues an
-    interrupted one and hashes already transferred data again before using it.
+  - Runs on the backup store. With O(state=published), the module pulls every backup that is not yet in the store. A
+    source can be an SFTP server with a pinned host key, a bucket or a local drop box. Each backup is stored only after
+    it has been fully transferred and checked.
+  - A backup can be a file, a directory, several files or one directory per node, with any name and format. A backup is
+    refused if it is empty, still growing or truncated, or if it contains devices or links that point outside its
+    directory.
+  - The module writes, syncs and renames the data, and writes the manifest last. After an interruption, the next run
+    resumes the transfer, and rehashes the data already transferred before reusing it.
   - Good backups are stored even if others are refused. The task then fails at the end with all reasons.
-  - A delivery with the same content as a verified backup in the store is not stored again, even if its name or
-    time is different. The result then names that backup, with C(already=true).
-  - Checksum files (C(.sha256), C(.sha512), C(.md5), C(SHA256SUMS) and the like) and signatures are not treated as
-    backups. Backups that do not match their checksum file are refused as V(SOURCE_HASH). Checksum files and signatures
-    are stored with the backup, even if they arrive later. Signatures are not verified.
-  - Backups smaller than 64 KiB and smaller than a hundredth of the largest one next to them are refused as
-    V(TOO_SMALL), unless O(accept) contains that code.
-  - A delivery that is unlike the backups before it (another format, less than a third of their size, the name of an
-    earlier one with an ending added, or far more of them than O(cron_schedule) explains) is stored as suspect, and
-    the module fails with the overridable reason V(SUSPECT). Nothing relies on such a backup until a rehearsal has
-    proved it or M(kmsops.fortanix_dsm.backup_pin) has cleared it. If it does not fit, it stays at the source, and no
-    space is requested for it unless O(accept) contains V(SUSPECT_NO_ROOM).
-  - A backup that unpacks to more than 128 MiB plus a hundred times its size is refused as V(UNPACKS_TOO_LARGE).
-  - Deliveries with the word C(audit) in their name are taken for backups of the audit log, and are ignored unless
-    O(sources[].path) has that word in the same place.
-  - After a recovery, a backup belongs to the cluster that delivers to its directory. In a directory that two clusters
-    share, backups are told apart by their time, with a warning. One that the other cluster may have made is stored
-    as suspect, or refused as V(SHARED_DIRECTORY), unless O(accept) contains that code or O(identify_argv) is set.
-  - While the other cluster runs, the backup of O(snapshot_started) is suspect, too. The next one that is requested is
-    not, if it arrives alone and no backup was due in between.
-  - During a transfer, the progress is written to the system log of the store every ten seconds (C(journalctl -t
-    kmsops-backup-ship)).
-  - With O(state=staged) it copies one stored backup to a node over SFTP. The node only needs C(sshd). Data that
-    already exists on the node is read back and hashed before it is used.
-  - If there is not enough space for all backups, the newest ones are shipped and the module fails with V(STORE_FULL).
-    The older ones are skipped permanently, because they would take the space of newer ones.
-    If there is not enough space for the newest backup, none is shipped until M(kmsops.fortanix_dsm.backup_prune) has
-    freed space for it.
+  - A delivery with the same content as a verified backup in the store is not stored again, even if its name or time is
+    different. The result lists the existing backup with C(already=true).
+  - Checksum files (such as C(.sha256), C(.sha512), C(.md5) and C(SHA256SUMS)) and signatures are not treated as
+    backups. They are stored with the backup, even if they arrive later. A backup that does not match its checksum file
+    is refused with V(SOURCE_HASH). Signatures are not verified.
+  - A backup that is smaller than 64 KiB and less than a hundredth of the size of the largest backup next to it is
+    refused with V(TOO_SMALL), unless O(accept) contains that code.
+  - "A delivery is stored as suspect if it differs from earlier backups: it has a different format, is less than a third
+    of their size, has an earlier backup's name with a suffix added, or is one of far more deliveries than
+    O(cron_schedule) explains. The module then fails with V(SUSPECT), which can be overridden. The collection does not
+    rely on a suspect backup until a rehearsal has proved it or M(kmsops.fortanix_dsm.backup_pin) has cleared it. If a
+    suspect delivery does not fit in the store, it is left at the source, and space is requested for it only if
+    O(accept) contains V(SUSPECT_NO_ROOM)."
+  - A backup that unpacks to more than 128 MiB plus a hundred times its size is refused with V(UNPACKS_TOO_LARGE).
+  - Deliveries with the word C(audit) in their name are assumed to be audit log backups. They are ignored unless
+    O(sources[].path) contains that word in the same position.
+  - After a recovery, each backup is attributed to the cluster that delivers to its directory. If two clusters share a
+    directory, the module distinguishes their backups by time and issues a warning. A backup that may have come from the
+    other cluster is stored as suspect or refused with V(SHARED_DIRECTORY), unless O(accept) contains that code or
+    O(identify_argv) is set.
+  - While the other cluster is running, the backup identified by O(snapshot_started) is also suspect. The next requested
+    backup is not suspect, provided that it arrives alone and no scheduled backup was due in between.
+  - During a transfer, progress is written to the store's system log every ten seconds
+    (C(journalctl -t kmsops-backup-ship)).
+  - With O(state=staged), the module copies one stored backup to a node over SFTP. The node requires only C(sshd). Data
+    that already exists on the node is read back and hashed before it is reused.
+  - If there is not enough space for all backups, the module ships the newest and fails with V(STORE_FULL). The older
+    backups are skipped permanently, because they would displace newer backups. If even the newest backup does not fit,
+    shipping stops until M(kmsops.fortanix_dsm.backup_prune) has freed space for it.
 options:
   state:
     description:
-      - V(published) pulls into the store.
+      - V(published) pulls backups into the store.
       - V(staged) copies the backup O(id) from the store to the host O(push).
-      - V(listed) only checks that O(sources) can be listed and read, and that a shipment would not refuse what is
-        there. It returns RV(at_sources), and defects that can be accepted in RV(notes). The store does not have
-        to exist.
+      - V(listed) only checks that O(sources) can be listed and read, and that their contents would not be refused. It
+        returns RV(at_sources), and reports problems that can be overridden in RV(notes). The store does not have to
+        exist.
     type: str
     choices: [published, staged, listed]
     default: published
@@ -76,7 +78,8 @@ options:
         type: str
         default: ''
       generation:
-        description: The number that the cluster got when it became production. A new store records it.
+        description: >-
+          The generation number that the cluster was assigned when it became production. A new store records it.
         type: int
         default: 1
       members:
@@ -85,7 +88,7 @@ options:
         elements: dict
         default: []
   cluster_id:
-    description: ID of the cluster in the store, with O(state=staged). Not needed if O(cluster) is set.
+    description: ID of the cluster in the store, with O(state=staged). Not required if O(cluster) is set.
     type: str
   sources:
     description: Locations that DSM delivers its backups to. Required with O(state=published).
@@ -94,16 +97,18 @@ options:
     default: []
     suboptions: &source
       host:
-        description: Host name or address. Without it and O(sources[].bucket), O(sources[].path) is a directory on the
-          store itself (a drop box).
+        description: >-
+          Host name or address. If neither this option nor O(sources[].bucket) is set, O(sources[].path) is a directory
+          on the store itself (a drop box).
         type: str
       bucket:
-        description: A bucket of S3 or a container of Azure Blob Storage. O(sources[].path) is a pattern for its keys.
+        description: >-
+          An S3 bucket or an Azure Blob Storage container. O(sources[].path) is then a pattern for its object keys.
         type: dict
         version_added: 0.2.0
         suboptions:
           type:
-            description: The kind of service.
+            description: The type of storage service.
             type: str
             choices: [s3, azure]
             required: true
@@ -112,17 +117,19 @@ options:
             type: str
             required: true
           endpoint:
-            description: URL of the service. Required for Azure (C(https://ACCOUNT.blob.core.windows.net)). The default
-              for S3 is Amazon.
+            description: >-
+              URL of the service. Required for Azure (C(https://ACCOUNT.blob.core.windows.net)). For S3, it defaults to
+              Amazon's endpoint.
             type: str
           region:
             description: Region of an S3 bucket.
             type: str
           ca_file:
-            description: File on the store with the CA of the endpoint. Defaults to the CAs of the system.
+            description: File on the store that contains the endpoint's CA certificate. Defaults to the system CAs.
             type: path
           proxy:
-            description: URL of an HTTP proxy, with a user if it needs one, and without a password. Defaults to
+            description: >-
+              URL of an HTTP proxy. Include the user name if the proxy requires one, but not the password. Defaults to
               E(HTTPS_PROXY), E(HTTP_PROXY) and E(NO_PROXY) on the store.
             type: str
             version_added: 0.3.0
@@ -130,18 +137,18 @@ options:
             description: JSON file on the store (mode C(0600)) in the format of O(bucket_credentials).
             type: path
           use_instance_role:
-            description: Whether to use the role or managed identity of the store's machine instead of credentials.
+            description: Whether to use the store host's instance role or managed identity instead of credentials.
             type: bool
             default: false
       audit_log:
         description:
-          - Whether backups of the audit log are delivered to the same place. Then every delivery is suspect, unless
-            their names tell them apart or O(extend_exclude) is set.
+          - Whether audit log backups are delivered to the same location. If so, every delivery is suspect, unless the
+            two kinds can be distinguished by name or O(extend_exclude) is set.
         type: bool
         default: false
         version_added: 0.2.0
       named_for:
-        description: Private data from role C(backup_ship), which can change at any time.
+        description: Private data from the C(backup_ship) role, which can change at any time.
         type: list
         elements: str
         version_added: 0.4.0
@@ -150,38 +157,39 @@ options:
         type: int
         default: 22
       user:
-        description: SSH user that can read the backups there. Write access is not needed.
+        description: SSH user with read access to the backups. Write access is not required.
         type: str
       path:
         description:
-          - Absolute path. C(*), C(?) and C([...]) are wildcards; hidden names match only a pattern with a dot.
-          - Symbolic links are only followed above the first wildcard. Others are refused unless they point to something
-            that is matched anyway.
+          - Absolute path. C(*), C(?) and C([...]) are wildcards. Hidden names match only a pattern that starts with a
+            dot.
+          - Symbolic links are followed only above the first wildcard. Other links are refused, unless the pattern also
+            matches their target.
         type: str
         required: true
       layout:
         description:
-          - V(single) takes each match, a file or a whole directory, as one backup.
-          - V(per_node) takes all matches in one directory together as one backup, with one part per node. A mix of
-            files and directories is refused as V(STRAY_FILE), because each node delivers either a file or a directory.
-            If this is accepted, everything is stored, and the directories count as the parts.
-          - V(together) takes all matches as one backup.
+          - V(single) treats each matching file or directory as one backup.
+          - V(per_node) treats all matches in a directory as one backup, with one part per node. A mix of files and
+            directories is refused with V(STRAY_FILE), because each node delivers either a file or a directory. If you
+            override this refusal, everything is stored and the directories count as the parts.
+          - V(together) treats all matches as one backup.
         type: str
         choices: [single, per_node, together]
         default: single
       hashes:
         description:
           - SHA-256 (hex) of the files at the source, by absolute path, if they were computed there.
-          - Files that do not match after the transfer are refused as V(SOURCE_HASH). Without these hashes, damage that
-            happens before SSH encrypts the data is only detected if the backup format has its own checksums.
+          - Files that do not match after the transfer are refused with V(SOURCE_HASH). Without these hashes, corruption
+            that occurs before SSH encrypts the data is detected only if the backup format has its own checksums.
         type: dict
         default: {}
       clock_skew:
         description:
-          - Number of seconds that the clock of that host is ahead of the store's.
-          - The times of its files are corrected by that. They tell when a backup was taken, and whether a delivery is
-            complete without waiting for O(quiet).
-          - By default, the last known difference counts. Without one, the clock is taken as right.
+          - Number of seconds by which the source host's clock is ahead of the store's clock.
+          - File times at the source are corrected by this amount. The module uses them to determine when a backup was
+            taken, and whether a delivery is complete without waiting for O(quiet).
+          - Defaults to the last known difference. If no difference is known, the clock is assumed to be correct.
         type: int
       key_file: &key_file
         description:
@@ -201,9 +209,10 @@ options:
         type: path
   skipped_sources:
     description:
-      - Locations that only another cluster has delivered to, in the format of O(sources). Nothing is pulled from them.
-      - Deliveries there that the store lacks are reported. If they are newer than all backups of O(cluster), the module
-        fails with the overridable reason V(SOURCE_SKIPPED). Locations that cannot be read are ignored.
+      - Locations that only another cluster has delivered to, in the format of O(sources). Backups are not pulled from
+        these locations.
+      - The module reports any deliveries there that are missing from the store. If they are newer than all backups of
+        O(cluster), it fails with V(SOURCE_SKIPPED), which can be overridden. Unreadable locations are ignored.
     type: list
     elements: dict
     default: []
@@ -211,25 +220,26 @@ options:
     suboptions: *source
   bucket_credentials:
     description:
-      - Credentials by the name of the bucket, C(access_key_id), C(secret_access_key) and optionally C(session_token)
-        for S3, C(sas_token) for Azure, and C(proxy_password) for the user in O(sources[].bucket.proxy). They take
-        precedence over O(sources[].bucket.credentials_file).
+      - Credentials, keyed by bucket name. For S3, specify C(access_key_id), C(secret_access_key) and optionally
+        C(session_token). For Azure, specify C(sas_token). C(proxy_password) is the password for the user in
+        O(sources[].bucket.proxy). These credentials take precedence over O(sources[].bucket.credentials_file).
     type: dict
     version_added: 0.2.0
   brief:
-    description: Whether to leave the backups that the store has already out of RV(backups), and all of them out of
-      RV(at_sources). This is faster in a large store.
+    description: >-
+      Whether to omit already stored backups from RV(backups), and all backups from RV(at_sources). This is faster for a
+      large store.
     type: bool
     default: false
     version_added: 0.2.0
   exclude:
     description:
-      - File names to ignore if a wildcard in O(sources[].path) matches them. Supports the same wildcards and ignores
-        case.
+      - File names to ignore when a wildcard in O(sources[].path) matches them. The patterns support the same wildcards
+        and are case-insensitive.
       - The default covers temporary files, lock files, and files that operating systems and file servers create.
       - A pattern does not apply if the path explicitly contains such names, for example C(/backup/*.tmp).
-      - A delivered directory is shipped completely, except for files that operating systems create. If it contains a
-        file with the name of an unfinished file, it is refused as V(UNFINISHED_PART), unless O(accept) contains that
+      - A delivered directory is shipped in full, except for files that operating systems create. If it contains a file
+        whose name indicates an unfinished upload, it is refused with V(UNFINISHED_PART), unless O(accept) contains that
         code.
     type: list
     elements: str
@@ -267,7 +277,7 @@ options:
       - temp
       - 'README*'
   extend_exclude:
-    description: Additional names to ignore, besides O(exclude).
+    description: Names to ignore in addition to O(exclude).
     type: list
     elements: str
     default: []
@@ -284,7 +294,7 @@ options:
         type: str
         required: true
       platform_id:
-        description: Identifier of its platform (the serial number).
+        description: The node's platform identifier (its serial number).
         type: str
         default: ''
       version:
@@ -292,10 +302,10 @@ options:
         type: str
         default: ''
       joined_at:
-        description: When it joined (UTC).
+        description: When the node joined (UTC).
         type: str
       member:
-        description: Whether it was a verified member when the snapshot started.
+        description: Whether the node was a verified member when the snapshot started.
         type: bool
         default: false
   snapshot_started:
@@ -304,30 +314,32 @@ options:
       - If set, the module waits for that backup and fails if it does not arrive. See O(there_before).
     type: str
   running_clusters:
-    description: Private data from role C(backup_ship), which can change at any time.
+    description: Private data from the C(backup_ship) role, which can change at any time.
     type: list
     elements: str
     version_added: 0.3.0
   snapshot_clock_skew:
-    description: Accepted for compatibility, without effect.
+    description: Has no effect. Accepted for backward compatibility.
     type: int
   cron_schedule:
     description:
       - Cron schedule of DSM's own backups, in UTC, as in M(kmsops.fortanix_dsm.backup_config).
-      - A delivery that does not belong to O(snapshot_started) then gets the last scheduled time before its oldest file
-        as the start of its snapshot, recorded as attested. It is never golden because of that.
-      - The start is not recorded if the file is less than five minutes older than a scheduled time, if a node joined in
-        between, if another backup has that start already, or if the schedule is an C(@every) or not understood.
+      - If a delivery does not belong to O(snapshot_started), its snapshot is assumed to have started at the last
+        scheduled time before its oldest file. This start time is recorded as attested, and never makes a backup golden.
+      - The start time is not recorded if the file is less than five minutes older than a scheduled time, if a node
+        joined in between, if another backup already has that start time, or if the schedule uses C(@every) or cannot be
+        parsed.
     type: str
     version_added: 0.2.0
   there_before:
     description:
-      - RV(at_sources) of a run in check mode before the backup was started. What is delivered afterwards is the backup
-        of O(snapshot_started), so no other backup may be running in the meantime.
-      - A delivery with the name of an earlier one that was not shipped yet does not count, because it may be an older
-        delivery that was still being written. Nor do deliveries from a source that could not be read in that run. They
-        are shipped, but without the start time of their snapshot.
-      - Without this option, the time of the oldest file decides, and the start time is recorded as attested.
+      - RV(at_sources) from a check mode run before the backup was started. Anything delivered after that run is treated
+        as the backup identified by O(snapshot_started), so no other backup may run in the meantime.
+      - There are two exceptions. A delivery with the same name as an earlier, unshipped delivery may be an older backup
+        that was still being written. A source that could not be read in the check mode run may also hold older backups.
+        Such deliveries are shipped without a snapshot start time.
+      - If this option is omitted, the backup is identified by the time of its oldest file, and the start time is
+        recorded as attested.
     type: list
     elements: dict
     suboptions:
@@ -344,25 +356,25 @@ options:
         type: dict
         required: true
   ahead_of_time:
-    description: Accepted for compatibility, without effect.
+    description: Has no effect. Accepted for backward compatibility.
     type: list
     elements: str
     default: []
   identify_argv:
     description:
-      - Your command that prints the fingerprint or the UID of the cluster that a backup belongs to, as a list of
-        arguments. C({path}) is replaced with the path of the single file or of the directory with all files.
-      - The vendor does not document the backup format. Without this command, only the source shows which
-        cluster a backup belongs to.
-      - It runs on the store before publication. If its output contains neither value of O(cluster), the backup is
-        refused as V(FOREIGN).
+      - A command that prints the fingerprint or UID of the cluster that a backup belongs to, as a list of arguments.
+        C({path}) is replaced with the path of the backup's file or directory.
+      - The vendor does not document the backup format. Without this command, a backup's source is the only evidence of
+        which cluster it belongs to.
+      - The command runs on the store before the backup is stored. If its output contains neither the fingerprint nor
+        the UID in O(cluster), the backup is refused with V(FOREIGN).
     type: list
     elements: str
   select:
     description:
-      - V(all) ships every backup at a source, V(newest) only the newest one of each source.
-      - With V(newest), backups that cannot be read or contain no files are also refused, because one of them may be the
-        newest. The newest of the others is shipped.
+      - V(all) ships every backup at a source. V(newest) ships only the newest backup from each source.
+      - With V(newest), unreadable backups and backups without files are still refused, because one of them may be the
+        newest. The newest remaining backup is shipped.
     type: str
     choices: [all, newest]
     default: all
@@ -371,8 +383,9 @@ options:
     type: float
     default: 60
   complete:
-    description: C(source.key) of each backup that a run in check mode has returned in RV(backups). Such a backup is
-      complete, so it is not observed for O(quiet) again unless it has changed since.
+    description: >-
+      The C(source.key) of each backup that a check mode run returned in RV(backups). These backups are known to be
+      complete, so the module does not wait for O(quiet) again unless they have changed.
     type: list
     elements: str
     default: []
@@ -382,7 +395,8 @@ options:
     type: float
     default: 300
   id:
-    description: ID of the backup to copy with O(state=staged). V(newest) selects the newest backup that did not fail
+    description: >-
+      ID of the backup to copy with O(state=staged). V(newest) selects the newest backup that has not failed
       verification.
     type: str
   push:
@@ -399,8 +413,9 @@ options:
         type: str
         required: true
       path:
-        description: Directory on that host. Created if missing. The backup is copied to a subdirectory named after its
-          ID.
+        description: >-
+          Directory on the destination host, which is created if necessary. The backup is copied to a subdirectory named
+          after its ID.
         type: str
         required: true
       key_file: *key_file
@@ -411,7 +426,7 @@ requirements:
   - Python 3.9 or newer on the store
   - paramiko 3.5 or newer on the store, if a source or a target is another host
   - boto3 1.42 or newer on the store, if a source is an S3 bucket
-  - azure-storage-blob 12.30 or newer on the store, if a source is a container of Azure
+  - azure-storage-blob 12.30 or newer on the store, if a source is an Azure container
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
@@ -431,14 +446,14 @@ seealso:
 """
 
 EXAMPLES = r"""
-# In a play on the DR node. Role backup_store has given the store its key, its known hosts and its Python.
+# In a play on the DR node. The backup_store role has set up the store's key, known hosts and Python.
 - name: Take a backup while the DR node is a member
   kmsops.fortanix_dsm.backup_run:
     argv: "{{ dsm_backup_now_argv }}"
   delegate_to: fra-dsm1
   register: backup
 
-- name: Wait for that backup, and pull all that the store lacks
+- name: Wait for that backup, and pull every backup that is not yet stored
   kmsops.fortanix_dsm.backup_ship:
     store: /srv/dsm-store
     cluster:
@@ -460,12 +475,12 @@ EXAMPLES = r"""
     ansible_python_interpreter: /opt/kmsops/store-venv/bin/python3
   register: shipped
 
-- name: Read the host key of the DR node
+- name: Read the DR node's host key
   ansible.builtin.slurp:
     src: /etc/ssh/ssh_host_ed25519_key.pub
   register: host_key
 
-# The account must accept the key of the store. examples/vendor_plan.yml has tasks for that.
+# The account must accept the store's SSH key. See examples/vendor_plan.yml for suitable tasks.
 - name: Copy the newest backup to the DR node
   kmsops.fortanix_dsm.backup_ship:
     state: staged
@@ -499,7 +514,8 @@ backups:
   elements: dict
   contains:
     id:
-      description: ID in the store. Its number counts arrivals, and does not tell which backup is newer.
+      description: >-
+        ID in the store. IDs are numbered in order of arrival, so a higher number does not imply a newer backup.
       type: str
       sample: 00000007-20261122T005300Z
     published:
@@ -509,10 +525,10 @@ backups:
       description: Whether the backup was already stored before this run.
       type: bool
     place:
-      description: The host that delivered it, with the port unless that is 22.
+      description: The host that delivered the backup, followed by the port if it is not 22.
       type: str
     bytes:
-      description: Size of all files.
+      description: Total size of the files.
       type: int
     sha256:
       description: SHA-256 of a single file, or the digest of the C(sha256sum) lines of all files sorted by path.
@@ -530,13 +546,13 @@ backups:
       type: list
       elements: dict
     suspect:
-      description: How it differed from the backups before it when it arrived, each with code and message.
-      returned: it did
+      description: How the backup differed from earlier backups when it arrived. Each entry has a code and a message.
+      returned: when the backup differed
       type: list
       elements: dict
       version_added: 0.2.0
     provenance:
-      description: How it is known that the backup belongs to this cluster.
+      description: The evidence that the backup belongs to this cluster.
       type: str
       sample: by_source
     pairs:
@@ -546,10 +562,10 @@ backups:
       elements: dict
 staged:
   description:
-    - The copied backup, with O(state=staged). M(kmsops.fortanix_dsm.restore) needs its ID, path and SHA-256.
-    - It also has the keys of the manifest, such as C(version), C(snapshot_started) and C(sealed_for).
-    - In the names of its files, each character that a shell would interpret is replaced by an underscore. So are the
-      blanks in the name of a single file.
+    - The copied backup, with O(state=staged). M(kmsops.fortanix_dsm.restore) requires its ID, path and SHA-256.
+    - It also includes the manifest's keys, such as C(version), C(snapshot_started) and C(sealed_for).
+    - Shell metacharacters in its file names are replaced with underscores. In a single-file backup, spaces in the name
+      are also replaced.
   returned: state is staged
   type: dict
   contains:
@@ -557,28 +573,28 @@ staged:
       description: ID of the backup.
       type: str
     path:
-      description: Path on the node, of the single file or of the directory with all files.
+      description: Path of the backup's file or directory on the node.
       type: str
     directory:
       description: The directory that is named after the ID.
       type: str
     sha256:
-      description: Like RV(backups[].sha256), for the names on the node.
+      description: Like RV(backups[].sha256), but computed with the file names used on the node.
       type: str
     files:
       description: Path below the data directory, size, mtime and SHA-256 of each file.
       type: list
       elements: dict
 bytes:
-  description: Transferred bytes.
+  description: Number of bytes transferred.
   returned: success
   type: int
 resent:
-  description: Number of these bytes that an interrupted run had transferred, but that were damaged on the disk.
+  description: Number of bytes that were sent again because data from an interrupted run was damaged on disk.
   returned: success
   type: int
 seconds:
-  description: Duration of the transfers.
+  description: Duration of the transfers, in seconds.
   returned: success
   type: float
 workers:
@@ -586,11 +602,11 @@ workers:
   returned: success
   type: int
 peak_rss:
-  description: Peak memory of the module in bytes.
+  description: The module's peak memory usage, in bytes.
   returned: success
   type: int
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: state is published
   type: list
   elements: dict
@@ -618,8 +634,8 @@ excluded:
       type: str
 at_sources:
   description:
-    - All deliveries at each source that could be read, including refused ones. Use it for O(there_before). Empty unless
-      in check mode or with O(state=listed).
+    - All deliveries at each readable source, including refused deliveries. Pass this value to O(there_before). It is
+      empty except in check mode and with O(state=listed).
     - If the module fails, the list is in C(details.at_sources).
   returned: state is not staged
   type: list
@@ -635,7 +651,7 @@ at_sources:
       description: The identity of each backup, by name.
       type: dict
 waiting:
-  description: Private data about deliveries that were seen and not stored, which can change at any time.
+  description: Private data about deliveries that were seen but not stored. The format can change at any time.
   returned: state is published
   type: list
   elements: dict

@@ -10,20 +10,22 @@ module: backup_verify
 short_description: Verify the stored backups
 version_added: 0.1.0
 description:
-  - Reads backups completely. Checks the manifest, the existence, size and SHA-256 of each file, and the structure of
-    known formats (archives are read to their end mark, Cassandra tables are compared with their own digests and tables
-    of contents).
-  - Known archives are tar, zip, gzip, bzip2, xz, zstd and lz4. The last two need the programs of these names. A backup
-    that cannot be read to its end is shown as not checked, and does not fail.
-  - Fails closed. Backups that are unreadable, empty, foreign, invalid or written by a newer release count as failed.
-    The module also fails if the store has no stored backup.
-  - Unless O(ids) is set, it fails with the overridable reason V(SUSPECT) while the newest backup is suspect (see
-    M(kmsops.fortanix_dsm.backup_ship)). Suspect backups do not count for O(max_age) and O(cron_schedule).
-  - Each first, changed or failed result is recorded in the event log at once. The others share one event. This is not
-    reported as a change.
-  - Without O(ids) and O(newest), it also checks each line of the event log, and renews the checkpoint of that log.
-  - Each manifest is compared with the event log entry from the publication of the backup. If they differ, the backup is
-    reported as C(TAMPERED), even if the checksum of the manifest is correct.
+  - "Reads each backup in full. Checks the manifest, and the existence, size and SHA-256 of each file. For known
+    formats, it also checks the structure: archives are read to their end marker, and Cassandra tables are compared with
+    their own digests and tables of contents."
+  - The supported archive formats are tar, zip, gzip, bzip2, xz, zstd and lz4. The last two require the programs of the
+    same names. If a backup's structure cannot be read to the end, the backup is reported as not checked rather than
+    failed.
+  - The module fails closed. A backup counts as failed if it is unreadable, empty or invalid, belongs to another
+    cluster, or was written by a newer release. The module also fails if the store contains no backups.
+  - If the newest backup is suspect (see M(kmsops.fortanix_dsm.backup_ship)) and O(ids) is not set, the module fails
+    with V(SUSPECT), which can be overridden. Suspect backups do not satisfy O(max_age) or O(cron_schedule).
+  - A backup's first result, a changed result and a failure are each recorded in the event log immediately. All other
+    results share one event. Recording results is not reported as a change.
+  - If neither O(ids) nor O(newest) is set, the module also checks every line of the event log and renews the log's
+    checkpoint.
+  - Each manifest is compared with the event that was logged when the backup was stored. If they differ, the backup is
+    reported as C(TAMPERED), even if the manifest's checksum is correct.
 options:
   ids:
     description: IDs of the backups to verify. If empty, all backups are verified, or only the newest with O(newest).
@@ -37,41 +39,42 @@ options:
   max_age:
     description:
       - Maximum age of the newest stored backup, in seconds. Not checked by default.
-      - It counts from the start of its snapshot, or from its oldest file where that start was not recorded.
+      - The age is measured from the start of the snapshot or, if that was not recorded, from the backup's oldest file.
     type: float
   cron_schedule:
     description:
-      - The schedule of the backup job as in C(config.yaml), in UTC. The newest backup must not be older than the last
-        scheduled time that is at least O(grace) seconds ago.
+      - The backup schedule as in C(config.yaml), in UTC. The newest backup must not be older than the last scheduled
+        time that is at least O(grace) seconds in the past.
     type: str
   grace:
-    description: Time that a backup may take from its scheduled time until it is in the store, in seconds.
+    description: Time allowed for a backup to reach the store after its scheduled time, in seconds.
     type: float
     default: 3600
   max_lag:
     description:
       - Maximum time that this store may lag behind the other site (M(kmsops.fortanix_dsm.backup_replicate)), in
         seconds.
-      - The check fails if the other store was last contacted, or has had a backup that is missing here, for longer than
-        this. No limit by default.
+      - The check fails if the other store has not been contacted for this long, or if one of its backups has been
+        missing here for this long. There is no limit by default.
     type: float
   min_ratio:
-    description: Minimum size of the newest backup, as a fraction of the previous one. Not checked with V(0).
+    description: >-
+      Minimum size of the newest backup, as a fraction of the previous backup's size. V(0) disables the check.
     type: float
     default: 0
   provenance:
     description:
       - V(by_template) requires proof of which cluster the newest backup belongs to, from your own command
         (O(kmsops.fortanix_dsm.backup_ship#module:identify_argv)) or from a restore.
-      - By default, the source that it was pulled from is sufficient.
+      - By default, the backup's source is sufficient evidence.
     type: str
     choices: [by_template]
   slice:
     description:
-      - Read only some of the backups, each completely. The existence and size of all files are checked in every run.
-      - V(auto/7) reads the seventh that was read longest ago, and all unverified backups. V(1/7) to V(7/7) are fixed
-        slices that together cover every backup.
-      - A backup that is not read keeps its previous result. If that is a failure, it is reported as C(STILL_FAILED).
+      - Read only a subset of the backups in full. The existence and size of all files are still checked in every run.
+      - V(auto/7) reads all unverified backups and the least recently read seventh of the backups. V(1/7) to V(7/7) are
+        fixed slices that together cover every backup.
+      - A backup that is not read keeps its previous result. A previous failure is reported as C(STILL_FAILED).
     type: str
   report_only:
     description: Whether to return the results without failing.
@@ -105,7 +108,7 @@ EXAMPLES = r"""
     store: /srv/dsm-store
     max_age: 7200
 
-- name: Verify the backup that a drill will use
+- name: Verify the backup that a rehearsal will use
   kmsops.fortanix_dsm.backup_verify:
     store: /srv/dsm-store
     ids: ["{{ backup_id }}"]
@@ -129,7 +132,7 @@ verdicts:
       description: V(ok) or V(failed).
       type: str
     reasons:
-      description: All problems of the backup.
+      description: All problems found with the backup.
       type: list
       elements: dict
     bytes:
@@ -141,17 +144,18 @@ verdicts:
     structure:
       description:
         - Structure that was checked, V(archive), V(snapshot), V(archive+snapshot) or V(unknown).
-        - It is V(unknown) if a part of the backup could not be read to its end.
+        - It is V(unknown) if part of the backup could not be read to the end.
       type: str
     not_checked:
       description:
-        - Why it is not known whether the backup is complete, such as an unknown or encrypted format. Otherwise empty.
+        - The reason why the backup could not be checked for completeness, such as an unknown or encrypted format.
+          Otherwise empty.
         - Such a backup matches its checksums, has the verdict V(ok), and can be restored.
       type: str
       version_added: 0.3.0
     provenance:
-      description: How it is known which cluster the backup belongs to, V(by_source), V(by_template) or
-        V(proved_by_restore).
+      description: >-
+        The evidence for which cluster the backup belongs to (V(by_source), V(by_template) or V(proved_by_restore)).
       type: str
     partial:
       description: Whether only the existence and size of its files were checked, because of O(slice).
@@ -175,11 +179,11 @@ table:
   type: list
   elements: str
 turn:
-  description: The slice that was read. With V(auto/7), runs count from 1 to 7.
+  description: The slice that was read. With V(auto/7), successive runs are numbered from 1 to 7.
   returned: success
   type: int
 reasons:
-  description: Problems of the store as a whole, only with O(report_only=true).
+  description: Problems that affect the whole store. Reported here only with O(report_only=true).
   returned: success
   type: list
   elements: dict
@@ -189,14 +193,14 @@ sites:
   type: list
   elements: dict
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict
 notes:
   description:
     - Backups that were pruned before they could be read. They have no result.
-    - Anomalies of good backups, for example additional bytes after the compressed data.
+    - Anomalies in good backups, such as trailing bytes after the compressed data.
   returned: success
   type: list
   elements: str

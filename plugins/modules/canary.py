@@ -10,31 +10,32 @@ module: canary
 short_description: Create and check test keys in DSM
 version_added: 0.1.0
 description:
-  - Creates three keys in the cluster (AES, HMAC, EC). The C(custom_metadata) of the first key contains a sequence
-    number, the time, and a ciphertext, a MAC and a signature of both.
+  - Creates three keys in the cluster (AES, HMAC, EC). The first key's C(custom_metadata) contains a sequence number and
+    a timestamp, together with a ciphertext, a MAC and a signature of these two values.
   - Write the canary before a backup and check it after a restore. This proves that the master key could be decrypted
     and that the keys are the same, and shows how old the restored data is.
-  - Only uses documented API endpoints, as an app with an API key. DSM users cannot encrypt, decrypt, sign or verify, so
-    a local user can only create the keys.
-  - A canary remains valid after a rotation of its keys. It is checked with the keys that it was written with.
+  - The module uses only documented API endpoints, and authenticates as an app with an API key. A local user can only
+    create the keys, because DSM users cannot encrypt, decrypt, sign or verify.
+  - A canary remains valid after its keys are rotated, because it is checked with the keys that were used to write it.
 options:
   name:
     description:
-      - Name of the canary and of its first key. The names of the other keys have the suffixes C(-mac) and C(-sign).
+      - Name of the canary and its first key. The other keys have the same name with the suffixes C(-mac) and C(-sign).
     type: str
     default: kmsops-canary
   state:
     description:
       - V(present) creates missing keys.
       - V(written) also writes the next sequence number with a new ciphertext, MAC and signature.
-      - V(proved) changes nothing. It decrypts the stored ciphertext, verifies the MAC and the signature, and fails
-        unless all of them are valid.
+      - V(proved) decrypts the stored ciphertext, verifies the MAC and the signature, and fails unless all three are
+        valid. It makes no changes.
     type: str
     choices: [present, written, proved]
     default: proved
   user:
     description:
-      - Local user without a second factor, for O(state=present) when there is no app yet. Needs O(account_id).
+      - A local user without two-factor authentication, for O(state=present) when no app exists yet. Requires
+        O(account_id).
     type: str
   password:
     description: Password of O(user).
@@ -43,11 +44,12 @@ options:
     description: Account that O(user) selects after logging in.
     type: str
   group_id:
-    description: Group for new keys. Defaults to the default group of the app. Users have no default group.
+    description: Group for new keys. Defaults to the app's default group. Users have no default group.
     type: str
   reference_time:
     description:
-      - UTC time of the disaster, for instance V(2026-11-22T01:02:03Z). With it, RV(recovery_point_seconds) is returned.
+      - Time of the disaster in UTC, for example V(2026-11-22T01:02:03Z). If set, RV(recovery_point_seconds) is
+        returned.
     type: str
   minimum_sequence:
     description: With O(state=proved), the minimum sequence number that the cluster must contain.
@@ -69,7 +71,7 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.api_group
 attributes:
   check_mode:
-    details: Logs in and reads the keys. This appears in the audit log of the account.
+    details: Logs in and reads the keys. This activity appears in the account's audit log.
   idempotent:
     support: partial
     details: O(state=written) writes a new value each time. V(present) and V(proved) are idempotent.
@@ -122,7 +124,8 @@ sequence:
   type: int
   sample: 7
 created_at:
-  description: Time at which the keys were created (UTC), if they existed before this task. Older backups lack them.
+  description: >-
+    Time at which the keys were created (UTC), if they existed before this task. Older backups do not contain the keys.
   returned: success
   type: str
   version_added: 0.2.0
@@ -147,7 +150,7 @@ keys:
   description:
     - Key IDs by purpose (V(cipher), V(mac), V(signature)). V(null) for a key that is missing.
     - With O(state=proved), the keys that the canary was written with.
-    - Read it as C(result['keys']). In Jinja, C(result.keys) is a method of the dictionary.
+    - Access this value as C(result['keys']), because Jinja treats C(result.keys) as a dictionary method.
   returned: success
   type: dict
   sample: {cipher: 8f0c1d0a-6f3c-4d57-9b3e-3b2b1c8a6f10}
@@ -165,8 +168,8 @@ objects:
   sample: 3210
 lacking_permissions:
   description:
-    - In check mode, the permissions that the app lacks in its default group, as far as the cluster reports them.
-      Otherwise empty.
+    - In check mode, the permissions that the app lacks in its default group, if the cluster reports them. Otherwise
+      empty.
   returned: success
   type: list
   elements: str

@@ -10,10 +10,10 @@ module: cluster_copies
 short_description: Find and repair copies of DSM's data
 version_added: 0.2.0
 description:
-  - Runs on a member. For the keyspaces of DSM and C(system_auth), reads how many copies they are configured to have
-    (C(nodetool describecluster)) and which nodes have data of them (C(nodetool tablestats) in each database pod).
-  - The percentage in C(nodetool status) is not used, because it can be 100 for a node that holds nothing.
-  - A node with data may still lack rows. Only O(repair) makes sure that its copy is complete.
+  - Runs on a member. For DSM's keyspaces and C(system_auth), reads the configured number of copies
+    (C(nodetool describecluster)) and determines which nodes hold data (C(nodetool tablestats) in each database pod).
+  - The module ignores the percentage in C(nodetool status), because it can be 100 for a node that holds no data.
+  - A node that holds data may still be missing rows. Only O(repair) ensures that its copy is complete.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -31,9 +31,9 @@ attributes:
 options:
   steps:
     description:
-      - Commands that let the keyspaces have O(copies) copies in O(datacenter), and let O(node) fetch its data. See the
-        vendor's FAQ "How to perform Cassandra replication".
-      - They run first, on this host, and continue if the connection is lost. It must be safe to repeat them.
+      - Commands that configure the keyspaces for O(copies) copies in O(datacenter) and make O(node) fetch its data. See
+        the vendor's FAQ "How to perform Cassandra replication".
+      - The commands run first, on this host, and keep running if the connection is lost. They must be safe to repeat.
     type: list
     elements: dict
     default: []
@@ -43,7 +43,8 @@ options:
         type: str
         required: true
       argv:
-        description: The command, as a list of arguments. C({node}), C({datacenter}) and C({copies}) are replaced.
+        description: >-
+          The command, as a list of arguments. The placeholders C({node}), C({datacenter}) and C({copies}) are expanded.
         type: list
         elements: str
         required: true
@@ -54,14 +55,15 @@ options:
     description: Name of a data centre in the database, for O(steps).
     type: str
   copies:
-    description: Number of copies, for O(steps). V(0) gives the data centre up.
+    description: Number of copies, for O(steps). V(0) stops replication to the data centre.
     type: int
   repair:
     description:
       - Run C(nodetool repair -full -pr) for each keyspace in each database pod, one at a time. This covers every
         token range once. All nodes must be up.
-      - A repair only counts if C(nodetool) has said that it is complete. Its exit code is not enough.
-      - A repair continues if the connection is lost. A run that finds it still running goes on from there.
+      - A repair succeeds only if C(nodetool) reports that it is complete. The exit code alone is not sufficient.
+      - A repair keeps running if the connection is lost. If a later run finds it still running, that run resumes from
+        there.
     type: bool
     default: false
   timeout:
@@ -78,26 +80,26 @@ EXAMPLES = r"""
 
 RETURN = r"""
 copies:
-  description: Where the data is. Values that cannot be read are null.
+  description: The location of the data. Values that cannot be read are null.
   returned: success
   type: dict
   contains:
     cluster:
-      description: SHA-256 of the public key of the Kubernetes CA.
+      description: SHA-256 of the Kubernetes CA's public key.
       type: str
     datacenters:
-      description: The data centre of each node in the database, by its name in Kubernetes.
+      description: The data centre of each database node, keyed by Kubernetes node name.
       type: dict
     keyspaces:
       description:
-        - C(replication) has the configured copies by data centre, or under V(*) for C(SimpleStrategy). Cassandra before
-          4.0 does not report it.
-        - C(holders) are the nodes that are up and have data of the keyspace, on disk or in memory. If it is empty on
-          all of them, all are listed. Null if one of them does not respond.
+        - C(replication) contains the configured number of copies for each data centre, or under V(*) for
+          C(SimpleStrategy). Cassandra versions before 4.0 do not report it.
+        - C(holders) lists the running nodes that hold data for the keyspace, on disk or in memory. If the keyspace is
+          empty on every running node, all of them are listed. The value is null if any of them does not respond.
       type: dict
       sample: {"public": {"replication": {"oor": 1, "dc1": 1}, "holders": ["oor-dsm1"]}}
 problem:
-  description: Why it is not known for each keyspace which nodes hold it. Empty if it is known.
+  description: The reason why the module could not determine which nodes hold each keyspace. Otherwise empty.
   returned: success
   type: str
 repaired:

@@ -10,12 +10,12 @@ module: cluster_info
 short_description: Describe a DSM node and its cluster
 version_added: 0.1.0
 description:
-  - Gathers the identity of one node, whether it is a member of a cluster, and the state of this cluster. Nodes, pods
-    and labels are read from Kubernetes, the ring from the database, version and health from the API of the node.
+  - Gathers a node's identity, its cluster membership and the state of its cluster. Nodes, pods and labels are read from
+    Kubernetes, the ring from the database, and the version and health from the node's API.
   - The result is also cached on the controller for two minutes, as required by the modules that can destroy data
     (M(kmsops.fortanix_dsm.cluster_reset), M(kmsops.fortanix_dsm.cluster_remove), M(kmsops.fortanix_dsm.cluster_create),
     M(kmsops.fortanix_dsm.restore)).
-  - Does not fail if the node is not a member of a cluster.
+  - The module does not fail if the node is not a cluster member.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -27,11 +27,11 @@ attributes:
   diff_mode:
     support: N/A
     details:
-      - This module only reads.
+      - This module is read-only.
 options:
   timeout:
     description:
-      - Time to wait for one response of the control plane, in seconds.
+      - Time to wait for each response from the control plane, in seconds.
     default: 60
   config_path:
     description:
@@ -40,7 +40,7 @@ options:
     version_added: 0.2.0
   secrets_path:
     description:
-      - Private. Where people put the Kubernetes secrets of production, for RV(plain_secrets).
+      - Private. The path at which operators place production's Kubernetes secrets, for RV(plain_secrets).
     type: path
     version_added: 0.3.0
   staging:
@@ -51,8 +51,8 @@ options:
     version_added: 0.2.0
   version_argv:
     description:
-      - Command that prints the DSM release of this host, as a list of arguments. Used for RV(release) if the host is
-        not a member of a cluster.
+      - Command that prints this host's DSM version, as a list of arguments. Used for RV(release) if the host is not a
+        cluster member.
     type: list
     elements: str
     version_added: 0.2.0
@@ -84,8 +84,8 @@ host:
     on_loopback: []
 membership:
   description:
-    - V(none) - the node has no cluster state. V(member) - its control plane lists it, or its service is healthy.
-      V(leftover) - it has cluster state, but is not a member. V(unknown) - it cannot be determined.
+    - V(none) if the node has no cluster state. V(member) if its control plane lists it or its service is healthy.
+      V(leftover) if it has cluster state but is not a member. V(unknown) if membership cannot be determined.
   returned: success
   type: str
   sample: member
@@ -95,7 +95,7 @@ membership_why:
   type: str
   sample: its own control plane lists it
 fingerprint:
-  description: SHA-256 of the public key of the Kubernetes CA on this node, or null.
+  description: SHA-256 of the Kubernetes CA's public key on this node, or null.
   returned: success
   type: str
 cluster:
@@ -107,7 +107,7 @@ cluster:
       description: UID of the namespace C(kube-system).
       type: str
     fingerprint:
-      description: SHA-256 of the public key of the Kubernetes CA.
+      description: SHA-256 of the Kubernetes CA's public key.
       type: str
     version:
       description: DSM version, or null if the API was not queried.
@@ -118,7 +118,7 @@ cluster:
     nodes:
       description:
         - Name, addresses, readiness, label, creation time, ring state, host id and pods of every node.
-        - C(guest) is whether the node only joined to be prepared as a DR node. Null if that is unknown.
+        - C(guest) indicates whether the node joined only to be prepared as a DR node. It is null if unknown.
       type: list
       elements: dict
     ring_known:
@@ -132,41 +132,43 @@ cluster:
       type: str
     health:
       description:
-        - The three responses of the health endpoint, V(plain), V(quorum) and V(all). Empty if the API was not queried.
-        - Each has C(status), the HTTP status, which is null if there was no response. In this case, C(failure) is the
-          type of failure (for example V(tls)), C(why) the cause (for example that the certificate expired, and when)
-          and C(remedy) the solution.
+        - The three health check responses (V(plain), V(quorum) and V(all)). Empty if the API was not queried.
+        - In each response, C(status) is the HTTP status, or null if the API did not respond. In that case, C(failure)
+          is the type of failure (for example V(tls)), C(why) is the cause (for example the certificate's expiry date)
+          and C(remedy) is the fix.
       type: dict
     thin_spots:
       description: Weak points of the cluster, each with C(code) and C(message).
       type: list
       elements: dict
 marker:
-  description: The marker of a rehearsal or a recovery that this collection created on this node, or null.
+  description: The rehearsal or recovery marker that this collection created on this node, or null.
   returned: success
   type: dict
 restore:
   description:
-    - The last restore, from the journal on this node. C(candidate) is the backup, C(state) is V(running), V(failed),
-      V(steps_done) or V(restored), C(fingerprint) is the cluster that it was restored to. Null if there was none.
-    - After a restore by a playbook of this collection, C(chosen) says whether a person asked for this backup, C(proved)
-      whether the canary keys were checked, and C(replaces) is the generation of production at that time. Other
-      keys are private.
+    - The last restore, according to this node's journal, or null if there has been no restore. C(candidate) is the
+      backup. C(state) is V(running), V(failed), V(steps_done) or V(restored). C(fingerprint) identifies the cluster
+      into which the backup was restored.
+    - If one of this collection's playbooks ran the restore, C(chosen) indicates whether an operator selected the
+      backup, C(proved) indicates whether the canary keys were checked, and C(replaces) is production's generation at
+      that time. Other keys are private.
   returned: success
   type: dict
   sample: {"candidate": "00000007-20261122T001000Z", "state": "restored", "fingerprint": "5d41402abc4b2a76"}
 requested:
-  description: The backup that an unfinished failover on this node was asked for. Null if that was the newest one.
+  description: >-
+    The backup that was requested for an unfinished failover on this node. Null if the newest backup was requested.
   returned: success
   type: str
   sample: before:2026-11-22T12:00:00Z
 requester:
-  description: Who has last chosen a backup on this node, and when. Private to the collection.
+  description: Private. Who last selected a backup on this node, and when.
   returned: success
   type: dict
   sample: {"by": "ada", "at": "2026-11-22T14:00:00Z"}
 limits:
-  description: Private data about the times and the target for data loss that a failover on this node was given.
+  description: Private. The times and the RPO target that were specified for a failover on this node.
   returned: success
   type: dict
 staged:
@@ -175,47 +177,48 @@ staged:
   type: dict
   version_added: 0.3.0
 release:
-  description: DSM release of this host, or null if it is unknown.
+  description: This host's DSM version, or null if it is unknown.
   returned: success
   type: str
   sample: 5.4.2031
 generation:
   description:
-    - The number that the cluster got when it became production. Of several clusters, production is the one with the
-      highest number. Null if it is unknown.
+    - The generation number that the cluster was assigned when it became production, or null if it is unknown. If there
+      are several clusters, the cluster with the highest number is production.
   returned: success
   type: int
   sample: 2
 kubectl_failure:
   description:
-    - Why kubectl has not shown the cluster, with C(message) and C(remedy), or null.
-    - C(quorum) says whether DSM on this node reports a quorum all the same. It is null without an answer.
+    - The reason why kubectl could not describe the cluster, with C(message) and C(remedy), or null.
+    - C(quorum) indicates whether DSM on this node nevertheless reports a quorum. It is null if DSM does not respond.
   returned: success
   type: dict
   version_added: 0.6.0
 redirect_request:
-  description: Private. What a run has asked people to change so that clients reach this node, or null.
+  description: Private. The change that a run has asked the operator to make to redirect clients to this node, or null.
   returned: success
   type: str
   version_added: 0.6.0
 misfits:
   description:
-    - Signs that the cluster is not as O(appliance) says, each with C(code), C(message) and a C(remedy) that names the
-      key.
+    - Signs that the cluster does not match O(appliance). Each has a C(code), a C(message) and a C(remedy) that
+      specifies the key to change.
   returned: success
   type: list
   elements: dict
   version_added: 0.2.0
 state_files:
-  description: Some of the files in O(state_paths) that prove a cluster on this host.
+  description: A sample of the files in O(state_paths) that show that this host has cluster state.
   returned: success
   type: list
   elements: str
   version_added: 0.2.0
 create_config:
   description:
-    - The file from which a cluster would be created on this host, with its C(path), whether it C(is_own) for a recovery
-      and C(readable), and the C(addresses) in it that the cluster might take. Its other keys are private.
+    - The configuration file from which a cluster would be created on this host. C(path) is its location, C(is_own)
+      indicates whether it is specific to a recovery, and C(readable) whether it can be read. C(addresses) lists the
+      addresses in the file that the cluster might claim. Other keys are private.
   returned: with O(config_path)
   type: dict
   version_added: 0.2.0
@@ -228,47 +231,47 @@ schedule:
       description: Whether the file has a backup destination.
       type: bool
     inherited:
-      description: Whether the node has joined its cluster since the file was last applied there.
+      description: Whether the node joined its cluster after the file was last applied on the node.
       type: bool
     applied:
       description: Whether the last change by M(kmsops.fortanix_dsm.backup_config) was applied to the cluster.
       type: bool
 joining:
   description:
-    - Whether a join that M(kmsops.fortanix_dsm.cluster_join) began on this host is unfinished. Its command still runs,
-      or has made the host a member while no task waited for it.
+    - Whether a join started by M(kmsops.fortanix_dsm.cluster_join) on this host is unfinished. Either the join command
+      is still running, or it completed while no task was waiting for it.
   returned: success
   type: bool
   version_added: 0.2.0
 isolated:
-  description: Whether a playbook has isolated this host from clients and has not lifted that yet.
+  description: Whether a playbook has isolated this host from clients and has not yet removed the isolation.
   returned: success
   type: bool
 firewall:
-  description: Private. V(holds) or V(broken) if the host is isolated with its own firewall, else null.
+  description: Private. V(holds) or V(broken) if the host is isolated by its own firewall, otherwise null.
   returned: success
   type: str
   version_added: 0.3.0
 kept_copies:
   description:
-    - The copies of wiped databases that M(kmsops.fortanix_dsm.cluster_reset) has kept on this host, the oldest first.
-    - Each has its C(path), the C(fingerprint) of its cluster, the C(source) directory, C(made_at) and C(until) in UTC,
-      its C(bytes), the number of C(linked) files, C(notes) on what it may lack, and whether it has C(expired) by the
-      clock of this host. If its manifest is damaged, only C(path) has a value.
-    - C(until) is empty if the copy may be the only one, and never expires. C(last_backup) is the ID of the backup that
-      has what clients wrote to its cluster, if one is known.
+    - The copies of wiped databases that M(kmsops.fortanix_dsm.cluster_reset) has kept on this host, oldest first.
+    - Each entry contains the copy's C(path), its cluster's C(fingerprint), the C(source) directory, C(made_at) and
+      C(until) in UTC, its size in C(bytes), the number of C(linked) files, C(notes) on data that may be missing, and
+      whether it has C(expired) according to this host's clock. If the copy's manifest is damaged, only C(path) is set.
+    - If the copy may be the only copy of its data, it never expires and C(until) is empty. C(last_backup) is the ID of
+      the backup that contains the cluster's client writes, if known.
   returned: success
   type: list
   elements: dict
   version_added: 0.3.0
 store_keys:
-  description: Private. The files C(authorized_keys) in which a killed run has left the SSH key of the store.
+  description: Private. The C(authorized_keys) files in which a killed run has left the store's SSH key.
   returned: success
   type: list
   elements: str
   version_added: 0.3.0
 plain_secrets:
-  description: Private. O(secrets_path) if that file exists and is not encrypted, else null.
+  description: Private. O(secrets_path) if that file exists and is not encrypted, otherwise null.
   returned: success
   type: str
   version_added: 0.3.0

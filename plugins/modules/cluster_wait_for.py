@@ -7,12 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_wait_for
-short_description: Wait for a state of a DSM cluster
+short_description: Wait for a DSM cluster state
 version_added: 0.1.0
 description:
   - Waits until a condition is met, without changing anything. If it is not met in time, the task fails and returns the
     last state.
-  - In check mode, the condition is only checked once, because earlier tasks may not have made the change to wait for.
+  - In check mode, the condition is checked only once, because earlier tasks may not have made the expected change.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -24,21 +24,21 @@ attributes:
   diff_mode:
     support: N/A
     details:
-      - This module only reads.
+      - This module is read-only.
 options:
   condition:
     description:
       - V(node_object) - Kubernetes has a node object for O(node).
-      - V(member_ready) - O(node) is ready, up and normal in the database ring, and its backend and database pods are
-        ready.
-      - V(node_absent) - O(node) is neither in Kubernetes nor in the database ring. It must have existed before, that
-        is, this task saw it or it was removed from this host. Any other name is the overridable reason
-        V(NODE_NAME_UNKNOWN).
+      - V(member_ready) - O(node) is ready in Kubernetes and is up and normal in the database ring. Its backend and
+        database pods are also ready.
+      - V(node_absent) - O(node) is neither in Kubernetes nor in the database ring. The node must have existed before,
+        meaning that this task has seen it or it was removed from this host. Any other name is refused with
+        V(NODE_NAME_UNKNOWN), which can be overridden.
       - V(ring_normal) - every node (or O(node)) is up and normal in the database ring.
-      - V(api_up), V(health_quorum), V(health_all) - the API of this node reports that it is healthy, with that
-        consistency. The last two also warn if not every node holds all data.
-      - V(started) - like V(health_quorum), but also if the certificate of the API is not trusted, because waiting shows
-        nothing more then. Without a CA, like V(ring_normal). New in version 0.2.0.
+      - V(api_up), V(health_quorum), V(health_all) - this node's API reports that it is healthy at the corresponding
+        consistency level. The last two also warn if any node does not hold all data.
+      - V(started) - like V(health_quorum), but also met if the API certificate is not trusted, because further waiting
+        would not help. If no CA is specified, it behaves like V(ring_normal). New in version 0.2.0.
     type: str
     required: true
     choices: [member_ready, ring_normal, node_absent, node_object, api_up, health_quorum, health_all, started]
@@ -51,7 +51,7 @@ options:
     default: 600
   interval:
     description:
-      - Time between two checks, in seconds.
+      - Time between checks, in seconds.
     type: float
     default: 3
 """
@@ -70,11 +70,11 @@ met:
   returned: success
   type: bool
 elapsed:
-  description: Seconds waited.
+  description: Time spent waiting, in seconds.
   returned: success
   type: float
 last_state:
-  description: The last state of the cluster.
+  description: The last observed state of the cluster.
   returned: success
   type: dict
 """

@@ -10,13 +10,14 @@ module: datacenter_label
 short_description: Label nodes with their data centres
 version_added: 0.1.0
 description:
-  - Runs on a member. Sets the Kubernetes label C(datacenter) of each node that differs from O(labels).
-  - DSM needs these labels for read-only mode when the global quorum is lost.
-  - Changing an existing label of a node that holds data moves replicas, and requires V(RELABEL) in O(accept). Setting
-    the first label does not.
-  - A database refuses to start in another data centre than before, unless C(-Dcassandra.ignore_dc=true) is set. So
-    label a new node as soon as it appears in Kubernetes, before its database starts. Nodes that were labelled too late
-    are returned in RV(late). For nodes that hold data already, use role P(kmsops.fortanix_dsm.label_datacenters#role).
+  - Runs on a member. Sets the C(datacenter) Kubernetes label on each node whose label differs from O(labels).
+  - DSM requires these labels to enter read-only mode when the global quorum is lost.
+  - Changing the label of a node that holds data moves replicas, and therefore requires V(RELABEL) in O(accept).
+    Labelling a node for the first time does not require an override.
+  - A database refuses to start if its data centre has changed, unless C(-Dcassandra.ignore_dc=true) is set. You should
+    therefore label a new node as soon as it appears in Kubernetes, before its database starts. Nodes that were labelled
+    too late are returned in RV(late). For nodes that already hold data, use the
+    P(kmsops.fortanix_dsm.label_datacenters#role) role.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -44,7 +45,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 before:
-  description: Data centre of every node before the run. Null if it had none.
+  description: Data centre of each node before the run. Null for an unlabelled node.
   returned: success
   type: dict
 after:
@@ -59,7 +60,7 @@ late:
   type: list
   elements: str
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

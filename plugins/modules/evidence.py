@@ -10,13 +10,13 @@ module: evidence
 short_description: Sign the event log and reports
 version_added: 0.2.0
 description:
-  - Role P(kmsops.fortanix_dsm.evidence#role) uses this module three times. It reads on the store what there is to sign,
-    signs it on the controller, and keeps the signature in the store. The key never gets to the store.
-  - C(verify_evidence.py) in the role checks the result without this collection.
+  - The P(kmsops.fortanix_dsm.evidence#role) role calls this module three times, to read the statement on the backup
+    store, sign it on the controller, and save the signature in the store. The signing key is never sent to the store.
+  - The role's C(verify_evidence.py) script verifies the result without requiring this collection.
 options:
   state:
     description:
-      - V(read) returns RV(statement), with the last event, the events of this run and the checksums of reports.
+      - V(read) returns RV(statement), which contains the last event, this run's events and the report checksums.
       - V(signed) signs O(statement) with O(key).
       - V(kept) writes O(statement) and O(signature) to the store.
     type: str
@@ -26,31 +26,32 @@ options:
     description: Root directory of the store. Required unless O(state=signed).
     type: path
   cluster_id:
-    description: ID of the cluster. Not needed if the store only contains one cluster.
+    description: ID of the cluster. Not required if the store contains only one cluster.
     type: str
   began:
     description:
-      - RV(kmsops.fortanix_dsm.ledger#module:head) at the start of the run, empty if there was no event. Later events
-        are signed as events of this run, except those of the timers on the store.
-      - If omitted, no event is signed as an event of this run.
+      - RV(kmsops.fortanix_dsm.ledger#module:head) at the start of the run, or empty if the log had no events. Later
+        events are signed as part of this run, unless the store's timers recorded them.
+      - If omitted, no events are attributed to this run.
     type: dict
   reports:
-    description: Paths of files on the store that are signed as well.
+    description: Paths of additional files to sign on the store.
     type: list
     elements: path
     default: []
   checksums:
-    description: RV(kmsops.fortanix_dsm.report_page#module:checksums) of reports on other hosts that are signed as well.
+    description: >-
+      RV(kmsops.fortanix_dsm.report_page#module:checksums) of additional reports to sign, for reports on other hosts.
     type: dict
     default: {}
   key:
     description: Path of an SSH private key without a passphrase. Required with O(state=signed).
     type: path
   statement:
-    description: RV(statement) of the step before. Required with O(state=signed) and O(state=kept).
+    description: RV(statement) from the previous step. Required with O(state=signed) and O(state=kept).
     type: dict
   signature:
-    description: RV(signature) of O(state=signed). Required with O(state=kept).
+    description: RV(signature) from O(state=signed). Required with O(state=kept).
     type: str
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
@@ -60,7 +61,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Read what there is to sign
+- name: Read the statement to sign
   kmsops.fortanix_dsm.evidence:
     store: /srv/dsm-store
     reports:
@@ -77,7 +78,7 @@ EXAMPLES = r"""
     ansible_become: false
   register: signed
 
-- name: Keep the signature
+- name: Save the signature in the store
   kmsops.fortanix_dsm.evidence:
     state: kept
     store: /srv/dsm-store
@@ -87,11 +88,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 statement:
-  description: What to sign, or what was signed, with the time of the controller. Empty if there is nothing new.
+  description: >-
+    The statement to sign, or the signed statement with the controller's time. Empty if there is nothing new to sign.
   returned: state is read or signed
   type: dict
 log:
-  description: The event log, in the format of a report.
+  description: The state of the event log, in the format used in reports.
   returned: state is read
   type: dict
   contains:
@@ -105,7 +107,7 @@ log:
       description: Number of events that were signed by the run that recorded them.
       type: int
     lost:
-      description: Signatures of events that the log no longer has.
+      description: Signatures of events that are no longer in the log.
       type: list
       elements: str
 signature:
@@ -113,7 +115,7 @@ signature:
   returned: state is signed
   type: str
 file:
-  description: File in the store that has the signature.
+  description: The signature file in the store.
   returned: state is kept
   type: str
 """

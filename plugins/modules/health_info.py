@@ -7,17 +7,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: health_info
-short_description: Gather the health of DSM endpoints
+short_description: Check the health of DSM endpoints
 version_added: 0.1.0
 description:
-  - Sends the three documented health checks to every endpoint (plain, C(consistency=quorum), C(consistency=all)) and
-    evaluates the responses. Health checks with other parameters are never sent.
-  - Each node is queried at its own address, because a load balancer hides nodes that are down and data centres that are
-    read-only. The service name is queried in the same way as by clients.
-  - C(204) means healthy and C(5xx) means unhealthy. Any other status is from a proxy or load balancer in between, and
-    results in V(unknown).
-  - A missing quorum alone does not result in V(read_only). A read request must also be successful, and the quorum check
-    must fail again after it.
+  - Sends the three documented health checks (plain, C(consistency=quorum) and C(consistency=all)) to every endpoint and
+    evaluates the responses. The module never sends health checks with other parameters.
+  - Each node is queried at its own address, because a load balancer hides failed nodes and read-only data centres. The
+    service name is queried just as a client would query it.
+  - C(204) means healthy and C(5xx) means unhealthy. Any other status comes from an intermediate proxy or load balancer,
+    and results in V(unknown).
+  - A failed quorum check alone does not result in V(read_only). A read request must also succeed, and the quorum check
+    must then fail again.
 options:
   endpoints:
     description: The endpoints to query, each with the address of a single node.
@@ -43,9 +43,8 @@ options:
         default: 443
       cluster:
         description:
-          - Fingerprint of the cluster that this endpoint belongs to, if known, as returned by
-            M(kmsops.fortanix_dsm.cluster_info). If two clusters serve requests at the same time, the state is
-            V(split_brain).
+          - Fingerprint of this endpoint's cluster, if known, as returned by M(kmsops.fortanix_dsm.cluster_info). If two
+            clusters are serving requests at the same time, the state is V(split_brain).
         type: str
   service_name:
     description: Service name of the cluster. It is resolved on this host, and all its addresses are queried.
@@ -56,18 +55,19 @@ options:
     default: 443
   api_key:
     description:
-      - API key of an app. If set, the read request is a login, otherwise it queries the version.
-      - Only used for an endpoint that looks V(read_only).
+      - API key of an app. If set, the read request is a login. Otherwise, it is a version query.
+      - The key is used only for an endpoint that appears to be V(read_only).
     type: str
   kubeconfig:
     description:
-      - Path of the administrator's kubeconfig, if this host is a member of the cluster. If set, the nodes and the
-        database ring are also read, from the cache of the control plane, so that this works without its quorum.
+      - Path of the administrator's kubeconfig, if this host is a cluster member. If set, the module also reads the
+        nodes and the database ring. It uses the control plane's cache, so this works even if the control plane has lost
+        its quorum.
     type: path
   nodetool_argv:
     description:
       - Command that runs C(nodetool) on this host without Kubernetes, as a list of arguments. C(status) is appended.
-      - Without it, the database ring can only be read while the control plane has its quorum.
+      - If omitted, the database ring can be read only while the control plane has a quorum.
     type: list
     elements: str
     default: []
@@ -79,7 +79,7 @@ extends_documentation_fragment:
 attributes:
   diff_mode:
     support: N/A
-    details: This module only reads.
+    details: This module is read-only.
 seealso:
   - name: Read-Only Mode of Operation
     description: The vendor's article on read-only mode and the quorum health check.
@@ -87,7 +87,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Gather the health of each node and of the service name
+- name: Check the health of each node and of the service name
   kmsops.fortanix_dsm.health_info:
     ca_path: /etc/ssl/certs/dsm-ca.pem
     service_name: dsm.example.com
@@ -114,7 +114,7 @@ endpoints:
   elements: dict
   contains:
     name:
-      description: Name of the endpoint; the service name for an address of the service.
+      description: Name of the endpoint. For a service address, this is the service name.
       type: str
       sample: fra-dsm1
     address:
@@ -142,28 +142,29 @@ endpoints:
     answers:
       description:
         - The responses to V(plain), V(quorum) and V(all), each with C(status), the HTTP status, and C(seconds).
-        - Without an HTTP status, C(failure) is the type of failure (for example V(tls)), C(why) the cause (for example
-          that the certificate expired, and when) and C(remedy) the solution.
-        - C(connected) is whether the address accepted the connection. C(between) is the name of a cache or proxy that
-          responded instead of the node, in which case the state is V(unknown).
+        - If there is no HTTP status, C(failure) is the type of failure (for example V(tls)), C(why) is the cause (for
+          example the certificate's expiry date) and C(remedy) is the fix.
+        - C(connected) indicates whether the address accepted the connection. If a cache or proxy responded instead of
+          the node, C(between) contains its name and the state is V(unknown).
       type: dict
       sample: {plain: {status: 204, failure: null, why: null, remedy: null, seconds: 0.01}}
     confirmed_by:
-      description: The read request that confirmed V(read_only), V(login) or V(version). V(null) if none was needed.
+      description: >-
+        The read request (V(login) or V(version)) that confirmed V(read_only). V(null) if no read request was needed.
       type: str
     reading:
       description:
-        - Result of the read request. V(answered), V(refused) (the credentials are wrong), V(late) (no response in
-          time), V(blocked) (a firewall or a proxy answered) or V(failed). V(null) if none was needed.
+        - Result of the read request. One of V(answered), V(refused) (the credentials are wrong), V(late) (the request
+          timed out), V(blocked) (a firewall or proxy responded) or V(failed). V(null) if no read request was needed.
       type: str
 cluster_seen:
   description:
-    - State of the cluster as reported on this host. V(null) without O(kubeconfig). C(nodes) with C(name), C(addresses),
-      the label C(datacenter) and C(backend), whether its DSM pod is ready. C(ring) with C(address), C(code) and
-      C(datacenter) of each node. Both are V(null) if unknown.
-    - C(guest) of a node is V(true) while it is a member only to be prepared as a DR node. New in version 0.4.0.
-    - C(database) of a node has C(namespace), C(name) and C(ready) of the pod of its database, or is V(null).
-    - C(problems) has the reasons why information is missing.
+    - State of the cluster as reported on this host, or V(null) without O(kubeconfig). C(nodes) lists each node's
+      C(name), C(addresses), C(datacenter) label and C(backend) (whether its DSM pod is ready). C(ring) lists each
+      node's C(address), C(code) and C(datacenter). Each list is V(null) if unknown.
+    - A node's C(guest) is V(true) while the node is a member only to be prepared as a DR node. New in version 0.4.0.
+    - A node's C(database) contains the C(namespace), C(name) and C(ready) state of its database pod, or is V(null).
+    - C(problems) explains any missing information.
   returned: success
   type: dict
 summary:
@@ -175,7 +176,7 @@ summary:
       description: V(full), V(degraded), V(read_only), V(down), V(unreachable), V(split_brain) or V(unknown).
       type: str
     serving:
-      description: Number of endpoints that serve requests, including V(read_only) ones.
+      description: Number of endpoints that are serving requests, including V(read_only) endpoints.
       type: int
     endpoints:
       description: Number of queried endpoints.
@@ -184,7 +185,7 @@ summary:
       description: Whether at least one endpoint accepts writes and there is no split brain.
       type: bool
     clusters:
-      description: The clusters of the endpoints that serve requests.
+      description: The clusters to which the serving endpoints belong.
       type: list
       elements: str
     states:

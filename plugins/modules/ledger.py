@@ -10,42 +10,43 @@ module: ledger
 short_description: Write, read or check the event log
 version_added: 0.1.0
 description:
-  - The event log in the store records what happened to a cluster, its DR nodes and its backups. Events are only
-    appended, and each contains the hash of the previous one, so that changed or deleted events are detected.
+  - The event log in the backup store records the history of a cluster, its DR nodes and its backups. The log is
+    append-only. Each event contains the hash of the previous event, so that modified or deleted events can be detected.
   - The current state is computed from the events. The safety checks of this collection use it to determine which
     cluster is production and which nodes are its members.
 options:
   fingerprint:
     description:
-      - Selects the cluster like O(cluster_id), by the fingerprint of any of its generations.
-      - With O(state=appended) in an empty store, creates the directory of the cluster.
+      - Selects the cluster by the fingerprint of any of its generations, as an alternative to O(cluster_id).
+      - With O(state=appended) and an empty store, the module creates the cluster's directory.
   state:
     description:
-      - V(read) returns the events and the current state. If the store does not know the cluster, RV(known=false) is
-        returned.
+      - V(read) returns the events and the current state. If the cluster is not in the store, it returns
+        RV(known=false).
       - V(appended) appends one event, unless the newest event with this kind and subject is identical.
-      - V(verified) fails if the chain of hashes is broken, or the store does not know the cluster.
-      - V(repaired) repairs a damaged event log without a second store. It keeps a copy of the damaged file, all events
-        before the damage, and all later events whose own hash is correct. An intact event log is not changed.
+      - V(verified) fails if the hash chain is broken or the cluster is not in the store.
+      - V(repaired) repairs a damaged event log without using a second store. It saves a copy of the damaged file. The
+        repaired log retains all events before the damage, and all later events whose own hash is correct. An intact
+        event log is not changed.
     type: str
     choices: [read, appended, verified, repaired]
     default: read
   events:
     description:
-      - Whether to return RV(events), and deleted backups in RV(folded). Without them the result stays small in a store
-        that has been in use for years.
+      - Whether to return RV(events), and to include deleted backups in RV(folded). Omitting them keeps the result small
+        for a store that has been in use for years.
     type: bool
     default: true
     version_added: 0.2.0
   brief:
     description:
-      - Whether to shorten RV(folded.backups), and to leave RV(folded.pruned) empty. Of backups in a row with the same
-        cluster, directory and verdict, only the first, the last and those that were restored are returned.
+      - Whether to shorten RV(folded.backups) and leave RV(folded.pruned) empty. For consecutive backups with the same
+        cluster, directory and verdict, only the first, the last and any restored backups are returned.
     type: bool
     default: false
     version_added: 0.2.0
   catalogue:
-    description: Private. Whether to return RV(catalogue), which saves a call.
+    description: Private. Whether to return RV(catalogue), to save a separate call.
     type: bool
     default: false
     version_added: 0.3.0
@@ -53,9 +54,9 @@ options:
     description:
       - Kind of the event. Required with O(state=appended).
       - V(observed_members) requires C(members) and C(fingerprint) in O(data). V(restored) requires C(backup),
-        C(fingerprint) and C(drill). If C(drill) is false, the cluster has a new generation. V(proved) requires
-        C(backup). V(fenced) and V(accepted) require C(fingerprint). V(no_room) refers to a delivery and not to a
-        backup. V(cleared) requires C(by); M(kmsops.fortanix_dsm.backup_pin) records it.
+        C(fingerprint) and C(drill); if C(drill) is false, it starts a new generation of the cluster. V(proved) requires
+        C(backup). V(fenced) and V(accepted) require C(fingerprint). V(no_room) refers to a delivery rather than a
+        backup. V(cleared) requires C(by), and is recorded by M(kmsops.fortanix_dsm.backup_pin).
     type: str
     choices:
       - observed_members
@@ -84,8 +85,8 @@ options:
     default: {}
   next_phase:
     description:
-      - Private. The options C(id), C(step) and C(run) of M(kmsops.fortanix_dsm.drill), for a step that begins
-        afterwards. No role uses it.
+      - Private. The C(id), C(step) and C(run) options of M(kmsops.fortanix_dsm.drill), for a step that begins after
+        this call. Not used by any role.
     type: dict
     version_added: 0.5.0
 extends_documentation_fragment:
@@ -96,21 +97,20 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.store.new
   - kmsops.fortanix_dsm.store.run
 notes:
-  - After a repair, lost events are only considered where ignoring them would be unsafe. Backups whose last verification
-    result may be lost are in RV(unverified). Run the playbook C(verify_backups) before C(fail_over), or accept
-    C(UNVERIFIED) there.
-  - DR nodes may need to be prepared again (playbook C(prepare_dr_node)). This does not block a recovery.
-  - Record lost events that are still relevant again (O(state=appended)), for example that a generation was fenced or
-    accepted. RV(lost) contains the data that is still readable.
-  - A second store that replicates from this one accepts the repaired event log. To restore the lost events that it
-    still has, replicate from it to this store (M(kmsops.fortanix_dsm.backup_replicate)).
+  - After a repair, lost events are taken into account only where ignoring them would be unsafe. RV(unverified) lists
+    the backups whose last verification result may have been lost. Run the C(verify_backups) playbook before
+    C(fail_over), or override C(UNVERIFIED) during the failover.
+  - You may need to prepare the DR nodes again with the C(prepare_dr_node) playbook. This does not block a recovery.
+  - If a lost event is still relevant, such as the fencing or approval of a generation, record it again with
+    O(state=appended). RV(lost) contains the data that is still readable.
+  - A second store that replicates from this store accepts the repaired event log. If the second store still has the
+    lost events, you can restore them by replicating from it to this store (M(kmsops.fortanix_dsm.backup_replicate)).
 attributes:
   idempotent:
     support: partial
     details:
-      - Events of state (V(joined), V(removed), V(set_aside), V(trial_created), V(restored), V(expanded),
-        V(trial_reset), V(fenced), V(accepted), V(pruned)) are only appended once. After that, the module returns
-        C(changed=false).
+      - State changes (V(joined), V(removed), V(set_aside), V(trial_created), V(restored), V(expanded), V(trial_reset),
+        V(fenced), V(accepted), V(pruned)) are appended only once. Later calls return C(changed=false).
       - All other events are appended in each run, and never reported as C(changed).
 seealso:
   - module: kmsops.fortanix_dsm.backup_ship
@@ -145,15 +145,15 @@ EXAMPLES = r"""
 
 RETURN = r"""
 cluster_id:
-  description: Name of the cluster in the store. Null if the store does not know it.
+  description: Name of the cluster in the store. Null if the cluster is not in the store.
   returned: success
   type: str
 known:
-  description: Whether the store knows the cluster.
+  description: Whether the cluster is in the store.
   returned: success
   type: bool
 unwritable:
-  description: Why nothing can be written in the store, or an empty text.
+  description: The reason why the store is not writable, or an empty string.
   returned: success
   type: str
 catalogue:
@@ -161,7 +161,7 @@ catalogue:
   returned: with O(catalogue), if the backups can be listed
   type: dict
 rehearsals:
-  description: Private. The rehearsals that may still be running, by their nodes.
+  description: Private. The rehearsals that may still be running, keyed by node.
   returned: with O(brief), if there are any
   type: dict
 appended:
@@ -169,7 +169,7 @@ appended:
   returned: state is appended
   type: bool
 begun_phase:
-  description: Private. The step that was begun.
+  description: Private. The step that was started.
   returned: with O(next_phase), if the record can be written
   type: dict
 event:
@@ -212,7 +212,7 @@ lost:
       description: Data of the event. Null if unreadable.
       type: dict
 unverified:
-  description: Backups that are not verified after a repair.
+  description: Backups that count as unverified after the repair.
   returned: state is repaired
   type: list
   elements: str
@@ -227,7 +227,7 @@ damaged_file:
   returned: state is repaired
   type: str
 problems:
-  description: Where the chain of hashes is broken. Later events are not trusted and not returned.
+  description: The places where the hash chain is broken. Later events are not trusted and are not returned.
   returned: success
   type: list
   elements: dict
@@ -242,25 +242,28 @@ folded:
       elements: dict
     production_fingerprint:
       description:
-        - Fingerprint of the newest generation. Null if none was recorded. This may be a recovery that was not accepted
-          yet.
+        - Fingerprint of the newest generation, or null if no generation is recorded. This may be a restored cluster
+          that has not been approved yet.
       type: str
     accepted_fingerprint:
-      description: Fingerprint of production, which is the last accepted generation. Null if there is none.
+      description: >-
+        Fingerprint of production, which is the most recently approved generation. Null if there is no approved
+        generation.
       type: str
     accepted_members:
-      description: The last recorded nodes of production.
+      description: The last recorded production nodes.
       type: list
       elements: dict
     generations:
       description:
-        - All generations, and whether they were fenced and accepted. C(members) has the last nodes of a production that
-          was replaced.
-        - C(generation) is the number that a cluster got when it became production, or 0. The highest one is production.
+        - All generations, and whether each was fenced and approved. For a former production cluster, C(members) lists
+          its last nodes.
+        - C(generation) is the number that a cluster was assigned when it became production, or 0. The cluster with the
+          highest number is production.
       type: list
       elements: dict
     move:
-      description: The move of production that has begun and not ended, with its C(hosts). Null if there is none.
+      description: The production move in progress, with its C(hosts). Null if no move is in progress.
       type: dict
       version_added: 0.3.0
     joins:
@@ -268,14 +271,14 @@ folded:
       type: dict
     removed:
       description:
-        - Nodes that were removed or recorded as DR nodes and did not join again.
-        - C(out) is false if the node was used for a recovery or an expansion since then.
+        - Nodes that were removed or recorded as DR nodes, and have not rejoined.
+        - C(out) is false if the node has since been used for a recovery or an expansion.
       type: dict
     exchanged:
-      description: Nodes whose hardware may have been replaced after they left, with the first join since then.
+      description: Nodes whose hardware may have been replaced after they left, each with its first subsequent join.
       type: dict
     trials:
-      description: Trial clusters on each node, and whether they still exist.
+      description: The rehearsal clusters and unapproved restored clusters on each node, and whether they still exist.
       type: dict
     backups:
       description: Shipped backups with their last verification result.
@@ -284,19 +287,21 @@ folded:
       description: Backups that were deleted under the retention policy.
       type: dict
     guests:
-      description: Nodes that joined production only to be prepared as DR nodes, or that are about to.
+      description: Nodes that have joined production, or are about to join it, only to be prepared as DR nodes.
       type: list
       elements: str
     clusters:
       description:
-        - For the fingerprint of each cluster whether it was C(accepted), C(called_off), C(proved) and a C(drill), and
-          the backup that it was C(restored) from.
+        - The state of each cluster, keyed by fingerprint. It shows whether the cluster was approved (C(accepted)),
+          cancelled (C(called_off)), C(proved) or a rehearsal (C(drill)), and which backup it was C(restored) from.
       type: dict
     since_join:
-      description: Backups that each node C(opened), and that C(did_not_open) there, since it joined production last.
+      description: >-
+        The backups that each node has decrypted (C(opened)) or failed to decrypt (C(did_not_open)) since it last joined
+        production.
       type: dict
     started:
-      description: The last backup that a run started, with the members at that time. Null if there is none.
+      description: The last backup started by a run, with the members at that time. Null if no run has started a backup.
       type: dict
     golden:
       description: Pairs of a backup and a node that was a member when the snapshot started, oldest first.
@@ -307,7 +312,7 @@ folded:
       type: list
       elements: dict
     unopened:
-      description: Pairs of a backup and a node on which its master key did not decrypt.
+      description: Pairs of a backup and a node that failed to decrypt its master key.
       type: list
       elements: dict
 """

@@ -7,34 +7,34 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: read_only_probe
-short_description: Check the read-only mode of DSM
+short_description: Test DSM's read-only mode
 version_added: 0.2.0
 description:
-  - Tries the operations in the vendor's article "Read-Only Mode of Operation", allowed or not, for apps, users and
-    system administrators, and reports which ones behave as documented.
-  - "Some operations cannot be tried without harm, or at all. They are reported as V(not_probed) with the reason: key
-    component requests (V(F5.2)), authentication of an account (V(F7.3)), single sign-on with SAML (V(F12)), and for
-    system administrators the cluster status (V(F8)), software updates (V(F9)), invitations (V(F10)) and policies
-    (V(F11.2))."
-  - Quorum policies, key custodians and the settings of the system account are tried with requests that change nothing.
-    Only a refusal proves something there.
-  - Fortanix does not document how DSM refuses a write. So O(phase=prepare) first tries each operation once while writes
-    work, and creates the objects that O(phase=probe) needs.
-  - Only changes objects that this module created. Their names start with C(kmsops-probe-). Each attempt appears in the
-    audit log.
-  - With O(user), O(phase=prepare) also adds a disabled log server to the account and an approval request, and removes
-    both at once. Reviewers may be notified.
-  - Checks the global quorum before and after each attempt, and ends when it is restored. Never sends a write twice.
+  - Tests the operations listed in the vendor's article "Read-Only Mode of Operation" and reports which of them behave
+    as documented. It covers both permitted and prohibited operations, for apps, users and system administrators.
+  - Some operations cannot be tested safely, or at all, and are reported as V(not_probed) with a reason. These are key
+    component requests (V(F5.2)), account authentication (V(F7.3)), SAML single sign-on (V(F12)) and, for system
+    administrators, cluster status (V(F8)), software updates (V(F9)), invitations (V(F10)) and policies (V(F11.2)).
+  - Quorum policies, key custodians and system account settings are tested with requests that make no changes. For these
+    operations, only a refusal is conclusive.
+  - Fortanix does not document how DSM refuses a write. O(phase=prepare) therefore tests each operation once while the
+    cluster still accepts writes. It also creates the objects that O(phase=probe) requires.
+  - The module changes only objects that it has created. Their names start with C(kmsops-probe-). Each attempt appears
+    in the audit log.
+  - If O(user) is set, O(phase=prepare) also adds a disabled log server and an approval request to the account, and
+    removes both immediately. Reviewers may be notified.
+  - The module checks the global quorum before and after each attempt, and stops when the quorum returns. It never sends
+    a write twice.
   - If a write succeeds in read-only mode, it is reverted, and no more writes are attempted (see O(go_on)).
-  - If the name in O(endpoint) has several addresses, one of them is used throughout.
+  - If the name in O(endpoint) resolves to several addresses, the module uses the same address throughout.
 options:
   phase:
     description:
-      - V(prepare) creates the probe objects and tries each operation. Requires the global quorum.
-      - V(probe) tries each operation without the global quorum. If O(phase=prepare) was not run before, only some of
-        them can be tried.
-      - V(clean) deletes all probe objects that the given credentials can see, including those of other runs. Requires
-        the global quorum.
+      - V(prepare) creates the probe objects and tests each operation. Requires the global quorum.
+      - V(probe) tests each operation while the global quorum is lost. If you have not run O(phase=prepare) first, only
+        some operations can be tested.
+      - V(clean) deletes all probe objects that are visible with the given credentials, including objects from other
+        runs. Requires the global quorum.
     type: str
     choices: [prepare, probe, clean]
     required: true
@@ -44,7 +44,7 @@ options:
     type: path
     default: ~/.kmsops/read-only-probe.json
   user:
-    description: E-mail address of an administrator of the account, who logs in without SAML and a second factor.
+    description: E-mail address of an account administrator who logs in without SAML or two-factor authentication.
     type: str
   password:
     description: Password of O(user).
@@ -60,15 +60,15 @@ options:
     type: str
   invite_email:
     description:
-      - E-mail address to invite to the account as an additional test. DSM sends an e-mail to it, and the invitation is
-        revoked.
-      - If the cluster does not know the address, a user remains that only a system administrator can delete.
+      - E-mail address to invite to the account as an additional test. DSM sends an e-mail to this address. The
+        invitation is then revoked.
+      - If the address is new to the cluster, this leaves behind a user that only a system administrator can delete.
     type: str
   opt_in:
     description:
-      - Operations that are disabled by default, because all users of the account may notice them.
+      - Additional operations to test. They are disabled by default, because all users of the account may notice them.
       - V(F7.2) adds an LDAP server to the account, which appears on the login page.
-      - V(F11) adds a disabled log server to the account of system administrators.
+      - V(F11) adds a disabled log server to the system administrators' account.
     type: list
     elements: str
     choices: [F7.2, F11]
@@ -85,14 +85,14 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.api_group
 attributes:
   check_mode:
-    details: Logs in and reads. This appears in the audit log of the account.
+    details: Logs in and reads. This activity appears in the account's audit log.
 seealso:
   - module: kmsops.fortanix_dsm.health_info
   - module: kmsops.fortanix_dsm.canary
 """
 
 EXAMPLES = r"""
-- name: Create the probe objects while writes work
+- name: Create the probe objects while the cluster accepts writes
   kmsops.fortanix_dsm.read_only_probe:
     phase: prepare
     endpoint:
@@ -122,8 +122,8 @@ EXAMPLES = r"""
 RETURN = r"""
 rows:
   description:
-    - The operations of the article. Empty with O(phase=clean).
-    - C(result) is V(as_documented), V(stricter), V(laxer) or V(not_probed), and with O(phase=prepare) V(ready) or
+    - The operations listed in the article. Empty with O(phase=clean).
+    - C(result) is V(as_documented), V(stricter), V(laxer) or V(not_probed). With O(phase=prepare), it is V(ready) or
       V(not_probed). C(reason) explains the result.
     - C(article) is the documented behaviour (V(works) or V(refused)). C(status) and C(seconds) are the HTTP status and
       the duration of the response.
@@ -140,7 +140,8 @@ counts:
   sample: {laxer: 0, stricter: 0, as_documented: 42, ready: 0, not_probed: 15}
 break_glass:
   description:
-    - C(users) of the account who can log in with only a password, and therefore also in read-only mode.
+    - C(users) lists the account's users who can log in with only a password, and can therefore also log in during
+      read-only mode.
     - C(known) is false without O(user), or if the users cannot be listed.
   returned: success
   type: dict

@@ -10,19 +10,21 @@ module: report_page
 short_description: Write a report as an HTML page
 version_added: 0.2.0
 description:
-  - Writes one HTML file that can be sent, printed and signed by hand. It needs no script and no other file, and
-    requests nothing from any host.
+  - Writes a self-contained HTML file that can be sent, printed and signed on paper. The page does not use scripts or
+    other files, and makes no network requests.
 options:
   document:
     description: The report.
     type: dict
   src:
-    description: JSON file with the report, on the host that the module runs on.
+    description: JSON file that contains the report, on the host where the module runs.
     type: path
   log:
     description:
-      - What the page says about the event log, in the format of RV(kmsops.fortanix_dsm.evidence#module:log).
-      - C(signed_by) names the key that signs the page afterwards. Without it, the page says that it is not signed.
+      - Information about the event log to show on the page, in the format of
+        RV(kmsops.fortanix_dsm.evidence#module:log).
+      - C(signed_by) specifies the key that will sign the page afterwards. If it is omitted, the page states that it is
+        unsigned.
     type: dict
     default: {}
   path:
@@ -40,7 +42,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Write the page of a drill, which is signed later in the play
+- name: Write a rehearsal report, which is signed later in the play
   kmsops.fortanix_dsm.report_page:
     src: /srv/dsm-store/5d41402abc4b2a76/drills/drill-20261124T100912Z.json
     path: /srv/reports/drill-20261124T100912Z.html

@@ -10,12 +10,14 @@ module: report_readiness
 short_description: Report whether DSM could be recovered
 version_added: 0.2.0
 description:
-  - Compares the stored backups, the event log and the recorded drills with the observed state of production and the
+  - Compares the stored backups, the event log and the recorded rehearsals with the observed state of production and the
     DR nodes. Reports which backup and node a recovery would use, how much data would be lost, how long the recovery
     would take, and what is missing.
-  - Without O(production) and O(standby), everything is taken from the event log, and the cluster is at risk at best.
-  - If O(production) runs a different DSM version than the event log shows, the upgrade is recorded for pruning.
-  - Playbook C(report_readiness) collects the input.
+  - Without O(production) and O(standby), the report relies on the event log alone, and the best possible verdict is at
+    risk.
+  - If O(production) is running a different DSM version from the version in the event log, the module records the
+    upgrade so that pruning can take it into account.
+  - The C(report_readiness) playbook collects the input for this module.
 options:
   cluster_id:
     description: ID of the cluster. By default, all clusters in the store are reported.
@@ -24,11 +26,11 @@ options:
     type: str
     default: ''
   production:
-    description: RV(kmsops.fortanix_dsm.cluster_info#module:cluster) of a healthy member. Empty if none responds.
+    description: RV(kmsops.fortanix_dsm.cluster_info#module:cluster) from a healthy member. Empty if no member responds.
     type: dict
     default: {}
   silence:
-    description: Why no production node is responding.
+    description: The reason why no production node is responding.
     type: str
     default: ''
   standby:
@@ -51,11 +53,11 @@ options:
         type: str
         default: ''
       state:
-        description: Result of role P(kmsops.fortanix_dsm.node_state#role). Empty if the host is unreachable.
+        description: Result of the P(kmsops.fortanix_dsm.node_state#role) role. Empty if the host is unreachable.
         type: dict
         default: {}
       silence:
-        description: Why the host is not responding.
+        description: The reason why the host is not responding.
         type: str
         default: ''
       remedy:
@@ -63,7 +65,7 @@ options:
         type: str
         default: ''
   surroundings:
-    description: Private. What the playbooks observed about the inventory, the stores and the quorum watchers.
+    description: Private. The playbooks' observations of the inventory, the stores and the quorum watchers.
     type: dict
     default: {}
   missing:
@@ -86,7 +88,7 @@ options:
         type: str
         required: true
       by:
-        description: Name of the person.
+        description: Name of the operator who answered.
         type: str
         required: true
       at:
@@ -102,7 +104,7 @@ options:
     type: str
     default: ''
   grace:
-    description: Time that a backup may take from its scheduled time until it is in the store, in seconds.
+    description: Time allowed for a backup to reach the store after its scheduled time, in seconds.
     type: float
     default: 3600
   target_data_loss:
@@ -113,9 +115,9 @@ options:
     type: int
   recovery_kit_days:
     description:
-      - Maximum age of the newest recovery kit, in days. An older or missing one puts the cluster at risk. V(0) ignores
-        it.
-      - If omitted, kits may be 31 days old, and a cluster that never had one is not at risk for that.
+      - Maximum age of the newest recovery kit, in days. An older or missing kit puts the cluster at risk. V(0) disables
+        the check.
+      - If omitted, the limit is 31 days, and the check is skipped for a cluster that has never had a kit.
     type: int
   controller_time:
     description:
@@ -123,7 +125,7 @@ options:
         calculates ages from this time.
     type: float
   fail_when:
-    description: RV(fails) is true if the verdict is this one or worse.
+    description: The verdict at which RV(fails) becomes true. Worse verdicts also set it.
     type: str
     choices: [not_ready, at_risk, never]
     default: not_ready
@@ -131,7 +133,7 @@ options:
     description: JSON file to write RV(report) to. M(kmsops.fortanix_dsm.report_page) renders it as HTML.
     type: path
   brief:
-    description: Private. Whether to leave the drills out of the results, because Ansible is slow at passing them on.
+    description: Private. Whether to omit the rehearsals from the results, because Ansible handles large results slowly.
     type: bool
     default: false
     version_added: 0.6.0
@@ -147,7 +149,7 @@ attributes:
     details: The files for O(metrics) and O(output) are not written, and no upgrade is recorded.
   diff_mode:
     support: none
-    details: Nothing changes.
+    details: This module makes no changes to compare.
 seealso:
   - module: kmsops.fortanix_dsm.backup_info
   - module: kmsops.fortanix_dsm.drill
@@ -165,7 +167,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 report:
-  description: The report of the cluster with the worst verdict.
+  description: The report for the cluster with the worst verdict.
   returned: success
   type: dict
   contains:
@@ -182,12 +184,13 @@ report:
       description: The data loss in C(seconds), and whether the C(target) is C(met).
       type: dict
     recovery_time:
-      description: How long a recovery would take, C(low) to C(high) seconds, and what this is C(based_on).
+      description: >-
+        The estimated recovery time, from C(low) to C(high) seconds, and the basis for the estimate (C(based_on)).
       type: dict
     facts:
       description:
-        - All facts, the worst first. C(source) is V(observed), V(proved) by a restore, V(attested) by a person, or
-          V(unknown). C(remedy) is the command that solves the problem.
+        - All facts, worst first. C(source) is V(observed), V(proved) by a restore, V(attested) by an operator, or
+          V(unknown). C(remedy) is the command that fixes the problem.
       type: list
       elements: dict
     protection:
@@ -196,7 +199,7 @@ report:
       elements: dict
     needs:
       description:
-        - Each credential, host and switch that a failover needs (C(what)), with C(worked_at) and a C(note).
+        - Each credential, host and switch that a failover requires (C(what)), with C(worked_at) and a C(note).
         - C(result) is V(worked), V(failed), V(untried), or V(untriable) if no run can test it.
       type: list
       elements: dict
@@ -214,11 +217,11 @@ report:
       type: list
       elements: dict
     drills:
-      description: The recorded drills without their steps.
+      description: The recorded rehearsals, without their steps.
       type: list
       elements: dict
 reports:
-  description: The reports of all clusters, the worst first.
+  description: The reports for all clusters, worst first.
   returned: success
   type: list
   elements: dict
@@ -237,7 +240,7 @@ line:
   returned: success
   type: str
 fails:
-  description: Whether a verdict is as bad as O(fail_when).
+  description: Whether any verdict is O(fail_when) or worse.
   returned: success
   type: bool
 """
