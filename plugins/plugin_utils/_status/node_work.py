@@ -171,7 +171,7 @@ def _list_changed_labels(found: ClusterStatus) -> list[Work]:
         for datacenter, nodes in by_datacenter.items()
     ]
     finding = f"The database on {format_node_names(stopped)} cannot start, because its data centre label was changed."
-    return [build_fault(finding, f"restore the label: {'; '.join(commands)}")]
+    return [build_fault(finding, "\n".join(["restore the label:", *commands]))]
 
 
 def _list_missing_labels(found: ClusterStatus) -> list[Work]:

@@ -17,6 +17,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import build_host_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import advance_plans, open_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.common_ways import build_dns_step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.plan_steps import add_open_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.site_state import build_site_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.situation import Situation
@@ -600,3 +601,8 @@ def test_warnings_about_a_dr_node_need_no_v() -> None:
     state = {**described(site(OLD)), "warnings": ["dr1 can only decrypt golden backups."]}
     report = format_standby_report({"dr1": {"state": state}, "dr2": {"failed": True}}, ["dr1", "dr2"], verbosity=0)
     assert report["warnings"] == ["dr1 can only decrypt golden backups."] and report["details"] == []
+
+
+def test_a_change_of_dns_lists_the_addresses_of_unreachable_hosts() -> None:
+    step = build_dns_step(["dr1"], situation(site(NEW, service="")))
+    assert all(f"{ADDRESSES[host]} ({host})" in step.detail for host in HOME)

@@ -104,6 +104,16 @@ def test_readiness_prints_every_step_and_puts_the_dr_node_before_the_labels() ->
     assert fields["warning"] == ["The site has NO_DR_NODE.", "About LABELS."]
 
 
+@pytest.mark.parametrize(
+    ("code", "kind"),
+    [("LATE", Kind.BACKUPS_MISSING), ("RECOVERY_TIME", Kind.RUNNING_REHEARSAL), ("REHEARSAL", Kind.RUNNING_REHEARSAL)],
+)
+def test_a_finding_does_not_repeat_the_step_that_resolves_it(code: str, kind: Kind) -> None:
+    fields = report([fact(code, "unplanned")], item(kind, Harm.CHORE, "planned"))
+    assert playbooks(fields) == ["planned"]
+    assert f"About {code}." in fields["warning"]
+
+
 @pytest.mark.parametrize("work", [OUTAGE, item(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, "fail_back")])
 def test_readiness_findings_wait_during_an_outage_or_a_move(work: Work) -> None:
     fields = report([fact("NO_DR_NODE", "prepare_dr_node", "bad")], work)

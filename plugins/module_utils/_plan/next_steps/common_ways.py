@@ -13,6 +13,7 @@ from ..._base.output.playbook_commands import YOUR_NAME
 from ..facts.cluster_overview import BEGUN, ClusterOverview
 from ..facts.dns_reading import read_dns
 from ..messages.dns_wording import describe_dns_change
+from ..site import ServiceAddress
 from .situation import Situation
 from .work import Action, Condition, ManualStep, Way, When
 
@@ -73,7 +74,15 @@ def build_dns_step(hosts: t.Iterable[str], situation: Situation) -> ManualStep:
     """Return the step that points the service name to these hosts only."""
     wanted = tuple(hosts)
     reading = read_dns(situation.site, frozenset(map(situation.name_node, wanted)))
+    reading = reading._replace(
+        wanted=_add_addresses(reading.wanted, situation), leaving=_add_addresses(reading.leaving, situation)
+    )
     return ManualStep(Action.POINT_DNS, wanted, describe_dns_change(reading))
+
+
+def _add_addresses(entries: t.Iterable[ServiceAddress], situation: Situation) -> tuple[ServiceAddress, ...]:
+    """Return the entries with the inventory's addresses for unreachable hosts, which the site does not describe."""
+    return tuple(entry._replace(address=entry.address or situation.find_address(entry.host)) for entry in entries)
 
 
 def build_going_back_way(condition: Condition, situation: Situation, loss: str) -> Way:

@@ -90,10 +90,19 @@ def _find_unidentified_production(situation: Situation, has_other_clusters: bool
     is_listed_operational = any(cluster and cluster.has_quorum for cluster in map(site.cluster_on, listed))
     if situation.production.name or not is_listed_operational or not site.can_record:
         return None
-    finding = "Cannot tell which cluster is production: several are running, and the backup store has no record yet."
     declare = Way(
         Condition(When.CLIENTS_USE, listed),
         command=build_command("declare_production", dsm_attested_by=YOUR_NAME),
         purpose="record that cluster as production",
     )
-    return Work(Kind.UNDETERMINED, Harm.NO_BACKUPS, listed, (finding,), (declare,))
+    if len(site.clusters) > 1:
+        finding = (
+            "Cannot tell which cluster is production: several are running, and the backup store has no record yet."
+        )
+        return Work(Kind.UNDETERMINED, Harm.NO_BACKUPS, listed, (finding,), (declare,))
+    # The service name may point to a member that has failed, so the repair of that member is listed first.
+    finding = (
+        "Cannot confirm which cluster is production: clients were not detected on a running node, and the backup store "
+        "has no record yet."
+    )
+    return Work(Kind.UNDETERMINED, Harm.NO_MARGIN, listed, (finding,), (declare,))

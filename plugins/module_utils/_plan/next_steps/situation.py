@@ -90,6 +90,10 @@ class Situation:
             hosts.setdefault(self.name_node(host), host)
         return tuple(sorted(hosts.get(node, node) for node in nodes))
 
+    def find_address(self, host: str) -> str:
+        """Return a host's address in the inventory, or "" if it has none."""
+        return next((listed.address for listed in self._hosts if listed.name == host), "")
+
     def is_unreachable(self, host: str) -> bool:
         """Return whether a host shows no sign of life. A host that rejects the login is running."""
         is_running = host in self.site.nodes or host in self.site.inaccessible
