@@ -81,7 +81,7 @@ def test_a_backup_that_waited_at_the_lost_site_is_saved_although_its_nodes_are_g
 
     saved = prepared.play("save_former_production")
     assert "NO_FORMER_PRODUCTION" in saved.codes
-    assert f"too: {id_of(prepared, 'scheduled last key')}." in saved.summary, saved.output
+    assert id_of(prepared, "scheduled last key") in saved.field("Note"), saved.output
     assert prepared.play("ship_backups").code == 0
 
 
@@ -97,7 +97,7 @@ def test_the_old_site_is_shipped_when_it_answers_and_may_be_silent(replaced: Gui
     replaced.wait(600)
     played = replaced.play("ship_backups")
     assert played.code == 0 and id_of(replaced, "of production"), played.output
-    assert f"The last is {id_of(replaced, 'of the old site')}" in played.summary
+    assert f"The latest is {id_of(replaced, 'of the old site')}" in played.summary
 
 
 def test_a_mistyped_name_does_not_restore_the_newest_backup(prepared: GuideSite) -> None:

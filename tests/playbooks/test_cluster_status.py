@@ -19,7 +19,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "terminal"
 """
 CHECK_CONNECTION = "Check this controller's network connection"
-NO_ANSWER = "no answer from here; asking the other hosts."
+NO_RESPONSE = "no response when queried from here"
 
 
 def play_on_one_screen(site: Site) -> Played:
@@ -45,7 +45,8 @@ def test_every_node_out_of_region_is_told_and_none_is_touched(cut_off: Site) -> 
     assert {call.module for call in played.calls if not call.check} <= {*reading, trial_of_python}
     first = played.output.index("\nThe service name and all 3 nodes: reads and writes work.\n")
     assert first < played.output.index("Read the event log of the store")
-    assert "Let the rehearsal on dr1 finish" in played.field("Next") and "abort_recovery" not in played.summary
+    assert played.field("Next").count("Let the rehearsal on dr1 finish") == 1
+    assert "abort_recovery" not in played.summary
     assert "spare1, spare2: empty." in played.field("Note") and "AT RISK" in played.field("Backups")
     assert "\nOn dr1:\n" in played.output and played.output.count("\nIf production were lost now, dr1 ") == 1
 
@@ -57,8 +58,9 @@ def test_what_works_in_production_is_told_while_most_nodes_are_down(prepared: Si
     for name in ("dc1-n1", "dc2-n1"):
         site.world.hosts[name].alive = False
     played = play_on_one_screen(site)
-    first = f"The service name and 1 of 3 nodes: only reads work.\n2 of 3 nodes: {NO_ANSWER}\nSUMMARY "
-    assert played.output.startswith(first)
+    reading, unreachable = played.output.partition("\nSUMMARY ")[0].splitlines()
+    assert reading == "The service name and 1 of 3 nodes: only reads work."
+    assert unreachable.startswith(f"2 of 3 nodes: {NO_RESPONSE}")
     assert "No failover to dr1 has been detected." in played.field("Clients")
     assert played.field("Result").startswith("READ-ONLY.") and "madrid" in played.field("Result")
     assert "2 of 3 production nodes are down" in played.field("Error")
@@ -78,7 +80,7 @@ def test_the_node_that_responds_is_not_down_and_missing_or_late_labels_are_named
         site.world.hosts[name].alive = False
     # No warning is left out to fit: changed labels and a missing key beside the outage need more than one screen.
     played = site.play("cluster_status") if labels else play_on_one_screen(site)
-    assert "On dr1, fail_over refuses: without dsm_api_key" in played.summary
+    assert "failover to dr1 would be refused: without dsm_api_key" in played.field("Warning")
     assert "Whether reads work is unknown." in played.field("Result"), played.output
     assert "2 of 3 production nodes are down" in played.field("Error")
     assert "likely" not in played.output and "label" in played.field("Warning")
@@ -89,7 +91,7 @@ def test_the_status_is_shown_when_nothing_responds_but_the_dr_node(prepared: Sit
     prepared.lose_production()
     prepared.world.hosts["store1"].alive = False
     played = play_on_one_screen(prepared)
-    assert played.output.startswith(f"The service name and all 3 nodes: {NO_ANSWER}\nSUMMARY ")
+    assert played.output.startswith(f"The service name and all 3 nodes: {NO_RESPONSE}")
     assert "Cannot query store1" in played.field("Backups") and "3 of 3 production nodes" in played.field("Error")
     assert "recover_nodes" in played.field("Next") and "network connection, including" not in played.field("Next")
 
@@ -127,5 +129,8 @@ def test_the_own_connection_comes_first_if_no_host_responds(prepared: Site) -> N
 
 def test_a_crashed_database_is_named(site: Site) -> None:
     site.world.hosts["dc1-n1"].database = False
-    told = play_on_one_screen(site).summary
-    assert "dc1-n1 is up, but its database is down" in told and "kubectl logs" in told and "start " not in told, told
+    played = play_on_one_screen(site)
+    assert "dc1-n1 is up, but its database is down" in played.field("Warning")
+    assert "kubectl logs" in played.field("Next")
+    assert "start " not in played.summary.lower()
+    assert "several are running" not in played.summary

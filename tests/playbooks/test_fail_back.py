@@ -54,7 +54,8 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
 def test_a_run_that_fails_while_both_sites_are_equal_says_so_first(prepared: Site) -> None:
     prepared.fail("lead", "localhost", "DNS_REFUSED")
     played = prepared.play("move_production", **AWAY, dsm_open_service=True)
-    assert played.code != 0 and "failed. BOTH SITES ARE EQUAL" in played.summary, played.output
+    assert played.code != 0, played.output
+    assert played.field("Error").startswith("BOTH SITES ARE EQUAL"), played.output
 
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
@@ -89,7 +90,7 @@ def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared
 
     prepared.groups.update(dsm_nodes=OUT, dsm_dr_nodes=list(NODES), dsm_spare_nodes=[])
     assert prepared.play("prepare_dr_node", dsm_confirm="dc3-n1").ran(*CHANGES) == []
-    assert "cannot decrypt any backup" not in prepared.play("report_readiness").output
+    assert "cannot decrypt backups" not in prepared.play("report_readiness").output
     played = prepared.play("rehearse", dsm_rehearsal_host="dc3-n1")
     assert played.code == 0, played.output
 

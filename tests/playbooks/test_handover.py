@@ -30,7 +30,7 @@ def test_a_failover_goes_on_if_dns_was_changed_first(prepared: GuideSite) -> Non
     site.world.balancer_target = DR_NODE
     asked = site.play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True, dsm_accepted_by="Bob")
     assert "SERVICE_LEADS_HERE" in asked.codes and not site.cluster_on(DR_NODE), asked.output
-    assert "Backups run" in ends_briefly(go_on(site, asked)).summary
+    assert ends_briefly(go_on(site, asked)).field("Backups").startswith("Enabled")
 
 
 @pytest.mark.slow(reason="four runs; CI changes DNS before the first one")
@@ -44,7 +44,7 @@ def test_an_interrupted_failover_goes_on_if_dns_was_changed_meanwhile(prepared: 
     may_be_used = go_on(site, site.play("cluster_status"))
     asked = go_on(site, may_be_used)
     assert "SERVICE_LEADS_HERE" in asked.codes and "UNVERIFIED" not in asked.summary, asked.output
-    assert "Backups run" in go_on(site, asked).summary
+    assert go_on(site, asked).field("Backups").startswith("Enabled")
 
 
 @pytest.mark.slow(reason="six runs")
@@ -63,5 +63,5 @@ def test_a_forgotten_last_step_is_made_up_with_the_new_inventory(recovered: Guid
     site.play("expand_cluster")
     discovered = site.play("discover")
     assert "NO BACKUPS ARE MADE" in discovered.summary
-    assert "Backups run" in ends_briefly(go_on(site, discovered)).summary
+    assert ends_briefly(go_on(site, discovered)).field("Backups").startswith("Enabled")
     assert "NO BACKUPS ARE MADE" not in site.play("cluster_status").summary

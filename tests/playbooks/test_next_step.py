@@ -35,7 +35,9 @@ def test_shipping_and_readiness_begin_with_a_backup_job_that_has_stopped(prepare
     for played in (shipped, report):
         assert "DSM has not delivered a new backup" in played.field("Warning"), played.summary
         assert first_command(played).endswith(".ship_backups -e dsm_backup_now=true")
-    assert shipped.code == 0 and report.summary.count("dsm_backup_now") == 1, report.summary
+    assert shipped.code == 0, shipped.summary
+    assert report.summary.count("dsm_backup_now") == 1, report.summary
+    assert report.field("Next").count("DSM's backup job") == 1, report.summary
 
     repaired = prepared.paste(first_command(report))
     assert repaired.code == 0 and "dsm_backup_now" not in repaired.summary, repaired.summary

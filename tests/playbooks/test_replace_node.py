@@ -78,7 +78,8 @@ def test_nodes_that_burnt_together_are_replaced_one_after_the_other(broken: Site
     assert refused.code != 0 and "-e dsm_also_dead=dr2" in refused.output, refused.output
 
     played = broken.play("replace_node", **both, dsm_also_dead="dr2")
-    assert played.code == 0 and "wipe it before it gets power" in played.output, played.output
+    assert played.code == 0, played.output
+    assert "wipe it before it is powered on" in played.output
     played = broken.play("replace_node", dsm_broken_node="dr2", dsm_new_node="spare1")
     assert played.code == 0, played.output
     assert set(broken.world.clusters[broken.production].nodes) == {"dc1-n1", "dc3-n1", "dr1", "spare1", "spare2"}
@@ -102,8 +103,8 @@ def test_no_node_is_replaced_while_quorum_is_lost(broken: Site) -> None:
     broken.world.hosts["dc1-n1"].alive = False
     played = broken.play("replace_node", dsm_broken_node="dc2-n1", dsm_new_node="spare2")
     assert played.code != 0 and "QUORUM_LOST" in played.codes, played.output
-    assert "changes etcd, the database of Kubernetes, which needs more than half of its members" in played.output
-    assert "fail over (docs/disaster-runbook.md) or call the vendor (Installation Guide, section 8)." in played.output
+    for phrase in ("etcd", "more than half of its members", "fail over (docs/disaster-runbook.md)", "call the vendor"):
+        assert phrase in played.field("Error"), played.summary
     assert played.ran("cluster_remove", "cluster_join") == []
 
 

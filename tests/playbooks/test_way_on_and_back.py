@@ -44,11 +44,15 @@ def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> 
     recovered.world.balancer = balancer
     recovered.fail("lead", "localhost", "DNS_API_DOWN")
     failed = recovered.play("fail_over", **OPENING)
-    assert failed.code != 0 and "has failed: switch DNS" in failed.summary, failed.output
+    assert failed.code != 0, failed.output
+    assert "REDIRECT_FAILED" in failed.codes, failed.output
+    assert "switch DNS" in failed.field("Error"), failed.output
     recovered.bring_production_back()
     played = recovered.paste(recovered.play("abort_recovery", **NAMED).command_with("WAS_OPENED"))
     assert played.code == 0 and not recovered.world.hosts["dr1"].cluster, played.output
-    assert "dc1-n1" in " ".join(played.summary_lines[:2]) and "Do not start" not in played.summary
+    assert "dc1-n1" in played.field("Result") + played.field("Clients"), played.summary
+    assert "Do not start" not in played.summary
+    assert "powered off" not in played.summary
     assert production(recovered) == (recovered.production, set(NODES))
     assert "server_ip" in recovered.file("dc1-n1", "/etc/dsm/config.yaml").read_text()
     prepared = recovered.play("prepare_dr_node", dsm_confirm="dr1")
@@ -66,8 +70,9 @@ def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Sit
     replaced.world.service = replaced.production
     played = replaced.paste(replaced.play("fail_over", **over).command_with("WAS_OPENED"))
     assert played.code == 0 and replaced.cluster_on("dr1") not in ("", first), played.output
-    status = replaced.play("cluster_status").summary
-    assert "Production does not run" in status and "abort_recovery" not in status, status
+    status = replaced.play("cluster_status")
+    assert status.field("Result").startswith("DOWN."), status.summary
+    assert "abort_recovery" not in status.summary
     played = replaced.play("fail_over", **OPENING, dsm_backup_id=golden)
     assert "IS ALIVE" not in played.output
     assert played.code == 0 and replaced.served_by() == replaced.cluster_on("dr1"), played.output
@@ -100,7 +105,8 @@ def test_clients_are_redirected_in_one_run_while_the_store_is_silent(recovered: 
     recovered.world.balancer, recovered.world.hosts["store1"].alive = True, False
     played = recovered.play("fail_over", **OPENING, dsm_accept="STORE_UNREADABLE")
     assert played.code == 0 and recovered.served_by() == recovered.cluster_on("dr1"), played.output
-    assert "Clients reach dr1" in played.summary and "NO BACKUP IS STORED" in played.summary
+    assert played.field("Clients").startswith("Served by dr1")
+    assert "NO BACKUP IS STORED" in played.field("Warning")
 
 
 def test_a_failover_outlives_its_store_which_catches_up_later(prepared: Site) -> None:
@@ -110,7 +116,7 @@ def test_a_failover_outlives_its_store_which_catches_up_later(prepared: Site) ->
     served = prepared.paste(stopped.command_with("dsm_accept=STORE_UNREADABLE"))
     assert served.code != 0 and served.command_with("expand_cluster"), served.summary
     assert prepared.served_by() == prepared.cluster_on("dr1")
-    assert "the backups of dr1 are switched on, but none is seen to arrive" in served.summary
+    assert "backups are enabled on dr1, but the run has not seen one arrive" in served.field("Error")
 
     prepared.world.hosts["store1"].alive = True
     grown = prepared.play("expand_cluster")
@@ -121,7 +127,8 @@ def test_a_failover_outlives_its_store_which_catches_up_later(prepared: Site) ->
 def test_an_operator_whose_vpn_is_down_is_led_back(prepared: Site) -> None:
     prepared.world.cut_off = True
     restored = prepared.play("fail_over", dsm_confirm="dr1")
-    assert "Only this controller cannot log in" in restored.summary
-    assert restored.summary.index("abort_recovery") < restored.summary.index("switch the old production off")
+    assert "this controller cannot log in" in restored.field("Clients")
+    steps = restored.field("Next")
+    assert steps.index("abort_recovery") < steps.index("powered off") < steps.index("dsm_open_service")
     assert prepared.paste(restored.command_with("abort_recovery")).code == 0
     assert not prepared.cluster_on("dr1")
