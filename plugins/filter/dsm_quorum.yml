@@ -44,8 +44,8 @@ RETURN:
       fewest:
         description:
           - Smallest number of failures that stops writes, counted in C(nodes) and in whole C(datacenters).
-          - C(everything) is the smallest number of failed nodes that also stops reads. C(critical) lists the data centres
-            whose loss alone stops writes.
+          - C(everything) is the smallest number of failed nodes that also stops reads. C(critical) lists each data
+            centre whose loss alone would stop writes.
         type: dict
       losses:
         description:

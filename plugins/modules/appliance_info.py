@@ -10,9 +10,9 @@ module: appliance_info
 short_description: (Private) Inspect a DSM appliance
 version_added: 0.2.0
 description:
-  - Reads names of files, the help of C(sdkms-cluster), pods, the output of C(nodetool), ports and certificates, for the
-    playbooks C(check_appliance), C(test_dr_node) and C(discover). It changes nothing, and returns no secrets.
-  - The help of the vendor's commands is only read on a node without a cluster.
+  - Collects file names, the C(sdkms-cluster) help text, pods, C(nodetool) output, ports and certificates for the
+    C(check_appliance), C(test_dr_node) and C(discover) playbooks. The module does not make changes or return secrets.
+  - The help text of the vendor's commands is read only on a node that has no cluster.
   - This module is private to the collection. Its options and its result can change at any time.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
@@ -24,14 +24,14 @@ attributes:
   diff_mode:
     support: N/A
     details:
-      - This module only reads.
+      - This module is read-only.
 options:
   config_path:
-    description: Where C(config.yaml) is expected. Other places are searched, too.
+    description: The expected path of C(config.yaml). Other locations are also searched.
     type: path
     default: /etc/dsm/config.yaml
   deliveries:
-    description: Directories to which DSM delivers backups. Those that this host has are listed.
+    description: Directories to which DSM delivers backups. The module lists the directories that exist on this host.
     type: list
     elements: path
     default: []
@@ -40,17 +40,19 @@ options:
     type: path
     default: /srv/dsm-store
   thorough:
-    description: Whether to read also what no setting depends on, such as CronJobs and the statistics of the database.
+    description: >-
+      Whether to also collect information that no setting depends on, such as CronJobs and database statistics.
     type: bool
     default: true
   timeout:
     description:
-      - Time to wait for one command, in seconds. One that times out is repeated once, with three times as much.
+      - Time to wait for each command, in seconds. A command that times out is retried once, with three times the
+        timeout.
     default: 60
 """
 
 EXAMPLES = r"""
-- name: Read how the appliance works
+- name: Inspect the appliance
   kmsops.fortanix_dsm.appliance_info:
     config_path: /home/administrator/config.yaml
   register: appliance
@@ -58,7 +60,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 answers:
-  description: What the host and its tools have answered.
+  description: The information collected from the host and its tools.
   returned: success
   type: dict
 """

@@ -161,8 +161,8 @@ options:
         type: str
       path:
         description:
-          - Absolute path. C(*), C(?) and C([...]) are wildcards. Hidden names match only a pattern that starts with a
-            dot.
+          - Absolute path. C(*), C(?) and C([...]) are wildcards. Hidden names match only a path component that starts
+            with a dot.
           - Symbolic links are followed only above the first wildcard. Other links are refused, unless the pattern also
             matches their target.
         type: str

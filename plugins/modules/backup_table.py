@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_table
-short_description: (Private) Build the table of backups
+short_description: (Private) Build the backup table
 version_added: 0.2.0
 description:
   - Lists each backup in a store, the DR nodes that should be able to decrypt it, and the reason it is retained.
@@ -64,16 +64,16 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.store.parts
 attributes:
   check_mode:
-    details: This module only reads.
+    details: This module is read-only.
   diff_mode:
     support: none
-    details: Nothing changes.
+    details: This module makes no changes.
 seealso:
   - module: kmsops.fortanix_dsm.backup_info
 """
 
 EXAMPLES = r"""
-- name: Build the table of backups
+- name: Build the backup table
   kmsops.fortanix_dsm.backup_table:
     store: /srv/dsm-store
     keep: 3

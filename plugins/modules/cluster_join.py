@@ -11,11 +11,11 @@ short_description: (Building block) sdkms-cluster join
 version_added: 0.1.0
 description:
   - Runs C(sdkms-cluster join --peer=PEER --token=TOKEN) on the joining node.
-  - A clean node joins, a member of this cluster is not changed, and a member of another cluster is refused.
-  - The vendor's command runs as a detached operation. It continues if the connection or the controller fails, and a
-    second run of this module attaches to it instead of starting another one.
-  - A join that waits for manual approval is reported as V(awaiting_approval) and not as a failure. Run the module again
-    to continue.
+  - A clean node joins the cluster. An existing member is left unchanged, and a member of another cluster is refused.
+  - The vendor's command runs as a detached operation, and keeps running if the connection or the controller fails. A
+    second run of this module attaches to the command instead of starting it again.
+  - A join that is waiting for manual approval is reported as V(awaiting_approval) rather than as a failure. Rerun the
+    module to continue.
   - The result is determined from the state of the cluster, not from the output of the command.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
@@ -40,13 +40,15 @@ options:
     type: str
   token_expires:
     description:
-      - When the token expires, UTC, as M(kmsops.fortanix_dsm.join_token) returns it. A token that has expired according
-        to the clock of this host is the overridable reason V(TOKEN_EXPIRED). Not checked if omitted.
+      - When the token expires (UTC), as returned by M(kmsops.fortanix_dsm.join_token). If the token has expired
+        according to this host's clock, the module refuses with V(TOKEN_EXPIRED), which can be overridden. Not checked
+        if omitted.
     type: str
   members:
     description:
       - Names and addresses of the cluster nodes, as returned by M(kmsops.fortanix_dsm.cluster_info) on a member. If
-        O(peer) is not in the list, this is the overridable reason V(PEER_NOT_MEMBER). Not checked when empty.
+        O(peer) is not in the list, the module refuses with V(PEER_NOT_MEMBER), which can be overridden. Not checked if
+        empty.
     type: list
     elements: str
     default: []
@@ -64,38 +66,39 @@ options:
     type: str
   own_version:
     description:
-      - DSM release of this node, if known, or the output of a command that prints it.
+      - This node's DSM version, if known, or the output of a command that prints it.
     type: str
   cluster_version:
     description:
-      - DSM release of the cluster, if known. A difference is the overridable reason V(VERSION).
+      - The cluster's DSM version, if known. A version mismatch is refused with V(VERSION), which can be overridden.
     type: str
   peer_ports:
     description:
-      - Ports, at least one of which must be open on the peer.
+      - Ports to test on the peer. At least one must be open.
     type: list
     elements: int
     default: [6443, 443]
   approval_pattern:
     description:
-      - Regular expression that matches the output of the vendor's command if the join waits for approval.
+      - Regular expression that matches the vendor command's output when the join is waiting for approval.
     type: str
     default: (?i)approv|pending
   trial:
     description:
-      - Marker as returned by M(kmsops.fortanix_dsm.cluster_create), if this node joins a rehearsal or a recovery. It is
-        copied to the node, which can only be reset with C(own_trial) later if it has the marker.
+      - The marker returned by M(kmsops.fortanix_dsm.cluster_create), if this node is joining a rehearsal or a restored
+        cluster. The marker is copied to the node. Without it, the node cannot be reset with C(own_trial) later.
     type: dict
   serving:
     description:
-      - Whether the pods of the node must be ready. They are not while its data centre has no copies of the data.
+      - Whether the node's pods must be ready. They cannot become ready until the node's data centre holds copies of the
+        data.
     type: bool
     default: true
     version_added: 0.2.0
   guest:
     description:
-      - Whether this node only joins to be prepared as a DR node. It then has the Kubernetes label C(kmsops-guest) until
-        it is removed, or joins without this option.
+      - Whether this node is joining only to be prepared as a DR node. If so, it has the Kubernetes label
+        C(kmsops-guest) until it is removed or joins without this option.
     type: bool
     default: false
     version_added: 0.2.0
@@ -107,8 +110,8 @@ options:
     default: true
   watch:
     description:
-      - Only look after the join that an earlier task has started with O(wait=false), and fail if its command has
-        failed. A join that has ended because it was not approved yet is started again.
+      - Only monitor a join that an earlier task started with O(wait=false), and fail if its command has failed. If the
+        join has ended because it was not yet approved, it is restarted.
     type: bool
     default: false
     version_added: 0.2.0
@@ -122,7 +125,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-# The result of join_token has the token, so only that task needs no_log.
+# Only the result of join_token contains the token, so only that task needs no_log.
 - name: Get a token from a member
   kmsops.fortanix_dsm.join_token:
   delegate_to: fra-dsm1
@@ -166,7 +169,7 @@ node:
   returned: RV(state) is V(member)
   type: dict
 vendor_words:
-  description: Last lines of the output of the vendor's command, without the token.
+  description: The last lines of the vendor command's output, with the token removed.
   returned: RV(state) is V(awaiting_approval)
   type: str
 host:
@@ -174,7 +177,7 @@ host:
   returned: success
   type: dict
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -11,13 +11,13 @@ short_description: (Building block) sdkms-cluster remove
 version_added: 0.1.0
 description:
   - Runs C(sdkms-cluster remove --node NODE) on one of the remaining nodes.
-  - Refuses unless the remaining nodes that are up have the quorum of the cluster
-    size both before and after the removal, and every other node that is down is listed in O(also_dead).
-  - If M(kmsops.fortanix_dsm.plan) has planned this removal next in the same run, the node itself counts for the quorum
-    before the removal while it is up.
-  - Do not remove nodes because of a lost quorum. They rejoin automatically when they boot.
-  - Completes an interrupted removal, where the node is missing in Kubernetes but still in the database ring, or the
-    other way round.
+  - The module refuses to run unless enough of the remaining nodes are up to form a quorum, at the cluster size both
+    before and after the removal. Every other node that is down must be listed in O(also_dead).
+  - If M(kmsops.fortanix_dsm.plan) has planned this removal as the next step in the same run, and the departing node is
+    up, that node counts towards the quorum before the removal.
+  - Do not remove nodes just because the quorum is lost. They rejoin automatically when they boot.
+  - The module completes an interrupted removal, in which the node is missing from Kubernetes but is still in the
+    database ring, or vice versa.
   - The result is determined from the state of the cluster, not from the output of the vendor's command.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
@@ -31,9 +31,9 @@ options:
   node:
     description:
       - Name of the node to remove. The domain can be omitted if the name remains unambiguous.
-      - If no node has this name, it only counts as already removed if it is known from the event log or from other
-        members that were queried in this play, or if it was removed from this host. Any other name is the overridable
-        reason V(NODE_NAME_UNKNOWN).
+      - If no node has this name, it counts as already removed only if the name is known from the event log or from
+        other members queried in this play, or if the node was removed from this host. Any other name is refused with
+        V(NODE_NAME_UNKNOWN), which can be overridden.
     type: str
     required: true
   also_dead:
@@ -44,16 +44,17 @@ options:
     default: []
   minimum_size:
     description:
-      - Minimum number of nodes that must remain when a healthy node is removed (overridable reason V(BELOW_MINIMUM)).
-        Does not apply to the removal of a node that is down.
+      - Minimum number of nodes that must remain after a healthy node is removed. Otherwise, the module refuses with
+        V(BELOW_MINIMUM), which can be overridden. The limit does not apply to a node that is down.
     type: int
     default: 3
   confirm:
     description:
-      - Hostname of the remaining node that this runs on, exactly as C(hostname) prints it there.
+      - Hostname of the remaining node on which the module runs, exactly as C(hostname) prints it there.
   testimony:
     description:
-      - State that other hosts reported in this play. Set by the action plugin of the module. Tasks must not set it.
+      - State reported by other hosts in this play. The module's action plugin sets it. Do not set this option in a
+        task.
     type: dict
   timeout:
     default: 1800
@@ -85,7 +86,7 @@ cluster:
   returned: success
   type: dict
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict

@@ -11,31 +11,32 @@ short_description: (Building block) sdkms-cluster reset
 version_added: 0.1.0
 description:
   - Runs C(sdkms-cluster reset --delete-data) on the node to be wiped.
-  - A clean node is not changed. Otherwise the reset is refused unless the conditions of
-    the cause in O(because) are met.
-  - V(planned) requires that M(kmsops.fortanix_dsm.plan) has planned this reset next in the same run, and that the node
-    still has the same cluster.
-  - V(removed) requires that a majority of the last recorded members was queried in this play with
-    M(kmsops.fortanix_dsm.cluster_info), that none of them lists this node, and that the node itself is not an active
-    member. Once the removal is recorded in the event log, missing responses can be accepted, because production may be
-    lost. A production node whose other nodes cannot be reached from two hosts is the overridable reason
-    V(STRANDED_MEMBER).
-  - V(own_trial) is for the cluster of a rehearsal, or of a recovery that is not accepted. Messages call it a trial.
-    It requires the marker that M(kmsops.fortanix_dsm.cluster_create) wrote on this node (or
-    M(kmsops.fortanix_dsm.cluster_join) copied to it). The cluster must not be production, must never have been opened
-    to clients, and all its members must be in O(trial_hosts). Production does not need to be reachable. A recovery with
-    restored data also requires O(approval).
-  - V(retired) requires O(approval) and an event log with a newer, accepted generation that has three healthy nodes and
-    a verified backup.
-  - Whatever the cause, the module first puts a copy of the database into C(kept_path) of O(appliance), where only root
-    can read it. It makes none of a cluster that the same run of Ansible has created on the node and has kept isolated,
-    and none if a majority of the members has reported in this play that the node was removed. If the copy cannot be
-    made, the reset is refused with the overridable reason V(NO_SPACE) or V(NOT_KEPT). The message has the value for
-    O(accept), which names the host, the cluster and the day.
-  - A copy that may have keys which exist nowhere else stays until you delete it. That is every copy, unless the cluster
-    is a rehearsal (V(own_trial)), or the plan has found that it has a last backup or never had clients (V(planned)).
-  - Expired copies of clusters without clients are deleted, also on a clean node. With V(planned), that is left to the
-    playbook, which asks production and the store first.
+  - A clean node is left unchanged. On any other node, the reset is refused unless the conditions for the cause in
+    O(because) are met.
+  - V(planned) requires that M(kmsops.fortanix_dsm.plan) has planned this reset as the next step in the same run, and
+    that the node still holds the same cluster.
+  - V(removed) requires that a majority of the last recorded members were queried with
+    M(kmsops.fortanix_dsm.cluster_info) in this play, that none of them lists this node, and that the node itself is not
+    an active member. Once the removal is recorded in the event log, you can override missing responses, because
+    production may have been lost. If this is a production node and the other nodes are unreachable from two hosts, the
+    module refuses with V(STRANDED_MEMBER), which can be overridden.
+  - V(own_trial) applies to a rehearsal cluster, or to a restored cluster that has not been approved. It requires the
+    marker that M(kmsops.fortanix_dsm.cluster_create) wrote on this node (or that M(kmsops.fortanix_dsm.cluster_join)
+    copied to it). The cluster must not be production and must never have served clients, and all its members must be in
+    O(trial_hosts). Production does not need to be reachable. A recovery that holds restored data also requires
+    O(approval).
+  - V(retired) requires O(approval). The event log must also show a newer, approved generation that has three healthy
+    nodes and a verified backup.
+  - Whatever the cause, the module first copies the database to C(kept_path) in O(appliance), where only root can read
+    it. It skips the copy if the same Ansible run created the cluster on this node and kept it isolated, or if a
+    majority of the members have reported in this play that the node was removed. If the copy cannot be made, the reset
+    is refused with V(NO_SPACE) or V(NOT_KEPT). To override the refusal, pass the value shown in the message to
+    O(accept). This value specifies the host, the cluster and the date.
+  - A copy that may contain keys that exist nowhere else is kept until you delete it. This applies to every copy, unless
+    the cluster is a rehearsal (V(own_trial)), or the plan has established that the cluster has a final backup or never
+    had clients (V(planned)).
+  - The module deletes expired copies of clusters that had no clients, even on a clean node. With V(planned), it leaves
+    this to the playbook, which queries production and the store first.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -50,7 +51,7 @@ extends_documentation_fragment:
 options:
   because:
     description:
-      - Why the node is reset. V(planned) is new in version 0.2.0.
+      - The reason for the reset. V(planned) is new in version 0.2.0.
     type: str
     required: true
     choices: [planned, removed, own_trial, retired]
@@ -68,7 +69,7 @@ options:
     suboptions:
       by:
         description:
-          - Name of the person.
+          - Name of the approver.
         type: str
         required: true
       reason:
@@ -78,7 +79,7 @@ options:
         required: true
   keep_days:
     description:
-      - Days for which the copy of the database stays, if it is not the only one. With V(0), none is made.
+      - Number of days to keep the database copy, if it is not the only copy of the data. With V(0), no copy is made.
     type: int
     default: 30
     version_added: 0.3.0
@@ -126,14 +127,14 @@ witnesses:
   type: list
   elements: str
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict
 kept:
   description:
     - The copy of the database, as in RV(kmsops.fortanix_dsm.cluster_info#module:kept_copies). Null if none was made.
-    - If the module fails after it has made the copy, this is in C(details).
+    - If the module fails after making the copy, this value is in C(details).
   returned: success
   type: dict
   version_added: 0.3.0
@@ -145,8 +146,8 @@ expired:
   version_added: 0.3.0
 tried:
   description:
-    - Private. What the reset did to a copy of the empty cluster that this run has created, which is deleted again. Null
-      for other clusters.
+    - Private. The effect of the reset on a temporary copy of the empty cluster that this run created. Null for other
+      clusters.
   returned: success
   type: dict
   version_added: 0.3.0

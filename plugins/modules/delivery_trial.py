@@ -7,13 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: delivery_trial
-short_description: (Private) Try a backup destination
+short_description: (Private) Test a backup destination
 version_added: 0.4.0
 description:
-  - Runs on the store. Logs in once with the password, writes the file C(.kmsops-trial.tmp) and removes it. Then lists
-    the sources on other hosts with the key of the store.
-  - The password only goes to the store itself, or to a host whose key is in O(known_hosts).
-  - A try that fails is a result, and no error.
+  - Runs on the backup store. Logs in once with the password, and writes and removes the file C(.kmsops-trial.tmp). It
+    then uses the store's SSH key to list the sources on other hosts.
+  - The password is sent only to the store itself, or to a host whose key is in O(known_hosts).
+  - A failed test is reported in the result, and does not fail the task.
 requirements:
   - paramiko 3.5 or newer
 extends_documentation_fragment:
@@ -23,30 +23,30 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.store.cluster
 attributes:
   check_mode:
-    details: Nothing is tried.
+    details: No tests are run.
   diff_mode:
     support: none
-    details: A record is not reported as a change.
+    details: Writing a record is not reported as a change.
 options:
   scp:
-    description: The section C(scp) of C(dsm_recovery_backup).
+    description: The C(scp) section of C(dsm_recovery_backup).
     type: dict
     default: {}
     suboptions:
       server_ip:
-        description: The host.
+        description: The destination host.
         type: str
       authmode:
-        description: Only V(password) can be tried.
+        description: Only V(password) can be tested.
         type: str
       username:
         description: The account.
         type: str
       password:
-        description: Its password.
+        description: The account's password.
         type: str
       path:
-        description: The directory.
+        description: The destination directory.
         type: str
   sources:
     description: C(dsm_recovery_sources).
@@ -55,33 +55,34 @@ options:
     default: []
   clients:
     description:
-      - The addresses of the nodes that would deliver. If the destination is the store, its sshd must admit them.
+      - Addresses of the nodes that would deliver backups. If the destination is the store, its sshd must allow them to
+        log in.
     type: list
     elements: str
     default: []
   ssh_versions:
     description:
       - The output of C(ssh -V) on each of these nodes. If a version is unknown or older than OpenSSH 9, a second login
-        tests whether the account accepts the protocol of an older C(scp).
+        tests whether the account accepts the legacy C(scp) protocol.
     type: dict
     default: {}
   key_file:
-    description: The SSH key of the store.
+    description: The store's SSH key.
     type: path
     required: true
   known_hosts:
-    description: The host keys that the store knows.
+    description: The store's known hosts file.
     type: path
     required: true
   drill:
     description:
-      - The rehearsal whose record gets the tries. Without it, the last one that has ended gets those with a new
-        outcome.
+      - The rehearsal in whose record the test results are saved. If omitted, results that have changed are saved in the
+        record of the last finished rehearsal.
     type: str
 """
 
 EXAMPLES = r"""
-- name: Try the destination
+- name: Test the destination
   kmsops.fortanix_dsm.delivery_trial:
     store: /srv/dsm-store
     scp:
@@ -95,27 +96,27 @@ EXAMPLES = r"""
 
 RETURN = r"""
 reasons:
-  description: The tries that have failed, with C(code), C(message) and C(remedy).
+  description: The failed tests, each with C(code), C(message) and C(remedy).
   returned: success
   type: list
   elements: dict
 untried:
-  description: What could not be tried, and why.
+  description: The items that could not be tested, and why.
   returned: success
   type: list
   elements: str
 doubts:
-  description: The entries of RV(untried) in which nothing is wrong as far as the store can test.
+  description: The entries in RV(untried) for which the store's partial tests found no problem.
   returned: success
   type: list
   elements: str
 worked:
-  description: What has worked.
+  description: The tests that passed.
   returned: success
   type: list
   elements: str
 drill:
-  description: The record with the tries. It is empty if nothing was recorded.
+  description: The record that contains the test results. Empty if nothing was recorded.
   returned: success
   type: dict
 """

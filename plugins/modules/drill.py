@@ -10,26 +10,28 @@ module: drill
 short_description: (Building block) Record a rehearsal
 version_added: 0.2.0
 description:
-  - Keeps one file for each drill in the store, in the directory C(drills) of the cluster. If a run is interrupted, its
-    drill is recorded as aborted, with the step that was running.
-  - The playbooks C(rehearse) and C(fail_over) use this module. M(kmsops.fortanix_dsm.report_readiness) reads the files.
+  - Keeps one record file per rehearsal in the cluster's C(drills) directory in the backup store. If a run is
+    interrupted, its rehearsal is recorded as aborted, together with the step that was running.
+  - The C(rehearse) and C(fail_over) playbooks use this module. M(kmsops.fortanix_dsm.report_readiness) reads the
+    records.
 options:
   id:
-    description: Identifier of the drill, the same in all tasks of a run.
+    description: Identifier of the rehearsal. Use the same value in all tasks of a run.
     type: str
     required: true
   state:
     description:
-      - V(begun) starts the record, or continues that of an earlier run. V(step) ends the current step and starts
+      - V(begun) starts a record, or resumes the record of an earlier run. V(step) ends the current step and starts
         O(step). V(failed) ends the current step with O(problem). V(ended) determines the result.
-      - V(served) adds the time until clients were served to the record of a recovery, and who has approved it. Its
-        result stays as it is. V(timed) only adds O(run).
-      - V(redirected) is private. It adds that a rehearsal has tried the redirection, and O(problem) if that failed.
+      - V(served) updates a recovery's record with the time taken until clients were served, and with the approver's
+        name. It does not change the result. V(timed) only adds O(run).
+      - V(redirected) is private. It records that a rehearsal has tested client redirection, and records O(problem) if
+        the test failed.
     type: str
     choices: [begun, step, failed, ended, served, timed, redirected]
     required: true
   scenario:
-    description: What was tried, with O(state=begun).
+    description: The scenario being tested, with O(state=begun).
     type: str
     choices: [rehearsal, failover, region_lost, unreachable, corrupted]
     default: rehearsal
@@ -37,25 +39,25 @@ options:
     description: Name of the DR node. Required with O(state=begun).
     type: str
   name:
-    description: Name of the cluster for people.
+    description: Display name of the cluster.
     type: str
     default: ''
   operator:
-    description: Person who started the run.
+    description: The operator who started the run.
     type: str
     default: ''
   job:
-    description: Number of the job in AWX.
+    description: The AWX job number.
     type: str
     default: ''
   version:
-    description: DSM release of the DR node.
+    description: The DR node's DSM version.
     type: str
     default: ''
   production:
     description:
-      - RV(kmsops.fortanix_dsm.cluster_info#module:cluster) of a healthy member of production, before the drill
-        (O(state=begun)) and after it (O(state=ended)). The two are compared.
+      - RV(kmsops.fortanix_dsm.cluster_info#module:cluster) from a healthy production member, before the rehearsal
+        (O(state=begun)) and after it (O(state=ended)). The module compares the two values.
     type: dict
     default: {}
   configs:
@@ -64,44 +66,47 @@ options:
     elements: dict
     default: []
   step:
-    description: The step that begins. Required with O(state=step). With O(state=begun), it is the first one.
+    description: The step to start. Required with O(state=step). With O(state=begun), it specifies the first step.
     type: str
     choices: [verify, copy, create, restore, start, prove, compare, clean up]
   backup:
-    description: ID of the backup that is restored.
+    description: ID of the backup being restored.
     type: str
   problem:
     description: Why the current step failed.
     type: str
     default: ''
   findings:
-    description: Private. What the trial of the redirection leaves open, with O(state=redirected).
+    description: Private. Questions that the client redirection test left unresolved, with O(state=redirected).
     type: dict
     default: {}
     version_added: 0.4.0
   withdrawn:
-    description: Private. A step that M(kmsops.fortanix_dsm.ledger) has begun, and that has not come.
+    description: Private. A step that M(kmsops.fortanix_dsm.ledger) recorded as started, but that never ran.
     type: str
     version_added: 0.5.0
   objects:
     description:
-      - Number of security objects (RV(kmsops.fortanix_dsm.canary#module:objects)) in production with O(state=begun), in
-        the restored cluster with O(state=ended).
+      - Number of security objects (RV(kmsops.fortanix_dsm.canary#module:objects)). Specify production's count with
+        O(state=begun), and the restored cluster's count with O(state=ended).
     type: int
   proved:
-    description: What was proved, with O(state=ended) or O(state=served). A drill that proved nothing has failed.
+    description: >-
+      What was proved, with O(state=ended) or O(state=served). A rehearsal that has not proved anything counts as
+      failed.
     type: list
     elements: str
     default: []
   isolation:
     description:
-      - Private. For O(state=ended) of a rehearsal, what is known of the isolation of the node.
-      - It has the C(way) of isolating, whether a restore C(has_run), and the reasons that were C(accepted).
+      - Private. Information about the node's isolation, for a rehearsal with O(state=ended).
+      - It contains the isolation method (C(way)), whether a restore C(has_run), and the refusals that were overridden
+        (C(accepted)).
     type: dict
     default: {}
     version_added: 0.5.0
   wipe:
-    description: Private. For O(state=ended) of a rehearsal, what is known of the wipe of the node.
+    description: Private. Information about the wiping of the node, for a rehearsal with O(state=ended).
     type: dict
     default: {}
     version_added: 0.6.0
@@ -112,13 +117,14 @@ options:
     default: []
   run:
     description:
-      - The time that the present run of a recovery has taken so far. The last value of each run counts.
-      - Without it, O(state=served) says that clients were served before this run, at a time that nobody recorded.
+      - The time that the current recovery run has taken so far. The last value reported for each run is used.
+      - If omitted, O(state=served) records that clients were already being served before this run, from an unknown
+        time.
     type: dict
     version_added: 0.3.0
     suboptions:
       id:
-        description: Tells the run from others of the same recovery.
+        description: Distinguishes this run from other runs of the same recovery.
         type: str
         required: true
       seconds:
@@ -126,18 +132,19 @@ options:
         type: float
         required: true
       vendor:
-        description: The part of it in which DSM was created, restored or starting.
+        description: The part of that time spent creating, restoring or starting DSM.
         type: float
         default: 0
       site:
-        description: The part of it that isolation and redirection took, and the wait for the service name.
+        description: >-
+          The part of that time spent on isolation, on client redirection and on waiting for the service name.
         type: float
         default: 0
   target_data_loss:
-    description: Time whose data may be lost, in seconds.
+    description: RPO target, in seconds.
     type: int
   target_recovery_time:
-    description: Time that a recovery may take, in seconds.
+    description: Recovery time objective (RTO), in seconds.
     type: int
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
@@ -147,10 +154,10 @@ extends_documentation_fragment:
 attributes:
   diff_mode:
     support: none
-    details: A record is not reported as a change.
+    details: Writing a record is not reported as a change.
   idempotent:
     support: partial
-    details: Each call adds the present time to the record.
+    details: Each call adds the current time to the record.
 seealso:
   - module: kmsops.fortanix_dsm.report_readiness
 """
@@ -164,7 +171,7 @@ EXAMPLES = r"""
     node: oor-dsm1
     operator: ada
 
-- name: Record that the restore begins
+- name: Record the start of the restore
   kmsops.fortanix_dsm.drill:
     store: /srv/dsm-store
     id: drill-20261124T100912Z
@@ -175,17 +182,17 @@ EXAMPLES = r"""
 
 RETURN = r"""
 cautions:
-  description: Private. Warnings about the store for the summary of a rehearsal.
+  description: Private. Warnings about the store, for the rehearsal summary.
   returned: success
   type: list
   elements: str
 drill:
-  description: The record as it is now.
+  description: The current record.
   returned: success
   type: dict
   contains:
     result:
-      description: V(passed), V(failed), or V(aborted) as long as the drill has not ended.
+      description: V(passed) or V(failed), or V(aborted) until the rehearsal has ended.
       type: str
     sentence:
       description: The result in one sentence.
@@ -196,11 +203,12 @@ drill:
       elements: dict
     served:
       description:
-        - When a run saw that clients were served (C(at)), and the C(seconds) that all runs took until then, divided
-          into C(vendor), C(site) and C(own). The seconds C(between_runs) are not among them. C(sentence) says all this.
+        - When a run observed that clients were being served (C(at)), and the total C(seconds) that all runs took until
+          then, split into C(vendor), C(site) and C(own). The total excludes the time C(between_runs). C(sentence)
+          summarises these values.
         - C(complete) is false if the run that redirected the clients did not record its time.
-        - C(elapsed) is the number of seconds from the start of the recovery until C(at), including all waits.
-          Records written by release 0.6.0 or earlier do not have it.
+        - C(elapsed) is the number of seconds from the start of the recovery until C(at), including all waits. It is
+          missing from records written by release 0.6.0 or earlier.
       returned: after O(state=served)
       type: dict
       version_added: 0.3.0

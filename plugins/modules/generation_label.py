@@ -10,13 +10,13 @@ module: generation_label
 short_description: (Building block) Label a generation
 version_added: 0.2.0
 description:
-  - Runs on a member. Sets the Kubernetes label C(kmsops-generation) of its cluster, so that the nodes themselves tell
-    which cluster is production if the event log of the store is lost or outdated. The highest number is production.
-  - Nodes that only joined to be prepared as DR nodes have the label C(kmsops-guest) instead.
-  - If Kubernetes does not accept a label, this is only a warning.
+  - Runs on a member. Sets the Kubernetes label C(kmsops-generation) on the cluster's nodes, so that production can be
+    identified even if the store's event log is lost or outdated. The cluster with the highest number is production.
+  - Nodes that joined only to be prepared as DR nodes have the label C(kmsops-guest) instead.
+  - If Kubernetes rejects a label, the module only issues a warning.
 notes:
-  - No key of O(appliance) changes what this module does. It has that option since version 0.3.0, so that
-    C(module_defaults) can set it for the whole group.
+  - O(appliance) has no effect on this module. The option has been accepted since version 0.3.0, so that
+    C(module_defaults) can set it for the whole action group.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -26,22 +26,22 @@ extends_documentation_fragment:
 options:
   generations:
     description:
-      - The generations in the event log, as returned by M(kmsops.fortanix_dsm.ledger). The nodes get the number of
-        their cluster, unless they have a higher one. If the list does not have their cluster, only O(adopted) nodes
-        are labelled.
+      - The generations in the event log, as returned by M(kmsops.fortanix_dsm.ledger). Each node is labelled with its
+        cluster's number, unless it already has a higher number. If the cluster is not in the list, only O(adopted)
+        nodes are labelled.
     type: list
     elements: dict
     default: []
   guests:
     description:
-      - Nodes that only joined to be prepared as DR nodes, by the event log. They get no number.
+      - Nodes that, according to the event log, joined only to be prepared as DR nodes. They are not given a number.
     type: list
     elements: str
     default: []
   adopted:
     description:
-      - Nodes that remain members, even if they joined to be prepared as DR nodes. They get the number of the other
-        nodes, and lose the label C(kmsops-guest).
+      - Nodes that will remain members, even if they joined to be prepared as DR nodes. They are given the same number
+        as the other nodes, and their C(kmsops-guest) label is removed.
     type: list
     elements: str
     default: []
@@ -50,7 +50,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Label the nodes of production
+- name: Label the production nodes
   kmsops.fortanix_dsm.generation_label:
     generations: "{{ ledger.folded.generations }}"
     guests: "{{ ledger.folded.guests }}"

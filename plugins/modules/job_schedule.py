@@ -10,21 +10,21 @@ module: job_schedule
 short_description: (Private) Write the scheduled jobs
 version_added: 0.6.0
 description:
-  - The action of playbook C(schedule_jobs). It reads the variables of its host, which is the store, and the command
-    line of the run.
-  - Always runs on the controller, as the account that has started Ansible.
+  - Implements the C(schedule_jobs) playbook. It reads the run's command line and the variables of its host, which is
+    the backup store.
+  - Always runs on the controller, as the user who started Ansible.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
 attributes:
   check_mode:
     support: full
-    details: The logins are tried, but no mail is sent.
+    details: The logins are tested, but no e-mail is sent.
   diff_mode:
     support: full
-    details: Other lines of the crontab are not shown.
+    details: Other crontab lines are not shown.
   idempotent:
     support: full
-    details: Each run sends a test mail.
+    details: Each run sends a test e-mail.
 """
 
 EXAMPLES = r"""
@@ -35,12 +35,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 answer:
-  description: The lines that say what is scheduled, and what was tried.
+  description: Lines that describe the scheduled jobs and the tests that were run.
   returned: success
   type: list
   elements: str
 cautions:
-  description: The lines about jobs that were written by hand, and about what else needs a look.
+  description: Lines about manually added jobs and other items that require attention.
   returned: success
   type: list
   elements: str

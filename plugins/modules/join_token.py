@@ -12,12 +12,12 @@ version_added: 0.1.0
 description:
   - Runs C(kubeadm token) on a member. Returns an existing token that is valid for long enough, or creates a new one and
     marks it as created by this collection.
-  - Only deletes tokens with this mark. Other tokens are never deleted.
-  - The token is a secret that allows nodes to join the cluster. Use C(no_log) for the task, and delete the token after
-    the join, but never while a join is pending.
+  - The module deletes only tokens that have this mark.
+  - The token is a secret that allows nodes to join the cluster. Set C(no_log) on the task. Delete the token after the
+    join, but never while a join is pending.
 notes:
-  - No key of O(appliance) changes what this module does. It has that option since version 0.3.0, so that
-    C(module_defaults) can set it for the whole group.
+  - O(appliance) has no effect on this module. The option has been accepted since version 0.3.0, so that
+    C(module_defaults) can set it for the whole action group.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -26,7 +26,7 @@ extends_documentation_fragment:
 options:
   state:
     description:
-      - V(present) returns a token, V(absent) deletes tokens with the mark of this collection.
+      - V(present) returns a token. V(absent) deletes tokens that are marked as created by this collection.
     type: str
     choices: [present, absent]
     default: present
@@ -43,12 +43,12 @@ options:
     default: 14400
   token:
     description:
-      - With O(state=absent), the token or its first six characters. By default, all tokens with the mark of O(run_id)
-        are deleted.
+      - With O(state=absent), the token to delete, or its first six characters. By default, all tokens marked with
+        O(run_id) are deleted.
     type: str
   run_id:
     description:
-      - Identifier of the run in the mark of a new token.
+      - Identifier of the run, which is included in a new token's mark.
     type: str
 """
 
@@ -79,7 +79,7 @@ token_id:
   type: str
   sample: abcdef
 created_by_us:
-  description: Whether the token has the mark of this collection.
+  description: Whether the token is marked as created by this collection.
   returned: success
   type: bool
 expires:

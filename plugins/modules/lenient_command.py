@@ -10,8 +10,8 @@ module: lenient_command
 short_description: (Private) Run a non-UTF-8 program
 version_added: 0.5.0
 description:
-  - An action that runs M(ansible.builtin.command), and has its options and results.
-  - Bytes of the output that are not UTF-8 are read as Latin-1.
+  - Runs M(ansible.builtin.command), with the same options and results.
+  - Output bytes that are not valid UTF-8 are decoded as Latin-1.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
 attributes:
@@ -20,14 +20,14 @@ attributes:
     details: The task is skipped.
   diff_mode:
     support: none
-    details: What a program changes is unknown.
+    details: The module cannot determine what a program changes.
   idempotent:
     support: none
     details: The program runs each time.
 """
 
 EXAMPLES = r"""
-- name: Tell the network team
+- name: Notify the network team
   kmsops.fortanix_dsm.lenient_command:
     argv: [/opt/site/notify]
 """

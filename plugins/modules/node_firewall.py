@@ -10,9 +10,10 @@ module: node_firewall
 short_description: (Private) Isolate a DR node
 version_added: 0.3.0
 description:
-  - Drops all packets between this node, with its pods, and other hosts. SSH, DNS, NTP and DHCP go on working.
-    The node still hears VRRP.
-  - Uses C(nft) if the node has it, else C(iptables). The service C(kmsops-isolation) keeps the rules in the kernel.
+  - Drops all packets between this node, including its pods, and other hosts. SSH, DNS, NTP and DHCP keep working, and
+    the node still receives VRRP packets.
+  - Uses C(nft) if it is available, and C(iptables) otherwise. The C(kmsops-isolation) service keeps the rules loaded in
+    the kernel.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -25,9 +26,9 @@ attributes:
 options:
   state:
     description:
-      - V(present) loads the rules, and V(confirmed) keeps provisional ones. V(absent) removes rules and service.
-        That includes rules that others have saved in C(/etc), or have loaded again.
-      - V(source) runs on a host that checks the API of the node, and only reads how it gets there.
+      - V(present) loads the rules, and V(confirmed) makes provisional rules permanent. V(absent) removes the rules and
+        the service, including rules that other tools have saved in C(/etc) or reloaded.
+      - V(source) runs on a host that checks the node's API, and only reads that host's route to the node.
     type: str
     choices: [present, confirmed, absent, source]
     required: true
@@ -35,7 +36,7 @@ options:
     description: Address of the node. Required with O(state=present) and O(state=source).
     type: str
   peers:
-    description: Addresses of the other nodes of the recovery, which are not blocked.
+    description: Addresses of the restored cluster's other nodes, which are not blocked.
     type: list
     elements: str
     default: []
@@ -51,18 +52,19 @@ options:
     default: []
   kept_from:
     description:
-      - Hosts that the node should not reach, each with C(what) it is, its C(address), and a C(port) or 0 for all.
-      - RV(note) names those that O(allowed) has.
+      - Hosts that the node should not be able to reach. Each has a description (C(what)), an C(address), and a C(port)
+        (0 for all ports).
+      - RV(note) reports any of these hosts that O(allowed) permits.
     type: list
     elements: dict
     default: []
     version_added: 0.4.0
   provisional:
-    description: Whether the node removes the rules again unless O(state=confirmed) follows.
+    description: Whether the node removes the rules automatically unless O(state=confirmed) follows.
     type: bool
     default: false
   except_for:
-    description: Endpoints to leave out of RV(blocked), each with C(address) and C(port).
+    description: Endpoints to omit from RV(blocked), each with C(address) and C(port).
     type: list
     elements: dict
     default: []
@@ -70,7 +72,7 @@ options:
     description: RV(ports) of the isolated node, for RV(is_translated).
     type: dict
   notes:
-    description: Notes to write when that is done, as M(kmsops.fortanix_dsm.node_notes) does. This saves a call.
+    description: Notes to write afterwards, as with M(kmsops.fortanix_dsm.node_notes), to save a separate call.
     type: dict
     default: {}
 """
@@ -85,33 +87,37 @@ EXAMPLES = r"""
 
 RETURN = r"""
 note:
-  description: Warnings about entries of O(allowed), or about a file with saved rules that stays. It may be empty.
+  description: Warnings about entries in O(allowed), or about a remaining file with saved rules. May be empty.
   returned: with O(state=present) and O(state=absent)
   type: str
 other_client:
-  description: The address from which SSH arrives, unless it is one of O(checkers). It is a jump host or a gateway.
+  description: >-
+    The source address of the SSH connection, unless it is in O(checkers). This address belongs to a jump host or a
+    gateway.
   returned: with O(state=present)
   type: str
 ports:
-  description: The ports C(ssh) and C(api) of the node.
+  description: The node's C(ssh) and C(api) ports.
   returned: with O(state=present)
   type: dict
 seconds_to_confirm:
-  description: How long provisional rules stay.
+  description: How long provisional rules remain in place.
   returned: with O(state=present)
   type: int
 blocked:
-  description: The destinations that the node has tried in vain.
+  description: The destinations that the node tried to reach but that were blocked.
   returned: with O(state=absent)
   type: list
   elements: str
   sample: ["192.0.2.7:443/tcp"]
 source:
-  description: The address from which this host connects to the node. It is empty without a route.
+  description: The address from which this host connects to the node. Empty if there is no route.
   returned: with O(state=source)
   type: str
 is_translated:
-  description: Whether this host reaches SSH on the node directly but not its API, as behind address translation.
+  description: >-
+    Whether this host reaches the node's SSH port directly but not its API, as happens behind network address
+    translation.
   returned: with O(state=source)
   type: bool
 """

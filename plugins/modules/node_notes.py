@@ -10,7 +10,7 @@ module: node_notes
 short_description: (Private) Write notes on a node
 version_added: 0.4.0
 description:
-  - Writes and removes small files in C(/var/lib/kmsops), with which a later run goes on.
+  - Writes and removes small files in C(/var/lib/kmsops), which allow a later run to resume.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
@@ -21,13 +21,13 @@ attributes:
     details: Only the playbooks of this collection use these files.
 options:
   notes:
-    description: The content of each note, by its name. A mapping is written as JSON, and null removes the note.
+    description: The content of each note, keyed by name. A mapping is written as JSON, and null removes the note.
     type: dict
     required: true
 """
 
 EXAMPLES = r"""
-- name: Note that the node is isolated
+- name: Record that the node is isolated
   kmsops.fortanix_dsm.node_notes:
     notes: {isolated: ''}
 """

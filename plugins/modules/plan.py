@@ -12,25 +12,25 @@ version_added: 0.2.0
 description:
   - Returns the steps needed to reach a goal from the hosts' current state, and every reason to refuse them.
     The module does not change anything or connect to any host.
-  - The playbook C(kmsops.fortanix_dsm.observe) must have run earlier in the same run, within the last two minutes and
+  - The C(kmsops.fortanix_dsm.observe) playbook must have run earlier in the same run, within the last two minutes and
     after the last change to a cluster.
   - Always runs on the controller.
 options:
   goal:
     description:
       - V(prepare) - the host can decrypt production's backups.
-      - V(rehearse) - the newest backup has been decrypted on the host, which is empty again.
-      - V(test_node) - a cluster was created and inspected on the isolated host, which is empty again.
-      - V(fail_over) - the host has the newest data that it can decrypt. Clients do not use it yet.
-      - V(open) - the same, and clients use it as production.
-      - V(abort) - no host has the recovery of O(host), or a rehearsal. If that recovery was accepted, the cluster
-        that it replaced is production again.
-      - V(expand) - the host is a member of the cluster on O(peer), by default of the recovery.
+      - V(rehearse) - the newest backup has been decrypted on the host, and the host has been wiped.
+      - V(test_node) - a cluster has been created and inspected on the isolated host, and the host has been wiped.
+      - V(fail_over) - the host holds the newest data that it can decrypt, but is not serving clients yet.
+      - V(open) - as for V(fail_over), but the host is serving clients as production.
+      - V(abort) - the restored cluster on O(host) and any rehearsal have been removed from all hosts. If the restored
+        cluster had been approved, the cluster that it replaced is production again.
+      - V(expand) - the host is a member of the cluster on O(peer), which defaults to the restored cluster.
       - V(move) - production consists of O(hosts), as far as O(move) and C(dsm_accepted_by) allow.
       - V(replace) - the host is a member of production in place of O(broken).
-      - V(declare) - the cluster on O(hosts), which clients use already, counts as production.
+      - V(declare) - the cluster on O(hosts), which is already serving clients, is recorded as production.
       - V(save_former) - the store has a final backup of each reachable former production cluster.
-      - V(ship) - the store has all backups.
+      - V(ship) - all backups are in the store.
       - V(status) - clients can use production.
     type: str
     choices: [prepare, fail_over, open, rehearse, test_node, expand, move, replace, abort, save_former, ship, declare,
@@ -46,18 +46,18 @@ options:
     description: The node that O(host) replaces.
     type: str
   hosts:
-    description: The intended members of production. With V(declare), any of its hosts.
+    description: The intended members of production. With V(declare), any of the cluster's hosts.
     type: list
     elements: str
     default: []
   move:
     description:
-      - With V(move), the hosts that are C(leaving), whether the move C(opens) the new site to clients, whether that is
-        C(home), and its C(target) as entered.
+      - Details for V(move). It specifies the hosts that are C(leaving), whether the move makes the new site serve
+        clients (C(opens)), whether the new site is the C(home) site, and the C(target) as entered.
     type: dict
     default: {}
   size:
-    description: With V(expand) and without O(peer), the cluster size at which no more nodes are joined.
+    description: With V(expand) and without O(peer), the cluster size at which to stop adding nodes.
     type: int
     default: 3
   minimum_size:
@@ -71,19 +71,19 @@ options:
     default: []
   again:
     description:
-      - With V(prepare), whether a prepared host is prepared again.
-      - With V(fail_over) and V(open), whether a recovery on the host is abandoned and restarted, even if it was
-        accepted as production.
+      - With V(prepare), whether to prepare a host that is already prepared.
+      - With V(fail_over) and V(open), whether to abandon and restart a recovery on the host, even if it has been
+        approved as production.
     type: bool
     default: false
   ended:
-    description: With V(rehearse) and V(test_node), whether it is over, so that the host only has to be cleaned up.
+    description: With V(rehearse) and V(test_node), whether the test has finished, so that only the cleanup remains.
     type: bool
     default: false
   keep:
     description:
-      - With V(rehearse), whether the restored cluster stays on the host.
-      - With V(open), whether the existing restored cluster serves clients without another restore.
+      - With V(rehearse), whether to keep the restored cluster on the host.
+      - With V(open), whether to serve clients from the existing restored cluster instead of restoring again.
     type: bool
     default: false
   asks_gate:
@@ -91,19 +91,20 @@ options:
     type: bool
     default: false
   if_served:
-    description: Whether V(expand) and V(open) only change a recovery that serves clients. Private to the collection.
+    description: >-
+      Whether V(expand) and V(open) apply only to a restored cluster that is serving clients. Private to the collection.
     type: bool
     default: false
   tries:
     description:
-      - Maximum number of backups that one run tries to restore. V(0) means all that may decrypt. A backup from a time
-        when the host was a member is tried last in any case.
+      - Maximum number of backups that one run attempts to restore. V(0) means every backup that the host might be able
+        to decrypt. Regardless of this limit, a backup taken while the host was a member is tried last.
     type: int
     default: 0
   replaced:
     description:
-      - With V(fail_over), whether another cluster has replaced the production in the inventory. A restore is then
-        refused while that cluster responds.
+      - With V(fail_over), whether another cluster has replaced the production cluster in the inventory. If so, a
+        restore is refused while that cluster is responding.
     type: bool
     default: false
   production:
@@ -117,17 +118,18 @@ options:
       name: {description: Name of the node., type: str}
       address: {description: Address of the node., type: str, required: true}
       port: {description: Port of the DSM API., type: int, default: 443}
-      host: {description: Name in the certificate of the API., type: str}
+      host: {description: Host name in the API certificate., type: str}
   after:
     description:
-      - RV(progress) of the plan whose first step has just been run. The hosts in its RV(ask) must have been
-        queried again. If the new plan begins with the same step, that step had no effect, and RV(refusals) says so.
+      - RV(progress) from the plan whose first step has just run. The hosts in that plan's RV(ask) must have been
+        queried again. If the new plan starts with the same step, the step had no effect, which is reported in
+        RV(refusals).
     type: dict
     default: {}
   backup:
     description:
-      - The backup to restore. V(latest), the ID of a backup, or V(before:) and a time in UTC, such as
-        V(before:2026-11-22T12:00:00Z), if later backups have corrupted data.
+      - The backup to restore, either V(latest) or a backup ID. If later backups contain corrupted data, specify
+        V(before:) followed by a UTC time, such as V(before:2026-11-22T12:00:00Z).
     type: str
     default: latest
   accept:
@@ -139,10 +141,12 @@ options:
     elements: str
     default: []
   store:
-    description: The host of the store, by default the first one of the group C(dsm_store).
+    description: The backup store's host. Defaults to the first host in the C(dsm_store) group.
     type: str
   seen:
-    description: Tasks must not set it. The action plugin of this module collects what the hosts reported in this run.
+    description: >-
+      The state reported by the hosts in this run, which the module's action plugin collects. Do not set this option in
+      a task.
     type: dict
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
@@ -150,7 +154,7 @@ extends_documentation_fragment:
 attributes:
   diff_mode:
     support: N/A
-    details: Nothing changes.
+    details: This module makes no changes.
 """
 
 EXAMPLES = r"""
@@ -169,18 +173,18 @@ EXAMPLES = r"""
 RETURN = r"""
 steps:
   description:
-    - The steps in their order, each with its C(name), the host or node C(on), and C(what) it is about.
-    - C(do) is a shorter name, which RV(done) has, too.
+    - The steps in order. Each has a C(name), the host or node that it acts C(on), and its subject (C(what)).
+    - C(do) is the step's short name, which is also used in RV(done).
   returned: success
   type: list
   elements: dict
   sample: [{"name": "check_keys", "do": "prove", "on": "oor-dsm1", "what": ""}]
 refusals:
   description:
-    - The reasons to refuse the steps that were not accepted. C(code), C(about) (the host, cluster or variable),
-      C(message), C(remedy), C(hard) (whether it always refuses), C(token) (what accepts it today), and C(harm).
-    - C(harm) is the risk of overriding it. V(lost) is data, V(older) is the newest data for a while, V(time) is
-      time.
+    - The refusals that have not been overridden. Each has C(code), C(about) (the host, cluster or variable),
+      C(message), C(remedy), C(hard) (true if it cannot be overridden), C(token) (the override for today) and C(harm).
+    - C(harm) is the risk of overriding the refusal. V(lost) means data loss, V(older) means that the newest data is
+      temporarily unavailable, and V(time) means a delay.
   returned: success
   type: list
   elements: dict
@@ -190,12 +194,12 @@ notes:
   type: list
   elements: str
 outline:
-  description: What to print before the refusals. The notes, and with V(move) the steps.
+  description: The text to print before the refusals. It contains the notes and, with V(move), the steps.
   returned: success
   type: list
   elements: str
 news:
-  description: The notes that the plans before this one did not have, according to O(after).
+  description: The notes that did not appear in earlier plans, according to O(after).
   returned: success
   type: list
   elements: str
@@ -205,14 +209,15 @@ lines:
   type: list
   elements: str
 next:
-  description: The first step, with the names that tasks need to carry it out. Empty if nothing is left to do.
+  description: The first step, with the names that tasks need to run it. Empty if no steps remain.
   returned: success
   type: dict
 ask:
   description:
-    - What to query after the first step. C(hosts), and whether to query the C(api) and to read the C(store) again.
-    - C(deliveries) says whether the store also looks at the delivery hosts.
-    - C(spoken_for) names the member that can answer for a host.
+    - What to query after the first step. It lists the C(hosts), and specifies whether to query the C(api) and reread
+      the C(store).
+    - C(deliveries) specifies whether the store also checks the delivery hosts.
+    - C(spoken_for) specifies the member that can report on a host's behalf.
   returned: success
   type: dict
 tries:
@@ -221,26 +226,26 @@ tries:
   type: list
   elements: str
 joins:
-  description: The first join of the plan that was not tried yet, like RV(next).
+  description: The first join in the plan that has not been tested yet, in the format of RV(next).
   returned: success
   type: dict
 restores:
-  description: The restore of the plan, like RV(next).
+  description: The plan's restore step, in the format of RV(next).
   returned: success
   type: dict
 host:
-  description: The C(node), C(address), C(release) and the C(run_id) of the host that the plan is about, and the backup
-    that is C(requested) for it.
+  description: >-
+    The target host's C(node), C(address), C(release) and C(run_id), and the backup that is C(requested) for it.
   returned: success
   type: dict
 production:
-  description: The C(hosts) and C(nodes) of production, and how a healthy member describes it.
+  description: Production's C(hosts) and C(nodes), and its state as reported by a healthy member.
   returned: success
   type: dict
 log:
   description:
-    - C(cluster_id) of the event log of the store, or the C(fingerprint) of production if there is none yet. Empty if
-      nothing can be recorded.
+    - The C(cluster_id) of the store's event log, or production's C(fingerprint) if there is no log yet. Empty if events
+      cannot be recorded.
   returned: success
   type: dict
 done:
@@ -249,7 +254,7 @@ done:
   type: list
   elements: str
 progress:
-  description: The value of O(after) for the plan after the first step.
+  description: The value to pass as O(after) when planning again after the first step.
   returned: success
   type: dict
 previous:
@@ -257,27 +262,29 @@ previous:
   returned: success
   type: dict
 members:
-  description: The members of the cluster that the plan is about, as they should be after it.
+  description: The members that the target cluster should have once the plan is complete.
   returned: success
   type: list
   elements: str
 state:
   description:
-    - What O(host) is used for (C(kind), C(why)), and with V(prepare), V(rehearse), V(fail_over) and V(expand) in
-      C(actions) what a playbook would do with it, and in C(reasons) why that is refused.
-    - C(lines) have this for people.
-    - Without O(host), it has private data for the playbook C(cluster_status).
+    - How O(host) is being used (C(kind), C(why)). For each of V(prepare), V(rehearse), V(fail_over) and V(expand),
+      C(actions) lists what the playbook would do with the host, and C(reasons) lists any refusals.
+    - C(lines) contains the same information as readable text.
+    - Without O(host), the value contains private data for the C(cluster_status) playbook.
   returned: if O(goal=status)
   type: dict
 answer:
-  description: With V(move), where production is now, and the next command. With V(save_former) and V(fail_over), what
-    to do with the last backup of a former production.
+  description: >-
+    With V(move), production's current location and the next command. With V(save_former) and V(fail_over), what to do
+    with a former production cluster's final backup.
   returned: success
   type: list
   elements: str
 alarm:
-  description: What to say first if the run ends before its next plan. Empty unless both sites of a move are equal, or
-    clients use a recovery whose backups are not enabled yet.
+  description: >-
+    The warning to print first if the run ends before its next plan. Empty unless both sites in a move have the same
+    number of members, or clients are using a restored cluster whose backups are not enabled yet.
   returned: success
   type: str
 around:
@@ -290,18 +297,18 @@ restore_notes:
   type: list
   elements: str
 warning:
-  description: Private. The one of RV(notes) that people should read first, or an empty text.
+  description: Private. The entry in RV(notes) that operators should read first, or an empty string.
   returned: success
   type: str
   version_added: 0.4.0
 refusal_notes:
-  description: Private data for the role C(carry_out).
+  description: Private data for the C(carry_out) role.
   returned: success
   type: list
   version_added: 0.3.0
   elements: str
 standing:
-  description: Private data for the playbook C(cluster_status).
+  description: Private data for the C(cluster_status) playbook.
   returned: success
   type: list
   version_added: 0.3.0
@@ -312,11 +319,11 @@ summary:
   type: dict
   version_added: 0.3.0
 round:
-  description: Private data for the role C(carry_out).
+  description: Private data for the C(carry_out) role.
   returned: success
   type: dict
 reached:
-  description: Whether nothing is left to do.
+  description: Whether the goal has been reached.
   returned: success
   type: bool
 """

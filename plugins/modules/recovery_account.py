@@ -10,11 +10,12 @@ module: recovery_account
 short_description: (Private) Create the recovery account
 version_added: 0.6.0
 description:
-  - Runs on the store. Confines an account to SFTP in one directory, with a rule in a drop-in file or at the end of
-    C(sshd_config).
-  - It refuses an account that belongs to another cluster, and an account or a directory that has another use.
-  - It does not override an existing C(Match), and never changes a lock or an account expiry date.
-  - It does not reload sshd. The playbook does that between the states.
+  - Runs on the backup store. Restricts an account to SFTP in one directory, using a rule in a drop-in file or at the
+    end of C(sshd_config).
+  - The module refuses an account that belongs to another cluster, and an account or directory that is used for another
+    purpose.
+  - It does not override an existing C(Match) block, and never changes an account's lock or expiry date.
+  - It does not reload sshd. The playbook reloads sshd between calls to this module.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
@@ -29,12 +30,12 @@ options:
     choices: [restricted, present, withdrawn]
     required: true
   scp:
-    description: The section C(scp) of C(dsm_recovery_backup).
+    description: The C(scp) section of C(dsm_recovery_backup).
     type: dict
     default: {}
     suboptions:
       server_ip:
-        description: It has to be this host.
+        description: The destination host, which must be this host.
         type: str
       authmode:
         description: Only V(password) is supported.
@@ -43,10 +44,10 @@ options:
         description: The account.
         type: str
       password:
-        description: Its password.
+        description: The account's password.
         type: str
       path:
-        description: The directory. Its parent becomes the home and the chroot.
+        description: The destination directory. Its parent becomes the account's home and chroot directory.
         type: str
   cluster:
     description: The cluster that owns the account.
@@ -63,28 +64,28 @@ options:
         description: C(dsm_cluster_id).
         type: str
   store_path:
-    description: The directory of the store, which the account must not see.
+    description: The store directory, which the account must not be able to access.
     type: path
     default: /srv/dsm-store
   host_names:
-    description: What the inventory calls this host.
+    description: This host's names in the inventory.
     type: list
     elements: str
     default: []
   clients:
-    description: The addresses of the nodes that would deliver.
+    description: Addresses of the nodes that would deliver backups.
     type: list
     elements: str
     default: []
   production:
-    description: Where production delivers, each with C(server_ip) and C(username).
+    description: Production's backup destinations, each with C(server_ip) and C(username).
     type: list
     elements: dict
     default: []
 """
 
 EXAMPLES = r"""
-- name: Confine the account before it exists
+- name: Restrict the account before creating it
   kmsops.fortanix_dsm.recovery_account:
     state: restricted
     scp:
@@ -96,7 +97,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 steps:
-  description: What was left to do before this call.
+  description: The steps that were outstanding before this call.
   returned: with O(state=restricted)
   type: list
   elements: str
@@ -105,7 +106,7 @@ exists:
   returned: with O(state=restricted)
   type: bool
 is_sftp_only:
-  description: Whether the rule refuses the protocol of C(scp) before OpenSSH 9.
+  description: Whether the rule rejects the legacy C(scp) protocol used before OpenSSH 9.
   returned: with O(state=restricted)
   type: bool
 has_ageing:
@@ -113,11 +114,13 @@ has_ageing:
   returned: with O(state=restricted)
   type: bool
 rule_file:
-  description: The file that gets the missing rule. It is empty if no rule is missing.
+  description: The file to which the missing rule is added. Empty if no rule is missing.
   returned: with O(state=restricted)
   type: str
 replacements:
-  description: What V(present) has replaced or removed in an existing account. With V(restricted), what it would.
+  description: >-
+    The items that V(present) has replaced or removed in an existing account. With V(restricted), the items that it
+    would replace or remove.
   returned: unless O(state=withdrawn)
   type: list
   elements: str

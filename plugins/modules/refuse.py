@@ -10,20 +10,22 @@ module: refuse
 short_description: (Private) Fail with all reasons
 version_added: 0.3.0
 description:
-  - Fails like M(ansible.builtin.fail), with a line for each reason. Without a reason, it does not fail.
-  - Beside that text, it returns the options that these lines offer. The summary of the run makes commands of them.
+  - Fails like M(ansible.builtin.fail), with one line per reason. If there are no reasons, the task succeeds.
+  - It also returns the command-line options that the reasons suggest, which the run's summary turns into commands.
   - Always runs on the controller.
 options:
   reasons:
-    description: Each has a C(code), a C(message) and a C(remedy), and may have C(hard), C(token) and C(offers).
+    description: >-
+      The reasons for the refusal. Each has a C(code), a C(message) and a C(remedy), and may have C(hard), C(token) and
+      C(offers).
     type: list
     elements: dict
     required: true
   accepted:
-    description: The codes that this run accepts already, as a list or a text.
+    description: The codes that this run already overrides, as a list or a string.
     type: raw
   notes:
-    description: Lines to put before the reasons.
+    description: Lines to print before the reasons.
     type: list
     elements: str
     default: []
@@ -33,7 +35,7 @@ extends_documentation_fragment:
 attributes:
   diff_mode:
     support: N/A
-    details: Nothing changes.
+    details: This module makes no changes.
 """
 
 EXAMPLES = r"""

@@ -149,7 +149,7 @@ attributes:
     details: The files for O(metrics) and O(output) are not written, and no upgrade is recorded.
   diff_mode:
     support: none
-    details: This module makes no changes to compare.
+    details: This module does not return a diff.
 seealso:
   - module: kmsops.fortanix_dsm.backup_info
   - module: kmsops.fortanix_dsm.drill

@@ -10,27 +10,29 @@ module: restore
 short_description: (Building block) Restore a DSM backup
 version_added: 0.1.0
 description:
-  - Selects the first candidate without a reason against it, and runs your restore commands for it in order, each as a
-    detached operation.
+  - Selects the first candidate that is not refused, and runs your restore commands for it in order. Each command runs
+    as a detached operation.
   - Fortanix does not publish the restore commands, so O(steps) has no default. This module runs the checks before and
     after them.
-  - "Before: the host is the confirmed one and declared for recovery; its cluster is a single node, created by
-    M(kmsops.fortanix_dsm.cluster_create), and not production; it is isolated; the copied backup is identical to the one
-    that the store verified; free space is at least O(free_factor) times the size of the backup."
-  - "After: the health check of the service returns C(204) within O(health_timeout). If the certificate of the service
-    is not trusted, the module fails with C(API_CERTIFICATE). Correct this and run the module again to continue."
-  - A cluster that one of the candidates was already restored to is not changed (C(changed=false)).
-  - Each step is recorded in a journal on the node. An interrupted run is continued if the result of each of its steps
-    is known. Otherwise the restore is incomplete, and the node must be reset and its cluster created again.
-  - If another run of Ansible has created the cluster, people may have put keys there since. So the module first puts a
-    copy of the database into C(kept_path) of O(appliance), where it stays until you delete it. If that fails, the
-    restore is refused with the overridable reason V(NO_SPACE) or V(NOT_KEPT). The message has the value for O(accept).
+  - Before the restore, the module checks that the host is the confirmed host, is declared for recovery and is isolated.
+    Its cluster must be a single node created by M(kmsops.fortanix_dsm.cluster_create), and must not be production. The
+    copied backup must be identical to the backup that the store verified, and the free space must be at least
+    O(free_factor) times the backup size.
+  - After the restore, the service's health check must return C(204) within O(health_timeout). If the service's
+    certificate is not trusted, the module fails with C(API_CERTIFICATE). Fix the certificate problem and rerun the
+    module to continue.
+  - If one of the candidates has already been restored to the cluster, the cluster is left unchanged (C(changed=false)).
+  - Each step is recorded in a journal on the node. An interrupted run is resumed if the result of every step is known.
+    Otherwise the restore is incomplete, and you must reset the node and create its cluster again.
+  - If another Ansible run created the cluster, keys may have been added since then. The module therefore first copies
+    the database to C(kept_path) in O(appliance), where the copy is kept until you delete it. If the copy cannot be
+    made, the restore is refused with V(NO_SPACE) or V(NOT_KEPT). To override the refusal, pass the value shown in the
+    message to O(accept).
 options:
   candidates:
     description:
       - Backups that were copied to this host, best first.
-      - Without any, the module fails with C(NO_CANDIDATE), and with the reasons against O(secrets_path) if there are
-        some.
+      - If the list is empty, the module fails with C(NO_CANDIDATE), and also reports any problems with O(secrets_path).
     type: list
     elements: dict
     required: true
@@ -48,7 +50,7 @@ options:
         type: str
         required: true
       version:
-        description: DSM release that created the backup. Defaults to O(expected_version).
+        description: DSM version that created the backup. Defaults to O(expected_version).
         type: str
       snapshot_started:
         description: Time at which the snapshot started (UTC).
@@ -85,13 +87,13 @@ options:
         required: true
       key_error:
         description:
-          - Regular expression for the text that this command prints when it fails because the master key in the backup
-            does not decrypt on this node. Then the module fails with C(key_opens=false) among its C(details), which
-            means that another backup may decrypt.
+          - Regular expression that matches this command's output when it fails because the backup's master key cannot
+            be decrypted on this node. On a match, the module fails with C(key_opens=false) in its C(details), which
+            means that another backup may still be usable.
         type: str
         version_added: 0.2.0
   expected_version:
-    description: DSM release that this host must run, for candidates without a version.
+    description: DSM version that this host must run, for candidates that do not specify a version.
     type: str
   config:
     description: Path of C(config.yaml) on this host, for steps that need it.
@@ -99,22 +101,22 @@ options:
     default: /etc/dsm/config.yaml
   secrets_path:
     description:
-      - Path of the decrypted Kubernetes secrets of production on this host, for steps that put them back. Sites without
-        SGX need them.
+      - Path of production's decrypted Kubernetes secrets on this host, for steps that restore them. Sites without SGX
+        require these secrets.
       - If a step uses C({secrets}), the file must exist and have mode C(0600). Its contents are not returned or logged.
-      - A file that is still encrypted (V(SECRETS_ENCRYPTED)) or surely has no secrets (V(SECRETS_INVALID)) is refused,
-        unless you accept this.
+      - A file that is still encrypted (V(SECRETS_ENCRYPTED)) or clearly contains no secrets (V(SECRETS_INVALID)) is
+        refused, unless you override the refusal.
     type: path
     default: /etc/dsm/secrets.yaml
     version_added: 0.2.0
   secrets_content:
     description:
-      - The decrypted Kubernetes secrets themselves, instead of O(secrets_path). C({secrets}) is then a file below
-        C(/run), which is removed when the steps have ended.
+      - The content of the decrypted Kubernetes secrets, as an alternative to O(secrets_path). C({secrets}) then refers
+        to a file below C(/run), which is removed when the steps have finished.
     type: str
     version_added: 0.3.0
   data_path:
-    description: Path on the file system of the database. Used to check the free space.
+    description: A path on the database's file system, used to check the free space.
     type: path
     default: /var
   free_factor:
@@ -123,26 +125,28 @@ options:
     type: float
     default: 3
   keep_copy:
-    description: Whether the database of a cluster that another run has created is copied before it is overwritten.
+    description: Whether to copy the database before overwriting it, if another run created the cluster.
     type: bool
     default: true
     version_added: 0.4.0
   health_timeout:
     description:
       - Time to wait for the service after the last step, in seconds.
-      - If it is not up by then, the module fails with C(NOT_SERVING), and a second run continues to wait. That
-        does not show whether the master key decrypts. Only a step with O(steps[].key_error) does.
+      - If the service is not up in time, the module fails with C(NOT_SERVING), and a second run continues to wait. A
+        timeout does not show whether the master key can be decrypted. Only a step with O(steps[].key_error) can detect
+        a decryption failure.
     type: float
     default: 600
   timeout:
-    description: Time to wait for each step, in seconds. The step continues after that, and a second run attaches to it.
+    description: >-
+      Time to wait for each step, in seconds. After a timeout, the step keeps running and a second run attaches to it.
     default: 7200
   state_dir:
-    description: Directory for the records of this collection on the node.
+    description: Directory in which this collection keeps its records on the node.
     type: path
     default: /var/lib/kmsops
   notes:
-    description: Private. Notes to write first, as M(kmsops.fortanix_dsm.node_notes) does. This saves a call.
+    description: Private. Notes to write first, as with M(kmsops.fortanix_dsm.node_notes), to save a separate call.
     type: dict
     default: {}
     version_added: 0.5.0
@@ -161,10 +165,9 @@ attributes:
   check_mode:
     details: Runs all checks and reads the copied backup, but does not run any step.
 notes:
-  - Reasons that can be overridden are V(UNVERIFIED), V(OLDER_THAN_JOIN), V(JOIN_UNKNOWN), V(VERSION), V(PLATFORM),
-    V(FOREIGN_BACKUP) and V(LEDGER_MISSING). All of them can be accepted with O(accept), because trying a doubtful
-    backup on an empty, isolated node does no harm.
-  - Missing information, such as the start of the snapshot of a scheduled backup, is no reason to refuse a backup.
+  - You can override V(UNVERIFIED), V(OLDER_THAN_JOIN), V(JOIN_UNKNOWN), V(VERSION), V(PLATFORM), V(FOREIGN_BACKUP) and
+    V(LEDGER_MISSING) with O(accept), because trying a doubtful backup on an empty, isolated node does no harm.
+  - Missing information, such as a scheduled backup's snapshot start time, does not cause a refusal.
 seealso:
   - module: kmsops.fortanix_dsm.cluster_create
   - module: kmsops.fortanix_dsm.canary
@@ -174,20 +177,20 @@ seealso:
 """
 
 EXAMPLES = r"""
-# In a play on the DR node, after the example of cluster_create.
-- name: Read the event log, which tells the restore what production is
+# In a play on the DR node, following the cluster_create example.
+- name: Read the event log, which the restore uses to identify production
   kmsops.fortanix_dsm.ledger:
     store: /srv/dsm-store
     state: read
   delegate_to: oor-store
   register: event_log
 
-- name: Read the host key of the DR node
+- name: Read the DR node's host key
   ansible.builtin.slurp:
     src: /etc/ssh/ssh_host_ed25519_key.pub
   register: host_key
 
-# The account must accept the key of the store. examples/vendor_plan.yml has tasks for that.
+# The account must accept the store's SSH key. See examples/vendor_plan.yml for suitable tasks.
 - name: Copy the newest backup to the DR node
   kmsops.fortanix_dsm.backup_ship:
     state: staged
@@ -211,7 +214,7 @@ EXAMPLES = r"""
     ids: ["{{ copied.staged.id }}"]
   delegate_to: oor-store
 
-- name: Restore it
+- name: Restore the backup
   kmsops.fortanix_dsm.restore:
     confirm: oor-dsm1
     host_role: dr
@@ -235,7 +238,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 restored_id:
-  description: ID of the restored backup (in check mode, of the one that would be restored).
+  description: ID of the restored backup (in check mode, the backup that would be restored).
   returned: success
   type: str
   sample: 20261122T001000Z
@@ -250,19 +253,19 @@ journal:
   type: str
   sample: /var/lib/kmsops/restore.json
 seconds:
-  description: Duration from the first step until the service responded.
+  description: Time from the first step until the service responded, in seconds.
   returned: success
   type: float
   sample: 41.5
 accepted:
-  description: Reasons that were overridden with O(accept).
+  description: Refusals that were overridden with O(accept).
   returned: success
   type: list
   elements: dict
 kept:
   description:
     - The copy of the database, as in RV(kmsops.fortanix_dsm.cluster_info#module:kept_copies). Null if none was made.
-    - If the module fails after it has made the copy, this is in C(details).
+    - If the module fails after making the copy, this value is in C(details).
   returned: success
   type: dict
   version_added: 0.4.0
@@ -273,7 +276,7 @@ passed_over:
   elements: dict
   sample: []
 version:
-  description: DSM release that the restored service reports. V(null) in check mode.
+  description: DSM version that the restored service reports. V(null) in check mode.
   returned: success
   type: str
   sample: 5.4.2031

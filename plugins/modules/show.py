@@ -10,8 +10,8 @@ module: show
 short_description: (Private) Print a plan or a result
 version_added: 0.2.0
 description:
-  - Prints lines as they are, where M(ansible.builtin.debug) prints JSON. They also appear if Ansible is configured to
-    hide tasks that change nothing.
+  - Prints lines verbatim, unlike M(ansible.builtin.debug), which prints JSON. The lines appear even if Ansible is
+    configured to hide unchanged tasks.
   - Each option from O(result) to O(next) is a field of the run's summary. It takes one entry or a list of entries.
     The summary adds the labels and the step numbers.
   - Always runs on the controller.
@@ -97,7 +97,7 @@ extends_documentation_fragment:
 attributes:
   diff_mode:
     support: N/A
-    details: Nothing changes.
+    details: This module makes no changes.
 """
 
 EXAMPLES = r"""

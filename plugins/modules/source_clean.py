@@ -10,16 +10,16 @@ module: source_clean
 short_description: (Building block) Delete shipped files
 version_added: 0.1.0
 description:
-  - Runs on the host that DSM delivers backups to, because the SSH key of the store only allows reading there.
-  - Deletes a delivered backup if O(backups) lists it as verified in the store, it is old enough, it is not among the
-    newest, and every byte of every file is still identical to what was shipped. A matching name alone is never
-    sufficient.
-  - Files that were changed or replaced after they were read are kept. Directories are only deleted if they are a
-    delivered backup or part of one, and empty.
+  - Runs on the delivery host, because the store's SSH key has only read access there.
+  - Deletes a delivered backup only if O(backups) lists it as verified in the store, it is old enough, it is not among
+    the newest deliveries, and every file is still byte-for-byte identical to the shipped copy. A matching name alone is
+    never sufficient.
+  - Files that were changed or replaced after they were read are kept. A directory is deleted only if it is empty and is
+    a delivered backup or part of one.
   - If a backup cannot be deleted, the module continues with the others and fails at the end with C(REMOVE_FAILED).
 options:
   backups:
-    description: RV(kmsops.fortanix_dsm.backup_info#module:backups) of the store, with details.
+    description: RV(kmsops.fortanix_dsm.backup_info#module:backups) from the store, including details.
     type: list
     elements: dict
     required: true
@@ -28,7 +28,7 @@ options:
     type: str
     required: true
   root:
-    description: Directory to delete backups from. Files outside of it are never deleted.
+    description: Directory to delete backups from. Files outside this directory are never deleted.
     type: path
     required: true
   older_than:
@@ -41,9 +41,9 @@ options:
     default: 2
   only:
     description:
-      - IDs of the backups in O(backups) that may be deleted, for example those that were just verified again. The
-        others are not reported, but still count for O(keep).
-      - By default, all of them may be deleted. With an empty list, none may be deleted.
+      - IDs of the backups in O(backups) that may be deleted, for example the backups that have just been reverified.
+        Other backups are not reported, but still count towards O(keep).
+      - By default, any backup may be deleted. An empty list prevents all deletion.
     type: list
     elements: str
 extends_documentation_fragment:

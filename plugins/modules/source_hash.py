@@ -10,12 +10,12 @@ module: source_hash
 short_description: (Building block) Hash delivered files
 version_added: 0.1.0
 description:
-  - Runs on the host that DSM delivers backups to, if Ansible manages it. Reads files there and returns their SHA-256,
-    for O(kmsops.fortanix_dsm.backup_ship#module:sources[].hashes).
-  - With these checksums, the store refuses data that was damaged after it was read here, in transit or in the memory of
-    the store.
-  - No hash is returned for a file that does not match O(files) before or after it is read. Symbolic links are not
-    followed, and nothing is written.
+  - Runs on the delivery host, if Ansible manages that host. Returns the SHA-256 of delivered files, for use in
+    O(kmsops.fortanix_dsm.backup_ship#module:sources[].hashes).
+  - These checksums allow the store to refuse data that was corrupted after it was read here, either in transit or in
+    the store's memory.
+  - No hash is returned for a file that does not match O(files) before or after it is read. The module does not follow
+    symbolic links or write anything.
 options:
   files:
     description: Files to hash, as returned by M(kmsops.fortanix_dsm.backup_ship) in check mode.
@@ -40,10 +40,10 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.store_group
 attributes:
   check_mode:
-    details: This module only reads.
+    details: This module is read-only.
   diff_mode:
     support: none
-    details: Nothing changes.
+    details: This module makes no changes.
 seealso:
   - module: kmsops.fortanix_dsm.backup_ship
 """
@@ -61,7 +61,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 hashes:
-  description: SHA-256 in hex by path.
+  description: The SHA-256 (hex) of each file, keyed by path.
   returned: success
   type: dict
   sample: {}

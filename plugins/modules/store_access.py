@@ -10,9 +10,9 @@ module: store_access
 short_description: (Private) Let a store use a directory
 version_added: 0.4.0
 description:
-  - Adds the SSH key of a store to C(authorized_keys) of a user, or removes it.
-  - The key can only run an SFTP server for one directory, which is installed beside that file. If the user cannot run
-    commands, the key gets the SFTP server of sshd, and the module warns.
+  - Adds a backup store's SSH key to a user's C(authorized_keys) file, or removes it.
+  - The key can only run an SFTP server that is restricted to one directory and is installed next to that file. If the
+    user cannot run commands, the key uses sshd's own SFTP server instead, and the module issues a warning.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
@@ -28,33 +28,35 @@ options:
     choices: [present, absent]
     required: true
   user:
-    description: The user as whom it logs in.
+    description: The user that the store logs in as.
     type: str
     required: true
   public_key:
-    description: Its public key.
+    description: The store's public key.
     type: str
     required: true
   staging:
     description:
-      - The directory for the copy of a backup, which is given to O(user). The key may write there for 12 hours.
-      - This or O(readable) is required with O(state=present).
+      - The directory to which a backup will be copied. O(user) becomes its owner, and the key has write access for 12
+        hours.
+      - Either this option or O(readable) is required with O(state=present).
     type: path
   readable:
-    description: The directory of a store on this host, which the key may read from now on.
+    description: A store directory on this host, to which the key is granted permanent read access.
     type: path
   host_key_file:
-    description: A public SSH host key of the node. The others are looked for beside it.
+    description: >-
+      One of the node's public SSH host key files. The module looks for the other host keys in the same directory.
     type: path
     default: /etc/ssh/ssh_host_ed25519_key.pub
   notes:
-    description: Notes to write when that is done, as M(kmsops.fortanix_dsm.node_notes) does. This saves a call.
+    description: Notes to write afterwards, as with M(kmsops.fortanix_dsm.node_notes), to save a separate call.
     type: dict
     default: {}
 """
 
 EXAMPLES = r"""
-- name: Let the store in
+- name: Grant the store access
   kmsops.fortanix_dsm.store_access:
     state: present
     user: administrator
@@ -64,7 +66,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 host_keys:
-  description: All public SSH host keys of the node, one on each line, because sshd decides which one it presents.
+  description: All of the node's public SSH host keys, one per line, because sshd chooses which key to present.
   returned: success
   type: str
 """
