@@ -20,7 +20,7 @@ __source_clean_checks:
       {{ (__source_clean_older_than | int == 0) | ternary('deleting backups from the delivery hosts is not enabled',
       'backups younger than an hour cannot be deleted (the configured minimum age is ' ~ __source_clean_older_than ~ ' seconds)') }}
     remedy: >-
-      if only the store should keep backups, set dsm_source_clean_older_than to at least 1h, for example 7d
+      set dsm_source_clean_older_than to at least 1h, for example 7d, if only the store should keep older backups
   - refuse: "{{ 'source_clean_keep' | kmsops.fortanix_dsm._option < 1 }}"
     code: KEEP_NOTHING
     message: "dsm_source_clean_keep is {{ source_clean_keep }}, so all backups could be deleted"
