@@ -5,11 +5,12 @@ argument_specs:
   main:
     short_description: Cancel a recovery after a false alarm
     description:
-      - For a false alarm, when production is back and the restored cluster was never opened to clients. Records in the
-        event log that the recovery was cancelled, wipes all nodes of the restored cluster, and lifts the isolation. Its
-        nodes are available as DR nodes again.
-      - Refuses unless production responds with a quorum, the service name points to no node of the restored cluster, and
-        a named person confirms that no client wrote to it. Checks every node before it wipes the first one.
+      - Use this role after a false alarm, when production is running again and the restored cluster has never served
+        clients. The role records the cancellation in the event log, wipes all nodes of the restored cluster and removes
+        their network isolation. The nodes can then be used as DR nodes again.
+      - The role refuses to run unless production responds with a quorum, the service name does not point to the
+        restored cluster, and a named operator confirms that no client has written to that cluster. Every node is
+        checked before any node is wiped.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -27,22 +28,22 @@ argument_specs:
               abort_recovery_attested_by: Ada Example
     options:
       abort_recovery_members:
-        description: Inventory hosts of the production members.
+        description: Inventory names of the production members.
         type: list
         elements: str
         default: []
       abort_recovery_hosts:
-        description: Inventory hosts that may belong to the restored cluster (DR nodes and spares).
+        description: Inventory hosts that may belong to the restored cluster (DR nodes and spare nodes).
         type: list
         elements: str
         default: []
       abort_recovery_store:
-        description: Inventory host of the store.
+        description: Inventory name of the backup store.
         type: str
         default: ''
       abort_recovery_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       abort_recovery_confirm:
@@ -52,22 +53,23 @@ argument_specs:
         type: str
       abort_recovery_attested_by:
         description:
-          - Name of the person who confirms that the data of a recovery or of a former production can be wiped.
+          - Name of the operator who confirms that the data on a restored cluster or former production cluster may be
+            wiped.
           - Defaults to the variable C(dsm_attested_by).
         type: str
       abort_recovery_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       abort_recovery_address:
         description:
-          - Address of the node in the cluster network.
+          - The node's address on the cluster network.
           - Defaults to the variable C(dsm_address).
         type: str
       abort_recovery_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       abort_recovery_service_name:
@@ -87,13 +89,13 @@ argument_specs:
         type: str
       abort_recovery_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the controller.
+          - CA file on the controller that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_api_ca).
         type: str
       abort_recovery_api_key:
         description:
-          - API key of the DSM app that owns the canary keys. With it, a load balancer that points to the restored cluster
-            is found.
+          - API key of the DSM app that owns the canary keys. The key lets the role detect a load balancer that points
+            to the restored cluster.
           - Defaults to the variable C(dsm_api_key).
         type: str
         no_log: true
@@ -104,7 +106,7 @@ argument_specs:
         type: str
       abort_recovery_unisolate_argv:
         description:
-          - Your command that lifts the isolation.
+          - Command that removes the network isolation.
           - Defaults to the variable C(dsm_unisolate_argv).
         type: list
         elements: str
@@ -119,12 +121,12 @@ argument_specs:
         default: false
       abort_recovery_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str
       abort_recovery_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str

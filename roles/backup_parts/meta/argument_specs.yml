@@ -5,9 +5,10 @@ argument_specs:
   main:
     short_description: Store encrypted copies of config.yaml and the Kubernetes secrets with the backups
     description:
-      - A recovery needs more than the data, namely config.yaml and, at a site without SGX, the Kubernetes secrets.
-      - Encrypts config.yaml on a member for the given recipients and copies it to the store. A bundle of secrets that
-        is already encrypted is copied unchanged. The store cannot decrypt either.
+      - In addition to the data, a recovery requires C(config.yaml). Sites without SGX also require the Kubernetes
+        secrets.
+      - The role encrypts C(config.yaml) on a member for the specified recipients and copies it to the backup store. A
+        secrets bundle that is already encrypted is copied unchanged. The store cannot decrypt either file.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -23,53 +24,53 @@ argument_specs:
     options:
       backup_parts_members:
         description:
-          - Inventory hosts of the cluster members. The first healthy one supplies config.yaml. Members that are down
-            may stay in the list.
+          - Inventory names of the cluster members. C(config.yaml) is read from the first healthy member. The list may
+            include members that are down.
         type: list
         elements: str
         default: []
       backup_parts_store:
         description:
-          - Inventory host of the store.
+          - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
       backup_parts_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       backup_parts_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       backup_parts_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       backup_parts_config_path:
         description:
-          - Path of the C(config.yaml) that the cluster was created with.
+          - Path to the C(config.yaml) file that was used to create the cluster.
           - Defaults to the variable C(dsm_config_path).
         type: str
       backup_parts_recipients:
         description:
-          - Certificates of the people who can decrypt the stored copy of C(config.yaml).
+          - Certificates of the recipients who may decrypt the stored copy of C(config.yaml).
           - Defaults to the variable C(dsm_escrow_recipients).
         type: list
         elements: str
       backup_parts_secrets_bundle:
         description:
-          - File on the controller with the encrypted Kubernetes secrets, to store with the backups.
+          - File on the controller that contains the encrypted Kubernetes secrets. It is stored with the backups.
           - Defaults to the variable C(dsm_secrets_bundle).
         type: str
       backup_parts_directory:
-        description: Working directory for encrypted files, on the member and on the store.
+        description: Working directory for encrypted files, on both the member and the backup store.
         type: str
         default: /var/lib/kmsops/escrow
       backup_parts_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str

@@ -5,10 +5,10 @@ argument_specs:
   main:
     short_description: Delete backups that have expired under the retention policy
     description:
-      - Applies the retention policy to every backup of a cluster in the store, shows the plan with all reasons, and
-        deletes the expired backups.
-      - The newest verified copies, pinned backups, backups that are being read, and the last backup that a DR node can
-        decrypt are always kept.
+      - Applies the retention policy to all of a cluster's stored backups, shows the plan with the reason for each
+        decision, and deletes the expired backups.
+      - The role always keeps the newest verified copies, pinned backups, backups that are being read, and the last
+        backup that a DR node can decrypt.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -24,47 +24,48 @@ argument_specs:
     options:
       backup_prune_store:
         description:
-          - Inventory host of the store.
+          - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
       backup_prune_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       backup_prune_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       backup_prune_keep:
         description:
-          - Number of newest verified copies that are always kept.
+          - Number of most recent verified copies that are always kept.
           - Defaults to the variable C(dsm_keep).
         type: int
       backup_prune_max_copies:
         description:
-          - Delete a backup once this many newer verified copies exist. No limit when 0.
+          - Delete a backup once this many newer verified copies exist. C(0) means no limit.
           - Defaults to the variable C(dsm_max_copies).
         type: int
       backup_prune_max_age:
         description:
-          - Delete backups older than this, in seconds or with a unit. No age limit when 0.
+          - Delete backups older than this age, in seconds or with a unit. C(0) means no age limit.
           - Defaults to the variable C(dsm_max_age).
         type: raw
       backup_prune_keep_within:
         description:
-          - Backups younger than this are not deleted because of C(backup_prune_max_copies), in seconds or with a unit.
-          - With C(0), C(dsm_keep_within) applies.
+          - Exempt backups younger than this age, in seconds or with a unit, from C(backup_prune_max_copies).
+          - If set to C(0), C(dsm_keep_within) is used.
         type: raw
         default: 0
       backup_prune_keep_history:
         description:
-          - Numbers of C(daily), C(weekly) and C(monthly) backups that stay after they have expired.
+          - Number of C(daily), C(weekly) and C(monthly) backups to keep after they have expired.
           - Defaults to the variable C(dsm_keep_history).
         type: dict
       backup_prune_failed_grace:
-        description: Time that a copy which failed verification is kept for repair, in seconds or with a unit.
+        description: How long to keep a copy that failed verification so that it can be repaired, in seconds or with a
+          unit.
         type: raw
         default: 604800
       backup_prune_fresh_within:
@@ -77,17 +78,17 @@ argument_specs:
         default: 604800
       backup_prune_headroom:
         description:
-          - Expected growth of the next backup, as a fraction of the size of the newest one. Used to compute the space
-            to keep free.
+          - Expected growth of the next backup, as a fraction of the newest backup's size. This value is used to
+            calculate how much space to keep free.
         type: float
         default: 0.1
       backup_prune_for_space:
-        description: Whether to delete surplus backups when there is not enough free space for the next one.
+        description: Whether to delete surplus backups if there is not enough free space for the next backup.
         type: bool
         default: true
       backup_prune_require:
         description:
-          - Parts that a backup must have besides its data, for example C(config).
+          - Parts that a backup must include in addition to its data, for example C(config).
           - Defaults to the variable C(dsm_required_parts).
         type: list
         elements: str
@@ -98,17 +99,17 @@ argument_specs:
         type: str
       backup_prune_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str
       backup_prune_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str
       backup_prune_rotated_at:
         description:
-          - Time of the last rotation of the cluster master key, in UTC.
+          - Time when the cluster master key was last rotated, in UTC.
           - Defaults to the variable C(dsm_master_key_rotated_at).
         type: str

@@ -5,9 +5,10 @@ argument_specs:
   main:
     short_description: Replicate backups to a second store and repair damaged copies
     description:
-      - Pulls the backups that the other store has and this one lacks, verifies every byte, and replaces copies that
-        failed verification.
-      - The other store only needs to allow reading. Backups that it deletes are kept here.
+      - Pulls missing backups from the other backup store, verifies them in full, and replaces local copies that failed
+        verification.
+      - Only read access to the other store is required. Backups that are deleted from the other store are kept in this
+        store.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -22,47 +23,47 @@ argument_specs:
     options:
       backup_replicate_other:
         description:
-          - The store to replicate from. C(name) is its display name, C(address), C(port) and C(user) are for the SSH
-            connection, and C(path) is the root directory of the store there. Without C(address), C(path) is a directory
+          - The backup store to replicate from. C(name) is its display name. C(address), C(port) and C(user) specify the
+            SSH connection, and C(path) is that store's root directory. If C(address) is omitted, C(path) is a directory
             on this host.
         type: dict
         required: true
       backup_replicate_state:
         description:
-          - C(replicated) copies missing backups and repairs damaged ones, C(repaired) only repairs.
+          - C(replicated) copies missing backups and repairs damaged copies. C(repaired) only repairs damaged copies.
           - Defaults to the variable C(dsm_replicate_state).
         type: str
       backup_replicate_store:
         description:
-          - Inventory host of the store to replicate to.
+          - Inventory name of the backup store to replicate to.
           - Defaults to the host that the role runs on.
         type: str
       backup_replicate_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       backup_replicate_store_python:
         description:
-          - Python interpreter on the store that has paramiko.
+          - Python interpreter on the backup store. It must have paramiko installed.
           - Defaults to the variable C(dsm_store_python).
         type: str
       backup_replicate_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       backup_replicate_new_cluster:
-        description: Whether this store may receive backups of a second cluster.
+        description: Whether this backup store may receive backups from a second cluster.
         type: bool
         default: false
       backup_replicate_key_file:
         description:
-          - SSH private key that the store pulls with.
+          - SSH private key that the backup store uses to pull backups.
           - Defaults to the variable C(dsm_store_key_file).
         type: str
       backup_replicate_known_hosts:
-        description: Known hosts file with the host key of the other store.
+        description: Known hosts file that contains the other store's host key.
         type: str
         default: /etc/kmsops/other_known_hosts
       backup_replicate_workers:
@@ -72,17 +73,17 @@ argument_specs:
       backup_replicate_rate_limit:
         description:
           - Maximum transfer rate in bytes per second.
-          - With C(0), there is no limit unless the variable C(dsm_bandwidth_limit) sets one.
+          - If set to C(0), the rate is unlimited unless C(dsm_bandwidth_limit) is set.
         type: int
         default: 0
       backup_replicate_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str
       backup_replicate_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str

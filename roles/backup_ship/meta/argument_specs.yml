@@ -3,10 +3,11 @@
 ---
 argument_specs:
   main:
-    short_description: Ship backups to the store
+    short_description: Ship backups to the backup store
     description:
-      - Gathers the cluster state, optionally writes the canary and starts a backup, then pulls new backups from the
-        delivery hosts, stores them and verifies every byte. Runs on the store or delegates to it.
+      - Queries the cluster state, and optionally updates the canary and starts a backup. The role then pulls new
+        backups from the delivery hosts, stores them and verifies them in full. It either runs on the backup store or
+        delegates its tasks to the store.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -23,33 +24,34 @@ argument_specs:
     options:
       backup_ship_members:
         description:
-          - Inventory hosts of the cluster members. Members that are down may stay in the list; they are reported as
+          - Inventory names of the cluster members. The list may include members that are down, which are reported as
             down.
         type: list
         elements: str
         default: []
       backup_ship_store:
         description:
-          - Inventory host of the store.
+          - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
       backup_ship_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       backup_ship_store_python:
         description:
-          - Python interpreter on the store that has paramiko.
+          - Python interpreter on the backup store. It must have paramiko installed.
           - Defaults to the variable C(dsm_store_python).
         type: str
       backup_ship_sources:
-        description: Directories that production delivers its backups to.
+        description: Directories to which production delivers its backups.
         type: list
         elements: dict
         options:
           name:
-            description: Inventory host. Omit name, address and user for a directory on the store itself.
+            description: Inventory name of the delivery host. For a directory on the backup store itself, omit C(name),
+              C(address) and C(user).
             type: str
           address:
             description: Address to pull from.
@@ -59,52 +61,54 @@ argument_specs:
             type: int
             default: 22
           user:
-            description: SSH user to pull as.
+            description: SSH user for pulling backups.
             type: str
           path:
-            description: Directory or glob pattern of the backups.
+            description: Directory that contains the backups, or a glob pattern that matches them.
             type: str
             required: true
           bucket:
-            description: The bucket that C(path) is in, in place of a host. See C(docs/options/buckets.md).
+            description: Bucket that contains C(path). Specify a bucket instead of a host. See
+              C(docs/options/buckets.md).
             type: dict
           named_for:
-            description: Private data from the playbooks, which can change at any time.
+            description: Internal data that the playbooks pass to the role. It may change at any time.
             type: list
             elements: str
           audit_log:
-            description: Whether backups of the audit log are delivered to the same place.
+            description: Whether audit log backups are delivered to the same location.
             type: bool
           layout:
-            description: C(single) for one archive for all nodes, C(per_node) for one archive for each node.
+            description: C(single) if one archive covers all nodes, or C(per_node) if each node has its own archive.
             type: str
             choices:
               - single
               - per_node
             default: single
           host_key_file:
-            description: Public SSH host key file on that host. The other host keys beside it are trusted as well.
+            description: Public SSH host key file on the delivery host. Other host keys in the same directory are also
+              trusted.
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
         default: []
       backup_ship_key_file:
         description:
-          - SSH private key that the store pulls with.
+          - SSH private key that the backup store uses to pull backups.
           - Defaults to the variable C(dsm_store_key_file).
         type: str
       backup_ship_known_hosts:
         description:
-          - Known hosts file with the host keys of the delivery hosts.
+          - Known hosts file that contains the delivery hosts' keys.
           - Defaults to the variable C(dsm_store_known_hosts).
         type: str
       backup_ship_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       backup_ship_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       backup_ship_now:
@@ -114,23 +118,24 @@ argument_specs:
         type: bool
       backup_ship_now_argv:
         description:
-          - The vendor's command that starts a backup on a member.
+          - The vendor's command for starting a backup on a member.
           - Defaults to the variable C(dsm_backup_now_argv).
         type: list
         elements: str
       backup_ship_scheduled:
         description:
-          - Regular expression for the names of the scheduled backup jobs of DSM.
+          - Regular expression that matches the names of DSM's scheduled backup jobs.
           - Defaults to the variable C(dsm_backup_scheduled).
         type: str
       backup_ship_cron_schedule:
         description:
-          - Cron schedule of DSM's own backups as in config.yaml, in UTC. The start of their snapshots is recorded by it.
+          - DSM's backup schedule in cron format and UTC, as set in C(config.yaml). It is used to record when each
+            scheduled snapshot started.
           - Defaults to the variable C(dsm_backup_schedule), else C(dsm_backup).
         type: str
         version_added: 0.2.0
       backup_ship_wait:
-        description: Time to wait until a started backup arrives, in seconds or with a unit.
+        description: How long to wait for a backup to arrive after starting it, in seconds or with a unit.
         type: raw
         default: 3600
       backup_ship_quiet:
@@ -140,7 +145,7 @@ argument_specs:
         type: raw
       backup_ship_exclude:
         description:
-          - File names on the delivery hosts to ignore, with wildcards.
+          - Names of files to ignore on the delivery hosts. Wildcards are allowed.
           - Defaults to the variable C(dsm_backup_exclude).
         type: list
         elements: str
@@ -150,18 +155,18 @@ argument_specs:
           - Defaults to the variable C(dsm_source_hashes).
         type: bool
       backup_ship_workers:
-        description: Maximum number of connections to one delivery host, 1 to 8.
+        description: Maximum number of connections per delivery host, from 1 to 8.
         type: int
         default: 8
       backup_ship_rate_limit:
         description:
-          - Maximum transfer rate of all connections together, in bytes per second.
-          - With C(0), there is no limit unless the variable C(dsm_bandwidth_limit) sets one.
+          - Maximum combined transfer rate of all connections, in bytes per second.
+          - If set to C(0), the rate is unlimited unless C(dsm_bandwidth_limit) is set.
         type: int
         default: 0
       backup_ship_golden_for:
         description:
-          - Name of a node. The role fails unless a backup arrives that this node can decrypt (a golden backup). Not
+          - Name of a node. The role fails unless it receives a backup that this node can decrypt (a golden backup). Not
             checked when empty.
         type: str
         default: ''
@@ -172,13 +177,13 @@ argument_specs:
         type: str
       backup_ship_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str
       backup_ship_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str
       backup_ship_canary:
@@ -199,7 +204,7 @@ argument_specs:
         no_log: true
       backup_ship_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the controller.
+          - CA file on the controller that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_api_ca).
         type: str
       backup_ship_api_host:
@@ -208,31 +213,32 @@ argument_specs:
           - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
         type: str
   alone:
-    short_description: Ship backups to the store without querying the members
+    short_description: Ship backups to the backup store without querying the members
     description:
-      - For a store that pulls on a systemd timer. Backups are assigned to the cluster that an earlier run with access
-        to the members recorded. Refuses while a DR node is being prepared, because the members are not known then.
+      - Use this entry point on a backup store that pulls backups on a systemd timer. Backups are assigned to the
+        cluster that was recorded by an earlier run with access to the members. The role refuses to run while a DR node
+        is being prepared, because it cannot determine the current members.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
     options:
       backup_ship_store:
         description:
-          - Inventory host of the store.
+          - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
       backup_ship_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       backup_ship_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       backup_ship_sources:
-        description: Directories that production delivers its backups to.
+        description: Directories to which production delivers its backups.
         type: list
         elements: dict
         default: []

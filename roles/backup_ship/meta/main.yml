@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: Ship backups to the store
+  description: Ship backups to the backup store
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

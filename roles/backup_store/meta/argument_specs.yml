@@ -3,12 +3,12 @@
 ---
 argument_specs:
   main:
-    short_description: Set up a host as backup store
+    short_description: Set up a host as a backup store
     description:
-      - Creates the directories of the store, a Python virtual environment with paramiko (from wheels on the controller,
-        so the store needs no internet access), and the SSH key that the store pulls with.
-      - On the delivery hosts, the key only allows reading over SFTP. Host keys are read over the existing Ansible
-        connections and pinned.
+      - Creates the backup store's directories, a Python virtual environment with paramiko, and the SSH key for pulling
+        backups. Packages are installed from wheels on the controller, so the store does not need internet access.
+      - On the delivery hosts, the key is restricted to read-only SFTP access. Host keys are read over the existing
+        Ansible connections and then pinned.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -24,21 +24,21 @@ argument_specs:
     options:
       backup_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       backup_store_venv:
         description:
-          - Python virtual environment on the store.
+          - Path to the Python virtual environment on the backup store.
           - Defaults to the variable C(dsm_store_venv).
         type: str
       backup_store_wheelhouse:
         description:
-          - Directory with Python wheels on the controller, for a store without internet access.
+          - Directory on the controller that contains Python wheels, for a backup store without internet access.
           - Defaults to the variable C(dsm_store_wheelhouse).
         type: str
       backup_store_system_python:
-        description: Python interpreter that creates the virtual environment, 3.9 or newer.
+        description: Python interpreter used to create the virtual environment. Version 3.9 or later is required.
         type: str
         default: /usr/bin/python3
       backup_store_etc:
@@ -47,21 +47,22 @@ argument_specs:
         default: /etc/kmsops
       backup_store_key_file:
         description:
-          - SSH private key that the store pulls with.
+          - SSH private key that the backup store uses to pull backups.
           - Defaults to the variable C(dsm_store_key_file).
         type: str
       backup_store_known_hosts:
         description:
-          - Known hosts file with the host keys of the delivery hosts.
+          - Known hosts file that contains the delivery hosts' keys.
           - Defaults to the variable C(dsm_store_known_hosts).
         type: str
       backup_store_sources:
-        description: Directories that production delivers its backups to.
+        description: Directories to which production delivers its backups.
         type: list
         elements: dict
         options:
           name:
-            description: Inventory host. Omit name, address and user for a directory on the store itself.
+            description: Inventory name of the delivery host. For a directory on the backup store itself, omit C(name),
+              C(address) and C(user).
             type: str
           address:
             description: Address to pull from.
@@ -71,33 +72,35 @@ argument_specs:
             type: int
             default: 22
           user:
-            description: SSH user to pull as.
+            description: SSH user for pulling backups.
             type: str
           path:
-            description: Directory or glob pattern of the backups.
+            description: Directory that contains the backups, or a glob pattern that matches them.
             type: str
             required: true
           bucket:
-            description: The bucket that C(path) is in, in place of a host. See C(docs/options/buckets.md).
+            description: Bucket that contains C(path). Specify a bucket instead of a host. See
+              C(docs/options/buckets.md).
             type: dict
           audit_log:
-            description: Whether backups of the audit log are delivered to the same place.
+            description: Whether audit log backups are delivered to the same location.
             type: bool
           layout:
-            description: C(single) for one archive for all nodes, C(per_node) for one archive for each node.
+            description: C(single) if one archive covers all nodes, or C(per_node) if each node has its own archive.
             type: str
             choices:
               - single
               - per_node
             default: single
           host_key_file:
-            description: Public SSH host key file on that host. The other host keys beside it are trusted as well.
+            description: Public SSH host key file on the delivery host. Other host keys in the same directory are also
+              trusted.
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
         default: []
       backup_store_bucket_credentials:
         description:
-          - Credentials that can only read, by the name of the bucket. Keep them in a vault.
+          - Read-only credentials, keyed by bucket name. Keep them in a vault.
           - Defaults to the variable C(dsm_bucket_credentials).
         type: dict
         no_log: true
@@ -108,17 +111,18 @@ argument_specs:
         default: true
       backup_store_datacenter:
         description:
-          - Data centre of the host.
+          - The host's data centre.
           - Defaults to the variable C(dsm_datacenter).
         type: str
       backup_store_production_nodes:
-        description: Production nodes as returned by module cluster_info.
+        description: Production nodes, as returned by the C(cluster_info) module.
         type: list
         elements: dict
         default: []
       backup_store_requirements:
         description:
-          - Requirements file with hashes for paramiko. By default the role's own, otherwise a file on the controller.
+          - Requirements file for paramiko, including hashes. Specify a file on the controller to override the role's
+            own file.
         type: str
         default: requirements.txt
       backup_store_metrics:
@@ -128,13 +132,13 @@ argument_specs:
         type: str
       backup_store_drop_user:
         description:
-          - SFTP-only account with which DSM delivers backups directly to the store.
+          - SFTP-only account that DSM uses to deliver backups directly to the backup store.
           - Defaults to the variable C(dsm_drop_user).
         type: str
       backup_store_drop_state:
         description:
-          - Whether the delivery account exists. C(absent) removes the account, its keys and its sshd configuration.
-            Backups that were not pulled yet are kept.
+          - Whether the delivery account should exist. C(absent) removes the account, its keys and its sshd
+            configuration, but keeps backups that have not been pulled yet.
           - Defaults to the variable C(dsm_drop_state), else C(present).
         type: str
         choices:
@@ -142,17 +146,18 @@ argument_specs:
           - absent
       backup_store_drop_path:
         description:
-          - Chroot directory of C(dsm_drop_user).
+          - Chroot directory for C(dsm_drop_user).
           - Defaults to the variable C(dsm_drop_path).
         type: str
       backup_store_drop_keys:
         description:
-          - Public SSH keys of C(dsm_drop_user).
+          - Public SSH keys for C(dsm_drop_user).
           - Defaults to the variable C(dsm_drop_keys).
         type: list
         elements: str
       backup_store_ssh_service:
-        description: Name of the sshd systemd unit on the store. C(sshd) is tried, too, which is its name on RHEL and SUSE.
+        description: Name of the sshd systemd unit on the backup store. The role also tries C(sshd), the name used on
+          RHEL and SUSE.
         type: str
         default: ssh
       backup_store_second:
@@ -160,12 +165,14 @@ argument_specs:
         type: bool
         default: false
       backup_store_leave_timers:
-        description: Whether to leave existing timers unchanged. Used when a store is repaired from another one.
+        description: Whether to leave existing timers unchanged. This option is used when one backup store is repaired
+          from another.
         type: bool
         default: false
       backup_store_timers:
         description:
-          - Jobs that the store runs on systemd timers. Timers of this role that are not in the list are removed.
+          - Jobs that the backup store runs on systemd timers. Timers that this role installed earlier are removed if
+            they are not listed.
           - Defaults to the variable C(dsm_store_timers).
         type: list
         elements: dict
@@ -173,7 +180,7 @@ argument_specs:
           job:
             description:
               - C(ship) pulls new backups, C(replicate) pulls from another store, C(verify) verifies the stored backups,
-                C(prune) deletes expired ones.
+                and C(prune) deletes expired backups.
             type: str
             required: true
             choices:
@@ -182,21 +189,22 @@ argument_specs:
               - verify
               - prune
           calendar:
-            description: Schedule in UTC, in the C(OnCalendar) format of systemd (man systemd.time).
+            description: Schedule in UTC, in systemd's C(OnCalendar) format. See C(man systemd.time).
             type: str
             required: true
       backup_store_timer_requirements:
-        description: Like C(backup_store_requirements), for ansible-core. Only installed when the store has timers.
+        description: Same as C(backup_store_requirements), but for ansible-core, which is installed only if the backup
+          store has timers.
         type: str
         default: timers.txt
       backup_store_timer_variables:
         description:
-          - Additional variables for the timer jobs. The retention and verification settings of the inventory are passed
+          - Additional variables for the timer jobs. The inventory's retention and verification settings are passed
             automatically.
         type: dict
         default: {}
       backup_store_timer_spread:
-        description: Maximum random delay of a timer job, in seconds or with a unit.
+        description: Maximum random delay before a timer job starts, in seconds or with a unit.
         type: raw
         default: 300
       backup_store_timer_on_failure:

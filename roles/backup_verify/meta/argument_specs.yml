@@ -5,8 +5,8 @@ argument_specs:
   main:
     short_description: Verify the integrity of stored backups
     description:
-      - Reads every byte of the backups and compares it with their manifests. Data that is unreadable, empty, foreign or
-        of an unknown format counts as failed.
+      - Reads the backups in full and compares them with their manifests. A backup fails verification if it is
+        unreadable, empty or in an unknown format, or if it belongs to another cluster.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -19,21 +19,21 @@ argument_specs:
     options:
       backup_verify_store:
         description:
-          - Inventory host of the store.
+          - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
       backup_verify_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       backup_verify_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       backup_verify_ids:
-        description: IDs of the backups to verify. All backups when empty.
+        description: IDs of the backups to verify. If empty, all backups are verified.
         type: list
         elements: str
         default: []
@@ -45,7 +45,7 @@ argument_specs:
         default: false
       backup_verify_slice:
         description:
-          - Share of the backups to read in each run, for example C(auto/7).
+          - Fraction of the backups to read in each run, for example C(auto/7).
           - Defaults to the variable C(dsm_verify_slice).
         type: str
       backup_verify_max_age:
@@ -55,12 +55,12 @@ argument_specs:
         type: raw
       backup_verify_cron_schedule:
         description:
-          - Cron schedule of the backups, in UTC.
+          - Backup schedule in cron format and UTC.
           - Defaults to the variable C(dsm_backup_schedule), else C(dsm_backup).
         type: str
       backup_verify_grace:
         description:
-          - Time that a backup may take from its scheduled time until it is in the store, in seconds or with a unit.
+          - Time allowed for a scheduled backup to reach the backup store, in seconds or with a unit.
           - Defaults to the variable C(dsm_backup_grace).
         type: raw
       backup_verify_max_lag:
@@ -70,17 +70,18 @@ argument_specs:
         type: raw
       backup_verify_min_ratio:
         description:
-          - Minimum size of the newest backup, as a fraction of the previous one. Not checked when 0.
+          - Minimum size of the newest backup, as a fraction of the previous backup's size. Not checked when 0.
           - Defaults to the variable C(dsm_backup_min_ratio).
         type: float
       backup_verify_provenance:
         description:
-          - C(by_template) requires proof of which cluster the newest backup belongs to, from your own command or from a restore.
+          - C(by_template) requires proof that the newest backup belongs to the cluster. Either your own command or a
+            restore can provide this proof.
           - Defaults to the variable C(dsm_backup_provenance).
         type: str
       backup_verify_require:
         description:
-          - Parts that a backup must have besides its data, for example C(config).
+          - Parts that a backup must include in addition to its data, for example C(config).
           - Defaults to the variable C(dsm_required_parts).
         type: list
         elements: str
@@ -95,12 +96,12 @@ argument_specs:
         default: false
       backup_verify_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str
       backup_verify_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str

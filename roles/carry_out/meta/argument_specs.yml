@@ -3,8 +3,8 @@
 ---
 argument_specs:
   main:
-    short_description: (Private) Carry out the plan that leads to a goal
-    description: Observes, plans and carries out the next step, until nothing is missing.
+    short_description: (Private) Plan and run the steps that lead to a goal
+    description: Queries the hosts, makes a plan and runs the next step. This cycle repeats until the goal is reached.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -21,24 +21,26 @@ argument_specs:
               carry_out_confirm: oor-dsm1
               carry_out_preflight: {confirm: true}
     options:
-      carry_out_goal: {type: dict, required: true, description: Options of module C(kmsops.fortanix_dsm.plan).}
+      carry_out_goal: {type: dict, required: true, description: Options for the C(kmsops.fortanix_dsm.plan) module.}
       carry_out_entry:
-        description: Role that people use. Its options that stand for a variable, or for an option of this role, win over them.
+        description: Name of the calling public role. Its options take precedence over the corresponding variables and
+          options of this role.
         type: str
         default: ''
-      carry_out_hosts: {type: list, elements: str, default: [], description: Hosts to ask besides the nodes of the inventory.}
-      carry_out_store: {type: str, description: Inventory host of the store.}
-      carry_out_store_datacenter: {type: str, description: Data centre of the store. Its C(dsm_datacenter) if not set.}
-      carry_out_production: {type: list, elements: dict, description: Nodes of production besides those that the hosts and the store name.}
+      carry_out_hosts: {type: list, elements: str, default: [], description: Hosts to query in addition to the nodes in the inventory.}
+      carry_out_store: {type: str, description: Inventory name of the backup store.}
+      carry_out_store_datacenter: {type: str, description: "The backup store's data centre. If not set, the store's C(dsm_datacenter) is used."}
+      carry_out_production: {type: list, elements: dict, description: Production nodes in addition to those reported by the hosts and the backup store.}
       carry_out_report_host:
         description:
-          - Host that isolates nodes, redirects clients, sends requests to the DSM API, and keeps the files of playbooks.
+          - Host that isolates nodes, redirects clients, sends requests to the DSM API and holds the files that
+            playbooks write.
           - Defaults to the variable C(dsm_control_host).
         type: str
-      carry_out_sources: {type: list, elements: dict, description: Directories that production delivers its backups to.}
+      carry_out_sources: {type: list, elements: dict, description: Directories to which production delivers its backups.}
       carry_out_preflight:
-        description: >-
-          Checks of the request: C(confirm), C(hosts), C(standby), C(datacenters) and C(checks), which role C(preflight) documents.
+        description: Preflight checks to run (C(confirm), C(hosts), C(standby), C(datacenters) and C(checks)). See the
+          C(preflight) role.
         type: dict
         default: {}
       carry_out_confirm:
@@ -48,27 +50,30 @@ argument_specs:
         type: str
       carry_out_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str
       carry_out_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str
-      carry_out_problem: {type: str, description: "Why the run has failed. With it, even if it is empty, the record of the run ends."}
+      carry_out_problem: {type: str, description: "Reason why the run failed. Setting this option, even to an empty value, closes the run's record."}
       carry_out_staging: {type: path, default: /var/lib/kmsops-staging, description: Directory for backups on the node.}
-      carry_out_host_key_file: {type: path, default: /etc/ssh/ssh_host_ed25519_key.pub, description: Public SSH host key of the node.}
-      carry_out_forbidden_paths: {type: list, elements: path, description: Directories that backups are never copied to.}
-      carry_out_prove_timeout: {type: raw, default: 300, description: "Time for the sign-in to the restored cluster, in seconds or with a unit."}
-      carry_out_isolate_become: {type: bool, default: false, description: Whether the commands that isolate a node run as root.}
-      carry_out_join_timeout: {type: raw, default: 3600, description: "Time for a join, in seconds or with a unit."}
-      carry_out_remove_timeout: {type: raw, default: 1800, description: "Time for a removal, in seconds or with a unit."}
-      carry_out_minimum_size: {type: int, default: 3, description: Number of members that production keeps when a node leaves.}
-      carry_out_backup_wait: {type: raw, default: 3600, description: "Time for a backup to be delivered, in seconds or with a unit."}
-      carry_out_push_address: {type: str, description: Address at which the store reaches the node. C(ansible_host) if not set.}
-      carry_out_push_port: {type: int, description: SSH port at which the store reaches the node. C(ansible_port) if not set.}
-      carry_out_push_user: {type: str, default: '', description: SSH user with which the store reaches the node.}
-      carry_out_port: {type: int, default: 443, description: Port of the service.}
-      carry_out_timeout: {type: raw, default: 120, description: "Time for the service name to point to the recovery, in seconds or with a unit."}
+      carry_out_host_key_file: {type: path, default: /etc/ssh/ssh_host_ed25519_key.pub, description: The node's public SSH host key file.}
+      carry_out_forbidden_paths: {type: list, elements: path, description: Directories that the new cluster must not deliver backups to.}
+      carry_out_prove_timeout: {type: raw, default: 300, description: "Timeout for logging in to the restored cluster, in seconds or with a unit."}
+      carry_out_isolate_become: {type: bool, default: false, description: Whether to run the isolation commands as root.}
+      carry_out_join_timeout: {type: raw, default: 3600, description: "Timeout for joining a node, in seconds or with a unit."}
+      carry_out_remove_timeout: {type: raw, default: 1800, description: "Timeout for removing a node, in seconds or with a unit."}
+      carry_out_minimum_size: {type: int, default: 3, description: Minimum number of members that must remain in production after a node leaves.}
+      carry_out_backup_wait: {type: raw, default: 3600, description: "How long to wait for a backup to be delivered, in seconds or with a unit."}
+      carry_out_push_address: {type: str, description: "Address that the backup store uses to reach the node. If not set, C(ansible_host) is used."}
+      carry_out_push_port: {type: int, description: "SSH port that the backup store uses to reach the node. If not set, C(ansible_port) is used."}
+      carry_out_push_user: {type: str, default: '', description: SSH user that the backup store uses to log in to the node.}
+      carry_out_port: {type: int, default: 443, description: Service port.}
+      carry_out_timeout:
+        type: raw
+        default: 120
+        description: Time allowed for the service name to point to the restored cluster, in seconds or with a unit.

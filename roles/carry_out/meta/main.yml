@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: (Private) Carry out the plan that leads to a goal
+  description: (Private) Plan and run the steps that lead to a goal
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

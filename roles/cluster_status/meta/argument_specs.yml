@@ -3,10 +3,10 @@
 ---
 argument_specs:
   main:
-    short_description: Determine the state of a cluster, its cause and the next step
+    short_description: Report a cluster's state, the cause of any problem and the next step
     description:
-      - Checks the health of each node at its own address. Nodes that do not respond are checked again from the store
-        and from other nodes. The play must run on the nodes and the store. Changes nothing.
+      - Checks each node's health at the node's own address. Unreachable nodes are checked again from the backup store
+        and from other nodes. The play must include the nodes and the store. The role makes no changes.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -21,16 +21,17 @@ argument_specs:
               cluster_status_store: oor-store
     options:
       cluster_status_nodes:
-        description: Inventory hosts of the cluster nodes. Nodes that are down may stay in the list.
+        description: Inventory names of the cluster nodes. The list may include nodes that are down.
         type: list
         elements: str
         default: []
       cluster_status_store:
-        description: Inventory host of the store, which also checks nodes that do not respond.
+        description: Inventory name of the backup store, from which unreachable nodes are checked again.
         type: str
         default: ''
       cluster_status_urgent:
-        description: What to do before the next step that the role finds, for example because another cluster runs as well.
+        description: Urgent action to show before the next step that the role recommends, for example if a second
+          cluster is also running.
         type: str
         default: ''
       cluster_status_api_host:
@@ -40,17 +41,17 @@ argument_specs:
         type: str
       cluster_status_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the controller.
+          - CA file on the controller that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_api_ca).
         type: str
       cluster_status_api_key:
         description:
-          - The API key of the DSM app that owns the canary keys. Keep it in a vault.
+          - API key of the DSM app that owns the canary keys. Keep it in a vault.
           - Defaults to the variable C(dsm_api_key).
         type: str
       cluster_status_node_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the nodes.
+          - CA file on the nodes that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_node_api_ca).
         type: str
       cluster_status_service_name:
@@ -60,16 +61,16 @@ argument_specs:
         type: str
       cluster_status_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       cluster_status_nodetool_argv:
         description:
-          - Runs C(nodetool) on a node without Kubernetes.
+          - Command that runs C(nodetool) on a node without Kubernetes.
           - Defaults to the variable C(dsm_nodetool_argv).
         type: list
         elements: str
       cluster_status_timeout:
-        description: Time to wait for the response of one node, in seconds or with a unit.
+        description: How long to wait for each node to respond, in seconds or with a unit.
         type: raw
         default: 3

@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: Determine the state of a cluster, its cause and the next step
+  description: Report a cluster's state, the cause of any problem and the next step
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

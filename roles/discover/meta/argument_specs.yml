@@ -3,11 +3,11 @@
 ---
 argument_specs:
   main:
-    short_description: Write the inventory of a cluster
+    short_description: Generate an inventory from a cluster
     description:
-      - Reads nodes, addresses, data centres, serial numbers, the certificate of the API and the backup section of
-        config.yaml, and writes an inventory with group_vars. Values that cannot be read are marked UNKNOWN, with a link
-        to the vendor's article. Fails if no cluster member could be read.
+      - Reads the nodes, addresses, data centres, serial numbers, API certificate and the C(backup) section of
+        C(config.yaml), then writes an inventory with C(group_vars). Values that cannot be read are marked UNKNOWN, with
+        a link to the vendor's article. The role fails if it cannot read any cluster member.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -21,12 +21,12 @@ argument_specs:
       <<: &shared
         discover_kubeconfig:
           description:
-            - Path of the kubeconfig on the nodes.
+            - Path to the kubeconfig file on the nodes.
             - Defaults to the variable C(dsm_kubeconfig).
           type: str
         discover_node_api_ca:
           description:
-            - CA file for the certificates of the DSM API, on the nodes.
+            - CA file on the nodes that is used to verify the DSM API certificates.
             - Defaults to the variable C(dsm_node_api_ca).
           type: str
         discover_service_name:
@@ -36,7 +36,7 @@ argument_specs:
           type: str
         discover_config_path:
           description:
-            - Path of the C(config.yaml) that the cluster was created with.
+            - Path to the C(config.yaml) file that was used to create the cluster.
             - Defaults to the variable C(dsm_config_path).
           type: str
         discover_articles:
@@ -44,7 +44,7 @@ argument_specs:
           type: str
           default: https://support.fortanix.com/docs/
         discover_production_hosts:
-          description: Inventory hosts of the production members.
+          description: Inventory names of the production members.
           type: list
           elements: str
           default: []
@@ -56,31 +56,31 @@ argument_specs:
           elements: dict
         discover_apply_config_argv:
           description:
-            - The vendor's command that applies a changed C(config.yaml).
+            - The vendor's command for applying a modified C(config.yaml).
             - Defaults to the variable C(dsm_apply_config_argv).
           type: list
           elements: str
         discover_backup_now_argv:
           description:
-            - The vendor's command that starts a backup on a member.
+            - The vendor's command for starting a backup on a member.
             - Defaults to the variable C(dsm_backup_now_argv).
           type: list
           elements: str
         discover_isolate_argv:
           description:
-            - Your command that isolates the DR node from clients and production.
+            - Command that isolates the DR node from clients and production.
             - Defaults to the variable C(dsm_isolate_argv).
           type: list
           elements: str
         discover_unisolate_argv:
           description:
-            - Your command that lifts the isolation.
+            - Command that removes the network isolation.
             - Defaults to the variable C(dsm_unisolate_argv).
           type: list
           elements: str
         discover_open_service_steps:
           description:
-            - "What redirects clients to the restored cluster, such as C([{tasks: by_hand}])."
+            - "Steps that redirect clients to the restored cluster, such as C([{tasks: by_hand}])."
             - Defaults to the variable C(dsm_open_service_steps).
           type: list
           elements: dict
@@ -96,7 +96,8 @@ argument_specs:
         type: str
       discover_files_host:
         description:
-          - Host that isolates nodes, redirects clients, sends requests to the DSM API, and keeps the files of playbooks.
+          - Host that isolates nodes, redirects clients, sends requests to the DSM API and holds the files that
+            playbooks write.
           - Defaults to the variable C(dsm_control_host).
         type: str
       discover_replace:
@@ -106,28 +107,29 @@ argument_specs:
         type: bool
       discover_output:
         description:
-          - File to write only the variables to, for example C(dsm_group_vars.yml). No inventory is written then.
+          - If set, only the variables are written to this file, for example C(dsm_group_vars.yml). No inventory is
+            written.
           - Defaults to the variable C(dsm_discover_output).
         type: str
       discover_groups:
-        description: Names of the groups in the existing inventory, by default name.
+        description: Maps each default group name to the group's name in the existing inventory.
         type: dict
         default: {}
       discover_inventory_outdated:
         description:
-          - Whether the inventory still has the production that C(discover_production_hosts) replaced. The files of the
-            inventory are changed then, or the changes are printed.
+          - Whether the inventory still lists the production cluster that C(discover_production_hosts) replaced. If so,
+            the role either updates the inventory files or prints the required changes.
         type: bool
         default: false
       discover_new_groups:
-        description: Hosts that the groups of nodes should have if the inventory is outdated, by group name.
+        description: Hosts that each node group should contain if the inventory is outdated, keyed by group name.
         type: dict
         default: {}
   check_templates:
     short_description: Check your commands without running them
     description:
-      - Checks that the programs in your commands exist on the hosts that run them, and that all placeholders
-        are valid. Does not run the commands.
+      - Checks that each command's program exists on the host that will run it, and that all placeholders are valid. The
+        commands are not run.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors

@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: Write the inventory of a cluster
+  description: Generate an inventory from a cluster
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

@@ -5,10 +5,11 @@ argument_specs:
   main:
     short_description: Prepare a DR node for a recovery
     description:
-      - Joins the node to production, takes and ships a backup while the node is a member (the golden backup), removes
-        the node, confirms the removal with the remaining members, wipes the node, and records it as a DR node.
-      - A node that is already prepared is not changed. An interrupted preparation continues where it stopped.
-      - Refuses before the join if a backup could not be taken or shipped.
+      - Joins the node to production, then takes and ships a backup while the node is a member (the golden backup). The
+        role then removes the node, confirms the removal with the remaining members, wipes the node and records it as a
+        DR node.
+      - A node that is already prepared is left unchanged. An interrupted preparation resumes where it stopped.
+      - The role refuses to join the node if it would not be able to take or ship a backup.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -27,42 +28,44 @@ argument_specs:
     options:
       dr_node_members:
         description:
-          - Inventory hosts of the cluster members. Members that are down may stay in the list; they are reported as
+          - Inventory names of the cluster members. The list may include members that are down, which are reported as
             down.
         type: list
         elements: str
         default: []
       dr_node_hosts:
-        description: Inventory hosts that are DR nodes. Other hosts are refused. Not checked when empty.
+        description: Inventory names of the DR nodes. The role refuses to run on other hosts. Not checked when empty.
         type: list
         elements: str
         default: []
       dr_node_standby:
         description:
-          - Number of standby nodes, DR nodes and spares together. Used to warn when there are fewer than three.
-            Negative values disable the warning.
+          - Total number of standby nodes (DR nodes and spare nodes). The role warns if there are fewer than three. A
+            negative value disables the warning.
         type: int
         default: -1
       dr_node_store:
-        description: Inventory host of the store.
+        description: Inventory name of the backup store.
         type: str
         default: ''
       dr_node_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       dr_node_store_datacenter:
-        description: Data centre of the store, to warn if production has nodes there. Its C(dsm_datacenter) when empty.
+        description: The backup store's data centre. The role warns if production has nodes there. If empty, the store's
+          C(dsm_datacenter) is used.
         type: str
         default: ''
       dr_node_backup_sources:
-        description: Directories that production delivers its backups to.
+        description: Directories to which production delivers its backups.
         type: list
         elements: dict
         options:
           name:
-            description: Inventory host. Omit name, address and user for a directory on the store itself.
+            description: Inventory name of the delivery host. For a directory on the backup store itself, omit C(name),
+              C(address) and C(user).
             type: str
           address:
             description: Address to pull from.
@@ -72,27 +75,29 @@ argument_specs:
             type: int
             default: 22
           user:
-            description: SSH user to pull as.
+            description: SSH user for pulling backups.
             type: str
           path:
-            description: Directory or glob pattern of the backups.
+            description: Directory that contains the backups, or a glob pattern that matches them.
             type: str
             required: true
           bucket:
-            description: The bucket that C(path) is in, in place of a host. See C(docs/options/buckets.md).
+            description: Bucket that contains C(path). Specify a bucket instead of a host. See
+              C(docs/options/buckets.md).
             type: dict
           audit_log:
-            description: Whether backups of the audit log are delivered to the same place.
+            description: Whether audit log backups are delivered to the same location.
             type: bool
           layout:
-            description: C(single) for one archive for all nodes, C(per_node) for one archive for each node.
+            description: C(single) if one archive covers all nodes, or C(per_node) if each node has its own archive.
             type: str
             choices:
               - single
               - per_node
             default: single
           host_key_file:
-            description: Public SSH host key file on that host. The other host keys beside it are trusted as well.
+            description: Public SSH host key file on the delivery host. Other host keys in the same directory are also
+              trusted.
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
         default: []
@@ -103,12 +108,12 @@ argument_specs:
         type: str
       dr_node_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       dr_node_address:
         description:
-          - Address of the node in the cluster network.
+          - The node's address on the cluster network.
           - Defaults to the variable C(dsm_address).
         type: str
       dr_node_serial:
@@ -118,22 +123,22 @@ argument_specs:
         type: str
       dr_node_datacenter:
         description:
-          - Data centre of the host.
+          - The host's data centre.
           - Defaults to the variable C(dsm_datacenter).
         type: str
       dr_node_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       dr_node_config_path:
         description:
-          - Path of the C(config.yaml) that the cluster was created with.
+          - Path to the C(config.yaml) file that was used to create the cluster.
           - Defaults to the variable C(dsm_config_path).
         type: str
       dr_node_node_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the nodes.
+          - CA file on the nodes that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_node_api_ca).
         type: str
       dr_node_service_name:
@@ -143,16 +148,17 @@ argument_specs:
         type: str
       dr_node_backup_now_argv:
         description:
-          - The vendor's command that starts a backup on a member.
+          - The vendor's command for starting a backup on a member.
           - Defaults to the variable C(dsm_backup_now_argv).
         type: list
         elements: str
       dr_node_backup_wait:
-        description: Time to wait until the golden backup arrives, in seconds or with a unit.
+        description: How long to wait for the golden backup to arrive, in seconds or with a unit.
         type: raw
         default: 3600
       dr_node_join_timeout:
-        description: Maximum duration of a join, in seconds or with a unit, including the time until a person approves it.
+        description: Maximum duration of a join, in seconds or with a unit. This includes any time spent waiting for
+          approval.
         type: raw
         default: 3600
       dr_node_remove_timeout:
@@ -160,16 +166,16 @@ argument_specs:
         type: raw
         default: 1800
       dr_node_minimum_size:
-        description: Minimum number of nodes that must remain in production after the removal. Only checked if it is set.
+        description: Minimum number of nodes that must remain in production after the removal. Checked only if set.
         type: int
         default: 3
       dr_node_rejoin:
-        description: Whether to prepare a node again that is already prepared.
+        description: Whether to repeat the preparation of a node that is already prepared.
         type: bool
         default: false
       dr_node_rotated_at:
         description:
-          - Time of the last rotation of the cluster master key, in UTC.
+          - Time when the cluster master key was last rotated, in UTC.
           - Defaults to the variable C(dsm_master_key_rotated_at).
         type: str
       dr_node_also_dead:
@@ -180,17 +186,18 @@ argument_specs:
         elements: str
       dr_node_attested_by:
         description:
-          - Name of the person who confirms that the data of a recovery or of a former production can be wiped.
+          - Name of the operator who confirms that the data on a restored cluster or former production cluster may be
+            wiped.
           - Defaults to the variable C(dsm_attested_by).
         type: str
       dr_node_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str
       dr_node_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str

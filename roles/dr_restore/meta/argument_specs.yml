@@ -5,9 +5,9 @@ argument_specs:
   main:
     short_description: Restore a backup on an isolated DR node
     description:
-      - Selects a backup, copies it from the store, isolates the node, creates a new cluster with a derived
-        configuration, restores the backup with your commands, and checks the canary keys. A cluster that is already
-        restored is not changed.
+      - Selects a backup, copies it from the backup store and isolates the node. The role then creates a new cluster
+        with a configuration derived from production's, restores the backup with your commands and checks the canary
+        keys. A cluster that is already restored is left unchanged.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -24,7 +24,7 @@ argument_specs:
               dr_restore_isolate_argv: [/opt/site/isolate, oor-dsm1]
     options:
       dr_restore_hosts:
-        description: Inventory hosts that are DR nodes. Other hosts are refused. Not checked when empty.
+        description: Inventory names of the DR nodes. The role refuses to run on other hosts. Not checked when empty.
         type: list
         elements: str
         default: []
@@ -35,12 +35,12 @@ argument_specs:
         type: str
       dr_restore_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       dr_restore_address:
         description:
-          - Address of the node in the cluster network.
+          - The node's address on the cluster network.
           - Defaults to the variable C(dsm_address).
         type: str
       dr_restore_prefix:
@@ -55,53 +55,53 @@ argument_specs:
         type: str
       dr_restore_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       dr_restore_node_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the nodes.
+          - CA file on the nodes that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_node_api_ca).
         type: str
       dr_restore_config_path:
         description:
-          - Path of the C(config.yaml) that the cluster was created with.
+          - Path to the C(config.yaml) file that was used to create the cluster.
           - Defaults to the variable C(dsm_config_path).
         type: str
       dr_restore_secrets_path:
         description:
-          - Path of production's decrypted Kubernetes secrets on the DR node, which sites without SGX need.
+          - Path on the DR node to production's decrypted Kubernetes secrets. Required at sites without SGX.
           - Defaults to the variable C(dsm_secrets_path).
         type: str
       dr_restore_store:
-        description: Inventory host of the store.
+        description: Inventory name of the backup store.
         type: str
         default: ''
       dr_restore_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       dr_restore_store_python:
         description:
-          - Python interpreter on the store that has paramiko.
+          - Python interpreter on the backup store. It must have paramiko installed.
           - Defaults to the variable C(dsm_store_python).
         type: str
       dr_restore_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       dr_restore_backup:
         description:
-          - "Backup to restore: C(latest), exactly one by its ID, or C(before:) and a time."
+          - Backup to restore. Specify C(latest), a backup ID, or C(before:) followed by a time.
           - Defaults to the variable C(dsm_backup_id).
         type: str
       dr_restore_tries:
         description:
-          - Maximum number of backups that one run tries if the master key does not decrypt on the node. A backup from a time when the node
-            was a member is tried last in any case.
-          - Defaults to the variable C(dsm_tries). Only counts if one of them is set.
+          - Maximum number of backups that one run tries if the node cannot decrypt the master key. The last attempt
+            always uses a backup that was taken while the node was a member.
+          - Defaults to the variable C(dsm_tries). If neither is set, there is no limit.
         type: int
         default: 1
       dr_restore_staging:
@@ -110,31 +110,31 @@ argument_specs:
         default: /var/lib/kmsops-staging
       dr_restore_store_key_file:
         description:
-          - SSH private key that the store pulls with.
+          - SSH private key that the backup store uses to pull backups.
           - Defaults to the variable C(dsm_store_key_file).
         type: str
       dr_restore_host_key_file:
-        description: Public SSH host key file of the node. The other host keys beside it are trusted as well.
+        description: The node's public SSH host key file. Other host keys in the same directory are also trusted.
         type: str
         default: /etc/ssh/ssh_host_ed25519_key.pub
       dr_restore_push_address:
         description:
-          - Address at which the store reaches the node.
+          - Address that the backup store uses to reach the node.
           - Defaults to the variable C(ansible_host).
         type: str
       dr_restore_push_port:
         description:
-          - SSH port at which the store reaches the node.
+          - SSH port that the backup store uses to reach the node.
           - Defaults to the variable C(ansible_port), else C(22).
         type: int
       dr_restore_push_user:
         description:
-          - SSH user on the node that the store uses.
+          - SSH user that the backup store uses to log in to the node.
           - The default is the user that Ansible logs in as.
         type: str
       dr_restore_steps:
         description:
-          - Commands of the vendor's restore procedure, in order.
+          - Commands that make up the vendor's restore procedure, in order.
           - Defaults to the variable C(dsm_restore_steps).
         type: list
         elements: dict
@@ -145,19 +145,18 @@ argument_specs:
             required: true
           argv:
             description:
-              - Command as a list of arguments. C({archive}) is replaced with the path of the copied backup. See module
-                restore for the other placeholders.
+              - Command as a list of arguments. C({archive}) is replaced with the path to the copied backup. See the
+                C(restore) module for other placeholders.
             type: list
             elements: str
             required: true
           key_error:
-            description: >-
-              Regular expression for the text that this command prints when it fails because the master key in the
-              backup does not decrypt on the node.
+            description: Regular expression that matches this command's output when it fails because the node cannot
+              decrypt the master key in the backup.
             type: str
       dr_restore_isolate_argv:
         description:
-          - Your command that isolates the DR node from clients and production.
+          - Command that isolates the DR node from clients and production.
           - Defaults to the variable C(dsm_isolate_argv).
         type: list
         elements: str
@@ -182,12 +181,13 @@ argument_specs:
         type: str
       dr_restore_look: {type: bool, default: true, description: Deprecated. Has no effect. The state of the node is always read first.}
       dr_restore_members:
-        description: Inventory hosts of the production members, used to check which of them still respond.
+        description: Inventory names of the production members. The role checks which members are still responding.
         type: list
         elements: str
         default: []
       dr_restore_production_endpoints:
-        description: Nodes of production that the DR node must not reach, besides those that the hosts and the store name.
+        description: Production nodes that the DR node must not be able to reach, in addition to those reported by the
+          hosts and the backup store.
         type: list
         elements: dict
         options:
@@ -197,8 +197,8 @@ argument_specs:
         default: []
       dr_restore_forbidden_paths:
         description:
-          - Paths that production delivers its backups to. The configuration of the new cluster must not contain any of
-            them.
+          - Paths to which production delivers its backups. The new cluster's configuration must not contain any of
+            these paths.
         type: list
         elements: str
         default: []
@@ -209,7 +209,7 @@ argument_specs:
         type: str
       dr_restore_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the controller.
+          - CA file on the controller that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_api_ca).
         type: str
       dr_restore_api_key:
@@ -224,12 +224,12 @@ argument_specs:
           - Defaults to the variable C(dsm_canary_name).
         type: str
       dr_restore_prove_timeout:
-        description: Time to wait until every replica of the restored cluster responds, in seconds or with a unit.
+        description: How long to wait for every replica in the restored cluster to respond, in seconds or with a unit.
         type: raw
         default: 300
       dr_restore_start_timeout:
         description:
-          - Time that a run waits for DSM to start, in seconds or with a unit.
+          - How long a run waits for DSM to start, in seconds or with a unit.
           - Defaults to the variable C(dsm_start_timeout).
         type: raw
       dr_restore_reference_time:
@@ -239,22 +239,25 @@ argument_specs:
         type: str
       dr_restore_start_over:
         description:
-          - Whether to first wipe the recovery on the DR node, even one that was accepted.
+          - Whether to wipe the restored cluster on the DR node first, even if that cluster has been approved as
+            production.
           - Defaults to the variable C(dsm_start_over).
         type: bool
       dr_restore_second_store:
-        description: Inventory group of a second store, which a refusal names if the first one cannot be read.
+        description: Inventory group of the second backup store. If the first store cannot be read, the refusal refers
+          to this group.
         type: str
         default: ''
       dr_restore_inventory_outdated:
         description:
-          - Whether another cluster has replaced the production in the inventory. A restore is then refused while that cluster responds,
-            unless C(PRODUCTION_RESTORED) is accepted.
+          - Whether the production cluster in the inventory has been replaced by another cluster. If so, the role
+            refuses to restore while the replacement cluster is responding, unless you override C(PRODUCTION_RESTORED).
         type: bool
         default: false
       dr_restore_attested_by:
         description:
-          - Name of the person who confirms that the data of a recovery or of a former production can be wiped.
+          - Name of the operator who confirms that the data on a restored cluster or former production cluster may be
+            wiped.
           - Defaults to the variable C(dsm_attested_by).
         type: str
       dr_restore_trial_hosts:
@@ -265,34 +268,35 @@ argument_specs:
         elements: str
       dr_restore_rotated_at:
         description:
-          - Time of the last rotation of the cluster master key, in UTC.
+          - Time when the cluster master key was last rotated, in UTC.
           - Defaults to the variable C(dsm_master_key_rotated_at).
         type: str
       dr_restore_drill:
         description:
-          - Whether this is a rehearsal. Its cluster stays on the isolated node for your own checks, and is never opened to clients. The
-            next rehearsal, preparation or recovery wipes it.
+          - Whether this restore is a rehearsal. The rehearsal cluster remains on the isolated node for your own checks
+            and never serves clients. The next rehearsal, preparation or recovery wipes it.
         type: bool
         default: false
       dr_restore_report_directory:
         description:
-          - Directory on C(dsm_control_host) for the HTML pages of C(rehearse), C(fail_over) and C(report_readiness), and for the files of
-            C(check_appliance) and C(test_dr_node).
+          - Directory on C(dsm_control_host) for the HTML reports from C(rehearse), C(fail_over) and
+            C(report_readiness), and for the files that C(check_appliance) and C(test_dr_node) write.
           - Defaults to the variable C(dsm_report_directory).
         type: str
       dr_restore_report_host:
         description:
-          - Host that isolates nodes, redirects clients, sends requests to the DSM API, and keeps the files of playbooks.
+          - Host that isolates nodes, redirects clients, sends requests to the DSM API and holds the files that
+            playbooks write.
           - Defaults to the variable C(dsm_control_host).
         type: str
       dr_restore_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str
       dr_restore_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str

@@ -5,8 +5,8 @@ argument_specs:
   main:
     short_description: Sign the event log and reports
     description:
-      - Signs the end of the event log, the events of this run and its reports, so that an auditor can verify them with
-        C(verify_evidence.py). Include it at the end of a run. Does nothing without a key.
+      - Signs the end of the event log, together with this run's events and reports, so that an auditor can verify them
+        with C(verify_evidence.py). Include the role at the end of a run. It does nothing if no key is set.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -29,34 +29,35 @@ argument_specs:
     options:
       evidence_key:
         description:
-          - Path of an SSH private key on the controller, without a passphrase.
+          - Path to an SSH private key on the controller. The key must not have a passphrase.
           - Defaults to the variable C(dsm_evidence_key).
         type: str
       evidence_store:
         description:
-          - Inventory host of the store.
+          - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
       evidence_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       evidence_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       evidence_reports:
-        description: Paths of reports on the store that are signed as well.
+        description: Paths to additional reports on the backup store to sign.
         type: list
         elements: str
         default: []
       evidence_checksums:
-        description: Reports on other hosts that are signed as well, as module C(report_page) returns them in C(checksums).
+        description: Additional reports on other hosts to sign, in the format that the C(report_page) module returns in
+          C(checksums).
         type: dict
         default: {}
       evidence_required:
-        description: Whether the run fails if it cannot be signed. Otherwise the error is shown and ignored.
+        description: Whether the run fails if signing fails. If false, the error is shown and ignored.
         type: bool
         default: true

@@ -5,8 +5,9 @@ argument_specs:
   main:
     short_description: Join a spare node to the restored cluster
     description:
-      - Selects a healthy member of the restored cluster and joins this host to it, with a data centre label, until the
-        cluster has the target size. A two-node cluster cannot tolerate any failure, so use at least three nodes.
+      - Joins this host, with a data centre label, to the restored cluster through a healthy member, unless the cluster
+        has already reached the target size. A two-node cluster cannot tolerate any failure, so use at least three
+        nodes.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -27,7 +28,8 @@ argument_specs:
         default: []
       expand_cluster_candidates:
         description:
-          - Inventory hosts that may join (spares and DR nodes). Other hosts are refused. Not checked when empty.
+          - Inventory hosts that may join (spare nodes and DR nodes). The role refuses to run on other hosts. Not
+            checked when empty.
         type: list
         elements: str
         default: []
@@ -37,40 +39,41 @@ argument_specs:
         default: 3
       expand_cluster_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       expand_cluster_datacenter:
         description:
-          - Data centre of the host.
+          - The host's data centre.
           - Defaults to the variable C(dsm_datacenter).
         type: str
       expand_cluster_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       expand_cluster_store:
-        description: Inventory host of the store.
+        description: Inventory name of the backup store.
         type: str
         default: ''
       expand_cluster_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       expand_cluster_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       expand_cluster_join_timeout:
-        description: Maximum duration of a join, in seconds or with a unit, including the time until a person approves it.
+        description: Maximum duration of a join, in seconds or with a unit. This includes any time spent waiting for
+          approval.
         type: raw
         default: 3600
       expand_cluster_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str

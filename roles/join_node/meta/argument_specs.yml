@@ -5,8 +5,8 @@ argument_specs:
   main:
     short_description: (Building block) Join a node to a cluster
     description:
-      - Creates a join token on a member, starts the join on this host, sets the data centre label before the database
-        of the node starts, waits until the node is healthy, and deletes the token.
+      - Creates a join token on a member, starts the join on this host, and sets the data centre label before the node's
+        database starts. The role then waits for the node to become healthy and deletes the token.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -18,37 +18,40 @@ argument_specs:
           join_node_member: fra-dsm1
           join_node_peer: 192.0.2.11
     options:
-      join_node_host: {type: str, description: Inventory host that joins. The host of the play if not set.}
+      join_node_host: {type: str, description: "Inventory name of the joining host. If not set, the play's current host is used."}
       join_node_serving:
-        description: Whether to wait until the node serves requests. It cannot while its data centre has no copies of the data.
+        description: Whether to wait until the node is serving requests. A node cannot serve requests while its data
+          centre holds no replicas of the data.
         type: bool
         default: true
       join_node_member:
-        description: Inventory host of the member to join through.
+        description: Inventory name of the member to join through.
         type: str
         default: ''
       join_node_peer:
-        description: Address of that member.
+        description: Address of the member to join through.
         type: str
         default: ''
       join_node_members:
         description:
-          - Addresses and names of the cluster nodes. A peer that is not in the list is refused. Not checked when empty.
+          - Addresses and names of the cluster nodes. The role refuses a peer that is not listed. Not checked when
+            empty.
         type: list
         elements: str
         default: []
       join_node_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       join_node_confirm:
-        description: Hostname of the machine to act on, exactly as C(hostname) prints it there. Not checked when empty.
+        description: Host name of the target machine, exactly as C(hostname) prints it on that machine. Not checked when
+          empty.
         type: str
         default: ''
       join_node_address:
         description:
-          - Address of the node in the cluster network.
+          - The node's address on the cluster network.
           - Defaults to the variable C(dsm_address).
         type: str
       join_node_serial:
@@ -57,21 +60,21 @@ argument_specs:
           - Defaults to the variable C(dsm_serial).
         type: str
       join_node_datacenter:
-        description: Data centre label of the node. No label is set when empty.
+        description: The node's data centre label. If empty, no label is set.
         type: str
         default: ''
       join_node_labels:
-        description: Data centre labels to set on other nodes, by node name.
+        description: Data centre labels to set on other nodes, keyed by node name.
         type: dict
         default: {}
       join_node_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       join_node_node_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the nodes.
+          - CA file on the nodes that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_node_api_ca).
         type: str
       join_node_service_name:
@@ -80,38 +83,40 @@ argument_specs:
           - Defaults to the variable C(dsm_service_name).
         type: str
       join_node_timeout:
-        description: Maximum duration of the join, in seconds or with a unit, including the time until a person approves it.
+        description: Maximum duration of the join, in seconds or with a unit. This includes any time spent waiting for
+          approval.
         type: raw
         default: 3600
       join_node_object_timeout:
-        description: Time to wait until the node appears in Kubernetes, in seconds or with a unit.
+        description: How long to wait for the node to appear in Kubernetes, in seconds or with a unit.
         type: raw
         default: 3600
       join_node_approval_interval:
-        description: Time between two checks while the join waits for approval, in seconds or with a unit.
+        description: Interval between checks while the join is waiting for approval, in seconds or with a unit.
         type: raw
         default: 20
       join_node_version:
-        description: DSM release of the cluster, if known.
+        description: The cluster's DSM version, if known.
         type: str
         default: ''
       join_node_version_argv:
         description:
-          - A command that prints the DSM release of an empty host.
+          - Command that prints the DSM version of an empty host.
           - Defaults to the variable C(dsm_version_argv).
         type: list
         elements: str
       join_node_down:
-        description: Nodes of the cluster that are down. The role does not wait until they respond.
+        description: Cluster nodes that are down. The role does not wait for these nodes to respond.
         type: list
         elements: str
         default: []
       join_node_trial:
-        description: Marker of the restored cluster, if this collection created the cluster.
+        description: The restored cluster's marker, if this collection created the cluster.
         type: dict
         default: {}
       join_node_guest:
-        description: Whether the node only joins to be prepared as a DR node. It then has the label C(kmsops-guest).
+        description: Whether the node is joining only to be prepared as a DR node. If so, it is labelled
+          C(kmsops-guest).
         type: bool
         default: false
       join_node_token_ttl:
@@ -120,12 +125,13 @@ argument_specs:
         default: 3600
       join_node_extra_args:
         description:
-          - Additional arguments of the join command, for DSM releases that need them.
+          - Additional arguments for the join command, for DSM versions that require them.
           - Defaults to the variable C(dsm_join_extra_args).
         type: list
         elements: str
       join_node_accept:
-        description: Reasons to accept, as a refusal prints them. Hard reasons cannot be accepted.
+        description: Refusals to override. Specify each one exactly as the refusal prints it. Some refusals cannot be
+          overridden.
         type: list
         elements: str
         default: []

@@ -5,11 +5,12 @@ argument_specs:
   main:
     short_description: Label each node with its data centre
     description:
-      - Sets the Kubernetes label C(datacenter) of all nodes to the values in the inventory. Unknown nodes and
-        inconsistent spellings of a data centre are refused before anything changes.
-      - A node whose database already runs in another data centre is moved with the vendor's steps, one node at a time,
-        and only while all nodes are healthy. Without these steps it is refused (RELABEL_STEPS_MISSING), because with
-        the label alone the database may not start again.
+      - Sets the Kubernetes C(datacenter) label on every node to the value in the inventory. The role rejects unknown
+        nodes and inconsistently spelt data centre names before it changes anything.
+      - If a node's database is already running in another data centre, the role moves it using the vendor's steps.
+        Nodes are moved one at a time, and only while all nodes are healthy. Without these steps, the role refuses to
+        relabel the node (C(RELABEL_STEPS_MISSING)), because changing only the label may prevent the database from
+        restarting.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -25,18 +26,18 @@ argument_specs:
               label_datacenters_steps: "{{ my_relabel_steps }}"
     options:
       label_datacenters_nodes:
-        description: Inventory hosts of the cluster nodes.
+        description: Inventory names of the cluster nodes.
         type: list
         elements: str
         default: []
       label_datacenters_labels:
-        description: Data centre of each node, by node name. All nodes must be listed.
+        description: Each node's data centre, keyed by node name. All nodes must be listed.
         type: dict
         default: {}
       label_datacenters_steps:
         description:
-          - Commands that move the database of one node, in order. They run on a healthy node. C({node}) and
-            C({datacenter}) are replaced.
+          - Commands that move one node's database, in order. They run on a healthy node, and may contain the
+            placeholders C({node}) and C({datacenter}).
           - Defaults to the variable C(dsm_relabel_steps).
         type: list
         elements: dict
@@ -51,12 +52,12 @@ argument_specs:
             required: true
       label_datacenters_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       label_datacenters_node_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the nodes.
+          - CA file on the nodes that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_node_api_ca).
         type: str
       label_datacenters_service_name:
@@ -65,12 +66,13 @@ argument_specs:
           - Defaults to the variable C(dsm_service_name).
         type: str
       label_datacenters_timeout:
-        description: Time to wait until all nodes are healthy, before and after each move, in seconds or with a unit.
+        description: How long to wait for all nodes to become healthy before and after each move, in seconds or with a
+          unit.
         type: raw
         default: 3600
       label_datacenters_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str

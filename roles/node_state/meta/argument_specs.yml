@@ -5,8 +5,9 @@ argument_specs:
   main:
     short_description: Determine the state of a node
     description:
-      - Queries the node, the production members and the event log of the store. Determines whether the node is a member
-        of production, holds a recovery or a rehearsal, was removed but not reset, or is a DR node. Changes nothing.
+      - Queries the node and the production members, and reads the event log on the backup store. The role determines
+        whether the node is a production member, is running a restored or rehearsal cluster, was removed but not reset,
+        or is a DR node. It makes no changes.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -20,22 +21,22 @@ argument_specs:
     options:
       node_state_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       node_state_address:
         description:
-          - Address of the node in the cluster network.
+          - The node's address on the cluster network.
           - Defaults to the variable C(dsm_address).
         type: str
       node_state_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       node_state_node_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the nodes.
+          - CA file on the nodes that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_node_api_ca).
         type: str
       node_state_service_name:
@@ -44,26 +45,26 @@ argument_specs:
           - Defaults to the variable C(dsm_service_name).
         type: str
       node_state_members:
-        description: Inventory hosts of the production members. Members that are down may stay in the list.
+        description: Inventory names of the production members. The list may include members that are down.
         type: list
         elements: str
         default: []
       node_state_store:
-        description: Inventory host of the store. The first host of the group C(dsm_store) when empty.
+        description: Inventory name of the backup store. If empty, the first host in the C(dsm_store) group is used.
         type: str
         default: ''
       node_state_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       node_state_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       node_state_production_endpoints:
-        description: Nodes of production, besides those that the hosts and the store name.
+        description: Production nodes in addition to those reported by the hosts and the backup store.
         type: list
         elements: dict
         options:
@@ -86,13 +87,13 @@ argument_specs:
         type: str
       node_state_version_argv:
         description:
-          - A command that prints the DSM release of an empty host.
+          - Command that prints the DSM version of an empty host.
           - Defaults to the variable C(dsm_version_argv).
         type: list
         elements: str
       node_state_must_respond:
         description:
-          - Whether a node that does not respond is a failure. If not, its state is C(unknown).
+          - Whether to fail if the node is unreachable. If false, the state of an unreachable node is C(unknown).
         type: bool
         default: true
       node_state_max_age:

@@ -5,10 +5,11 @@ argument_specs:
   main:
     short_description: Redirect clients to the restored cluster
     description:
-      - Refuses while any node of the old production responds, lifts the isolation of the node, runs your steps (DNS,
-        load balancer, address, certificate), and checks through the service name that the restored keys work.
-      - Once a person has accepted the restored cluster, enables its backups and ships the first one to the store. The
-        event log records the evidence and the name of that person.
+      - Removes the node's network isolation, runs your redirection steps (DNS, load balancer, address, certificate),
+        and tests the restored keys through the service name. The role refuses to run while any former production node
+        is responding.
+      - After an operator has approved the restored cluster, the role enables its backups and ships the first backup to
+        the backup store. The event log records the evidence and the operator's name.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -29,20 +30,21 @@ argument_specs:
     options:
       open_service_steps:
         description:
-          - Steps that redirect clients to the restored cluster, in order. Each has C(argv) or C(tasks).
+          - Steps that redirect clients to the restored cluster, in order. Each step specifies either C(argv) or
+            C(tasks).
           - Defaults to the variable C(dsm_open_service_steps).
         type: list
         elements: dict
         options:
           name:
-            description: Name of the step. A command needs one.
+            description: Name of the step. Required for commands.
             type: str
           tasks:
-            description: A file with Ansible tasks, or V(nsupdate), V(haproxy), V(route53) or V(by_hand).
+            description: An Ansible task file, or one of V(nsupdate), V(haproxy), V(route53) and V(by_hand).
             type: str
             version_added: 0.3.0
           settings:
-            description: What that file gets as C(dsm_step.settings).
+            description: Settings that are passed to the task file as C(dsm_step.settings).
             type: dict
             no_log: true
             version_added: 0.3.0
@@ -61,7 +63,7 @@ argument_specs:
         type: str
       open_service_unisolate_argv:
         description:
-          - Your command that lifts the isolation.
+          - Command that removes the network isolation.
           - Defaults to the variable C(dsm_unisolate_argv).
         type: list
         elements: str
@@ -76,7 +78,7 @@ argument_specs:
         default: false
       open_service_client_host:
         description:
-          - Host that reaches DSM as clients do.
+          - Host that connects to DSM in the same way as clients.
           - Defaults to the variable C(dsm_client_host).
         type: str
       open_service_name:
@@ -90,13 +92,13 @@ argument_specs:
           - Defaults to the variable C(dsm_service_address).
         type: str
       open_service_port:
-        description: Port of the service.
+        description: Service port.
         type: int
         default: 443
       open_service_production:
         description:
-          - Nodes of the old production, besides those that the hosts and the store name, each with C(address), C(name) and C(port). The
-            role refuses while one of them responds.
+          - Former production nodes in addition to those reported by the hosts and the backup store. Each entry has
+            C(address), C(name) and C(port). The role refuses to run while any of these nodes is responding.
         type: list
         elements: dict
         default: []
@@ -107,7 +109,7 @@ argument_specs:
         type: str
       open_service_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the controller.
+          - CA file on the controller that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_api_ca).
         type: str
       open_service_api_key:
@@ -128,108 +130,108 @@ argument_specs:
         type: str
       open_service_host_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       open_service_timeout:
-        description: Time to wait until the service name points to the restored cluster, in seconds or with a unit.
+        description: How long to wait for the service name to point to the restored cluster, in seconds or with a unit.
         type: raw
         default: 120
       open_service_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       open_service_node_address:
         description:
-          - Address of the node in the cluster network.
+          - The node's address on the cluster network.
           - Defaults to the variable C(dsm_address).
         type: str
       open_service_node_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the nodes.
+          - CA file on the nodes that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_node_api_ca).
         type: str
       open_service_store:
-        description: Inventory host of the store.
+        description: Inventory name of the backup store.
         type: str
         default: ''
       open_service_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       open_service_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       open_service_fence_attested:
         description:
-          - Statement by a person that the old production is stopped. Required if no node of it can be probed. It does
-            not override a node that responds.
+          - An operator's statement that the former production cluster has been stopped. Required if none of its nodes
+            can be probed. The role still refuses to run if a node is responding.
           - Defaults to the variable C(dsm_fence_attested).
         type: dict
         options:
           by:
-            description: Name of the person.
+            description: The operator's name.
             type: str
           reason:
-            description: How this person knows that production is stopped.
+            description: How the operator knows that production has been stopped.
             type: str
       open_service_accepted_by:
         description:
-          - Name of the person who accepts the restored cluster.
+          - Name of the operator who approves the restored cluster as production.
           - Defaults to the variable C(dsm_accepted_by).
         type: str
       open_service_members:
         description:
-          - Inventory hosts that may belong to the restored cluster (DR nodes and spares). The role refuses while one of
-            them may serve clients with another cluster.
+          - Inventory hosts that may belong to the restored cluster (DR nodes and spare nodes). The role refuses to run
+            if any of these hosts may be serving clients as part of another cluster.
         type: list
         elements: str
         default: []
       open_service_config_path:
         description:
-          - Path of the C(config.yaml) that the cluster was created with.
+          - Path to the C(config.yaml) file that was used to create the cluster.
           - Defaults to the variable C(dsm_config_path).
         type: str
       open_service_backup:
         description:
-          - Backup destination of the restored cluster, in the same format as C(dsm_backup).
+          - The restored cluster's backup destination, in the same format as C(dsm_backup).
           - Defaults to the variable C(dsm_recovery_backup), else C(dsm_backup).
         type: dict
       open_service_audit_backup:
         description:
-          - Audit log backup of the restored cluster, in the same format as C(dsm_audit_backup).
+          - The restored cluster's audit log backup settings, in the same format as C(dsm_audit_backup).
           - Defaults to the variable C(dsm_recovery_audit_backup).
         type: dict
       open_service_backup_sources:
         description:
-          - The places where a restored cluster delivers its backups.
+          - Locations to which a restored cluster delivers its backups.
           - Defaults to the variable C(dsm_recovery_sources).
         type: list
         elements: dict
       open_service_apply_config_argv:
         description:
-          - The vendor's command that applies a changed C(config.yaml).
+          - The vendor's command for applying a modified C(config.yaml).
           - Defaults to the variable C(dsm_apply_config_argv).
         type: list
         elements: str
       open_service_backup_now_argv:
         description:
-          - The vendor's command that starts a backup on a member.
+          - The vendor's command for starting a backup on a member.
           - Defaults to the variable C(dsm_backup_now_argv).
         type: list
         elements: str
       open_service_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str
       open_service_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str

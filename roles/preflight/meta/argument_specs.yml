@@ -5,9 +5,9 @@ argument_specs:
   main:
     short_description: (Building block) Check requirements and report all problems at once
     description:
-      - 'Runs before anything is changed. Checks the Python interpreter (with raw, before any module needs it), the
-        confirmation, the allowed hosts, the DSM version, config.yaml, and your command templates. Warns if a single
-        disaster could destroy both production and the hosts for its recovery.'
+      - Checks the Python interpreter, confirmation, allowed hosts, DSM version, C(config.yaml) and your commands before
+        anything is changed. The interpreter is checked with the C(raw) module, before any other module needs it. The
+        role warns if a single disaster could destroy both production and the recovery hosts.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -21,7 +21,7 @@ argument_specs:
     options:
       preflight_python:
         description:
-          - Python interpreter of the host.
+          - Python interpreter on the host.
           - Defaults to the variable C(ansible_python_interpreter), else C(/usr/bin/python3).
         type: str
       preflight_python_minimum:
@@ -42,7 +42,7 @@ argument_specs:
         type: str
         default: '3.15'
       preflight_dsm_version:
-        description: DSM version of the cluster. Not checked when empty.
+        description: The cluster's DSM version. Not checked when empty.
         type: str
         default: ''
       preflight_confirm:
@@ -56,19 +56,19 @@ argument_specs:
         default: false
       preflight_host_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       preflight_allowed_hosts:
-        description: Inventory hosts that this action is allowed on. Not checked when empty.
+        description: Inventory hosts on which this action is allowed. Not checked when empty.
         type: list
         elements: str
         default: []
       preflight_config_remedy:
-        description: What to do if the configuration file is missing.
+        description: Fix to suggest if the configuration file is missing.
         type: str
       preflight_config_path:
-        description: Path of config.yaml. Not checked when empty.
+        description: Path to C(config.yaml). Not checked when empty.
         type: str
         default: ''
       preflight_templates:
@@ -90,34 +90,35 @@ argument_specs:
             required: true
         default: []
       preflight_datacenter:
-        description: Data centre of this host. Used for warnings.
+        description: This host's data centre. Used for warnings.
         type: str
         default: ''
       preflight_store_datacenter:
-        description: Data centre of the store. Used for warnings.
+        description: The backup store's data centre. Used for warnings.
         type: str
         default: ''
       preflight_production_nodes:
-        description: Production nodes as returned by module cluster_info.
+        description: Production nodes, as returned by the C(cluster_info) module.
         type: list
         elements: dict
         default: []
       preflight_standby:
-        description: Number of standby nodes. Used for warnings. Negative values disable them.
+        description: Number of standby nodes. Used for warnings, which a negative value disables.
         type: int
         default: -1
       preflight_reasons:
-        description: Refusal reasons of the calling role, reported together with the others.
+        description: Refusals from the calling role, which are reported together with this role's refusals.
         type: list
         elements: dict
         default: []
       preflight_notes:
-        description: Notes to show before the reasons.
+        description: Notes to show before the refusals.
         type: list
         elements: str
         default: []
       preflight_checks:
-        description: Additional checks of the calling role. Failed ones are reported together with the others.
+        description: Additional checks from the calling role. Failed checks are reported together with the other
+          refusals.
         type: list
         elements: dict
         options:
@@ -126,7 +127,7 @@ argument_specs:
             type: bool
             required: true
           code:
-            description: Code of the reason.
+            description: Error code.
             type: str
             required: true
           message:
@@ -134,7 +135,7 @@ argument_specs:
             type: str
             required: true
           remedy:
-            description: How to solve the problem.
+            description: How to fix the problem.
             type: str
             required: true
         default: []
@@ -145,8 +146,8 @@ argument_specs:
   targets:
     short_description: Check that the inventory contains the required hosts
     description:
-      - Ansible skips a play that matches no hosts, and the job still succeeds. Run this on localhost first, so that the
-        job fails instead.
+      - If a play matches no hosts, Ansible skips it and the job still succeeds. Run this entry point on localhost first
+        to make the job fail instead.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -157,6 +158,6 @@ argument_specs:
         elements: str
         default: []
       preflight_host:
-        description: Specified host, which must be in the inventory. Not checked when empty.
+        description: Host that must be in the inventory. Not checked when empty.
         type: str
         default: ''

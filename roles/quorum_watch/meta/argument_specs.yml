@@ -5,8 +5,8 @@ argument_specs:
   main:
     short_description: Report when a cluster loses or regains its quorum
     description:
-      - Installs a systemd timer that checks the health of every node and reports state changes of the cluster. It never
-        changes a cluster and never starts a recovery.
+      - Installs a systemd timer that checks every node's health and reports changes in the cluster's state. The watcher
+        never modifies a cluster or starts a recovery.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -30,14 +30,15 @@ argument_specs:
         choices: [present, absent]
         default: present
       quorum_watch_endpoints:
-        description: Nodes to check, each with C(name) and C(address), and C(port) if it is not 443.
+        description: Nodes to check. Each entry has C(name) and C(address), and also C(port) if the port is not 443.
         type: list
         elements: dict
         default: []
       quorum_watch_replaced:
         description:
-          - Nodes of clusters that were production before, as in O(quorum_watch_endpoints), and C(cluster), the same text
-            for all nodes of one cluster. If such a cluster accepts writes again, the state is C(split_brain).
+          - Nodes of former production clusters, in the same format as O(quorum_watch_endpoints). Each entry also has
+            C(cluster), an identifier shared by all nodes in the same cluster. If one of these clusters accepts writes
+            again, the state becomes C(split_brain).
         type: list
         elements: dict
         default: []
@@ -48,42 +49,45 @@ argument_specs:
         type: str
       quorum_watch_ca:
         description:
-          - CA file for the certificates of the DSM API, on the controller.
+          - CA file on the controller that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_api_ca).
         type: str
       quorum_watch_references:
         description:
-          - Hosts that are independent of DSM, as C(address:port).
+          - Hosts that do not depend on DSM, as C(address:port). The watcher uses them to detect that its own host is
+            offline.
           - Defaults to the variable C(dsm_watch_references).
         type: list
         elements: str
       quorum_watch_notify_argv:
         description:
-          - Command with which C(quorum_watch) delivers its reports.
+          - Command that C(quorum_watch) runs to deliver its reports.
           - Defaults to the variable C(dsm_watch_notify_argv).
         type: list
         elements: str
       quorum_watch_notify_on:
         description:
-          - "Reports that this command receives: C(lost) (writes fail), C(regained) (writes work again), C(changed) (every change, including
-            these two), C(heartbeat) (once a day without a change), C(test) (once for new settings)."
+          - Reports to send to the notification command. The choices are C(lost) (writes are failing), C(regained)
+            (writes are working again), C(changed) (any change, including those two), C(heartbeat) (once a day if
+            nothing has changed) and C(test) (once after the settings change).
           - Defaults to the variable C(dsm_watch_notify_on).
         type: list
         elements: str
       quorum_watch_interval:
         description:
-          - Time between two checks, in seconds or with a unit. A change is reported after two checks with the same result. That writes
-            fail is reported even if the results differ otherwise.
+          - Interval between checks, in seconds or with a unit. A change is reported after two checks return the same
+            result. If both checks show that writes are failing, the failure is reported even if the results differ in
+            other respects.
         type: raw
         default: 60
       quorum_watch_heartbeat:
         description:
-          - Send a report after this long without a change, in seconds or with a unit, so that a stopped watcher is noticed. C(0) disables
-            these reports.
+          - Send a report if nothing has changed for this long, in seconds or with a unit, so that you can detect a
+            stopped watcher. C(0) disables these reports.
         type: raw
         default: 86400
       quorum_watch_timeout:
-        description: Time to wait for the response of one node, in seconds or with a unit.
+        description: How long to wait for each node to respond, in seconds or with a unit.
         type: raw
         default: 10
       quorum_watch_metrics:

@@ -5,9 +5,9 @@ argument_specs:
   main:
     short_description: Report whether production could be recovered now
     description:
-      - Compares the backups, the event log and the recorded drills in the store with the state of production and of the
-        DR nodes. Hosts that do not respond are judged by the event log. Changes nothing.
-      - Role P(kmsops.fortanix_dsm.node_state#role) must have run on the DR nodes and the spare nodes before.
+      - Compares the stored backups, event log and rehearsal records with the state of production and the DR nodes.
+        Unreachable hosts are assessed from the event log. The role makes no changes.
+      - Run the P(kmsops.fortanix_dsm.node_state#role) role on the DR nodes and spare nodes first.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -22,13 +22,13 @@ argument_specs:
     options:
       readiness_members:
         description:
-          - Inventory hosts that are production now.
+          - Inventory names of the current production members.
         type: list
         elements: str
         default: []
       readiness_dr_nodes:
         description:
-          - Inventory hosts that are DR nodes.
+          - Inventory names of the DR nodes.
         type: list
         elements: str
         default: []
@@ -40,28 +40,28 @@ argument_specs:
         default: []
       readiness_former_nodes:
         description:
-          - Inventory hosts of a production that was replaced. Present members are ignored.
+          - Inventory hosts from a former production cluster. Hosts that are current members are ignored.
         type: list
         elements: str
         default: []
       readiness_store:
         description:
-          - Inventory host of the store.
-          - By default, the host that the role runs on.
+          - Inventory name of the backup store.
+          - Defaults to the host that the role runs on.
         type: str
       readiness_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       readiness_second_store:
         description:
-          - Inventory host of the second store, which is asked if the first one has no answer.
+          - Inventory name of the second backup store, which is queried if the first store does not answer.
         type: str
         default: ''
       readiness_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       readiness_name:
@@ -71,22 +71,22 @@ argument_specs:
         type: str
       readiness_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       readiness_cron_schedule:
         description:
-          - Cron schedule of the backups, in UTC.
+          - Backup schedule in cron format and UTC.
           - Defaults to the variable C(dsm_backup_schedule).
         type: str
       readiness_grace:
         description:
-          - Time that a backup may take from its scheduled time until it is in the store, in seconds or with a unit.
+          - Time allowed for a scheduled backup to reach the backup store, in seconds or with a unit.
           - Defaults to the variable C(dsm_backup_grace).
         type: raw
       readiness_require:
         description:
-          - Parts that a backup must have besides its data, for example C(config).
+          - Parts that a backup must include in addition to its data, for example C(config).
           - Defaults to the variable C(dsm_required_parts).
         type: list
         elements: str
@@ -102,32 +102,33 @@ argument_specs:
         type: raw
       readiness_attested:
         description:
-          - Your answers to the questions of C(report_readiness), each with C(code), C(subject), C(by) and C(at) (in UTC).
+          - Your answers to the questions that C(report_readiness) asks. Each answer has C(code), C(subject), C(by) and
+            C(at) (in UTC).
           - Defaults to the variable C(dsm_attested).
         type: list
         elements: dict
       readiness_rotated_at:
         description:
-          - Time of the last rotation of the cluster master key, in UTC.
+          - Time when the cluster master key was last rotated, in UTC.
           - Defaults to the variable C(dsm_master_key_rotated_at).
         type: str
       readiness_recovery_kit_days:
         description:
-          - Maximum age of the recovery kit in days. C(0) ignores it.
+          - Maximum age of the recovery kit, in days. C(0) disables the recovery kit check.
           - Defaults to the variable C(dsm_recovery_kit_days).
         type: str
       readiness_fail_when:
         description:
-          - "Least severe verdict at which C(report_readiness) fails: C(not_ready), C(at_risk) or C(never)."
+          - Least severe status at which C(report_readiness) fails (C(not_ready), C(at_risk) or C(never)).
           - Defaults to the variable C(dsm_fail_when).
         type: str
       readiness_metrics:
         description:
-          - OpenMetrics file (C(*.prom)) that C(report_readiness) writes on the store.
+          - OpenMetrics file (C(*.prom)) that C(report_readiness) writes on the backup store.
           - Defaults to the variable C(dsm_readiness_metrics).
         type: str
       readiness_output:
         description:
-          - JSON file that C(report_readiness) writes on the store.
+          - JSON file that C(report_readiness) writes on the backup store.
           - Defaults to the variable C(dsm_readiness_output).
         type: str

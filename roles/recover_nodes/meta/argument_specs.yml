@@ -5,9 +5,10 @@ argument_specs:
   main:
     short_description: Wait until nodes have rejoined their cluster
     description:
-      - Use this after a power or network failure. Waits until each node has rejoined by itself, then for its pods, its
-        database and its health. Fails with the name of each missing node and the reason. Removes nothing.
-      - The play must run on the nodes and the store.
+      - Use this role after a power or network failure. It waits for each node to rejoin automatically, and then for the
+        node, its pods and its database to become healthy. If any nodes are still missing, the role fails and lists each
+        node with the reason. It never removes a node.
+      - The play must include the nodes and the backup store.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -22,12 +23,12 @@ argument_specs:
               recover_nodes_store: oor-store
     options:
       recover_nodes_nodes:
-        description: Inventory hosts of the cluster nodes.
+        description: Inventory names of the cluster nodes.
         type: list
         elements: str
         default: []
       recover_nodes_store:
-        description: Inventory host of the store, which also probes nodes that do not respond.
+        description: Inventory name of the backup store, from which unreachable nodes are also probed.
         type: str
         default: ''
       recover_nodes_api_host:
@@ -37,7 +38,7 @@ argument_specs:
         type: str
       recover_nodes_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the controller.
+          - CA file on the controller that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_api_ca).
         type: str
       recover_nodes_service_name:
@@ -47,19 +48,19 @@ argument_specs:
         type: str
       recover_nodes_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       recover_nodes_timeout:
         description:
-          - Time that C(recover_nodes) waits for all nodes to rejoin, in seconds or with a unit.
+          - How long C(recover_nodes) waits for all nodes to rejoin, in seconds or with a unit.
           - Defaults to the variable C(dsm_rejoin_timeout).
         type: raw
       recover_nodes_pod_timeout:
-        description: Time to wait for the pods and the database of a node that responds, in seconds or with a unit.
+        description: How long to wait for a reachable node's pods and database, in seconds or with a unit.
         type: raw
         default: 300
       recover_nodes_interval:
-        description: Time between two checks, in seconds or with a unit.
+        description: Interval between checks, in seconds or with a unit.
         type: raw
         default: 10

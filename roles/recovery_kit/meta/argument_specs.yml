@@ -3,11 +3,11 @@
 ---
 argument_specs:
   main:
-    short_description: Build a kit that recovers DSM from a fresh host
+    short_description: Build a kit for recovering DSM from a fresh host
     description:
-      - Builds one archive with this collection, Ansible, the inventory and the runbook, and keeps it in the store beside the
-        backups. With it, the playbooks run on any host without AWX, Git, DNS or a package index.
-      - Entry point C(look) must have run on all hosts before, for their SSH host keys.
+      - Builds a single archive that contains this collection, Ansible, the inventory and the runbook, and stores it
+        with the backups. The kit lets you run the playbooks on any host without AWX, Git, DNS or a package index.
+      - Run the C(look) entry point on all hosts first to collect their SSH host keys.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -34,13 +34,13 @@ argument_specs:
     options:
       recovery_kit_production:
         description:
-          - Inventory hosts that are production now.
+          - Inventory names of the current production members.
         type: list
         elements: str
         default: []
       recovery_kit_dr_nodes:
         description:
-          - Inventory hosts that are DR nodes. The commands in the kit name the first one.
+          - Inventory names of the DR nodes. The commands in the kit use the first node.
         type: list
         elements: str
         default: []
@@ -52,29 +52,29 @@ argument_specs:
         default: []
       recovery_kit_sources:
         description:
-          - Inventory hosts that DSM delivers backups to.
+          - Inventory names of the delivery hosts.
         type: list
         elements: str
         default: []
       recovery_kit_stores:
         description:
-          - Inventory hosts with backup stores.
-          - By default, O(recovery_kit_store).
+          - Inventory names of the backup stores.
+          - Defaults to O(recovery_kit_store).
         type: list
         elements: str
       recovery_kit_store:
         description:
-          - Inventory host of the store that keeps the kit.
-          - By default, the host that the role runs on.
+          - Inventory name of the backup store that holds the kit.
+          - Defaults to the host that the role runs on.
         type: str
       recovery_kit_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       recovery_kit_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       recovery_kit_name:
@@ -83,51 +83,53 @@ argument_specs:
           - Defaults to the variable C(dsm_service_name).
         type: str
       recovery_kit_keep:
-        description: Number of newest kits to keep.
+        description: Number of most recent kits to keep.
         type: int
         default: 3
       recovery_kit_control_host:
         description:
-          - Host that isolates nodes, redirects clients, sends requests to the DSM API, and keeps the files of playbooks.
+          - Host that isolates nodes, redirects clients, sends requests to the DSM API and holds the files that
+            playbooks write.
           - Defaults to the variable C(dsm_control_host).
         type: str
       recovery_kit_directory:
         description:
-          - Directory on C(dsm_control_host) that gets a copy of the recovery kit.
+          - Directory on C(dsm_control_host) to which the recovery kit is also copied.
           - Defaults to the variable C(dsm_recovery_kit_directory).
         type: str
       recovery_kit_password_file:
         description:
-          - File on the controller with the Ansible vault password that encrypts secrets in the recovery kit.
+          - File on the controller that contains the Ansible Vault password for encrypting secrets in the recovery kit.
           - Defaults to the variable C(dsm_recovery_kit_password_file).
         type: str
       recovery_kit_holders:
         description:
-          - Who knows the vault passwords and where they are kept.
+          - A note of who knows the vault passwords and where the passwords are kept.
           - Defaults to the variable C(dsm_recovery_kit_holders).
         type: list
         elements: str
       recovery_kit_pythons:
         description:
-          - Python versions that the recovery kit runs on.
+          - Python versions that the recovery kit must support.
           - Defaults to the variable C(dsm_recovery_kit_pythons).
         type: list
         elements: str
       recovery_kit_machines:
         description:
-          - Processor architectures that the recovery kit runs on, for example C(x86_64) and C(aarch64).
+          - Processor architectures that the recovery kit must support, for example C(x86_64) and C(aarch64).
           - Defaults to the variable C(dsm_recovery_kit_machines).
         type: list
         elements: str
       recovery_kit_wheelhouse:
         description:
-          - Directory with the Python wheels of the recovery kit, for a controller without a package index.
+          - Directory that contains the Python wheels for the recovery kit. Use this option if the controller cannot
+            reach a package index.
           - Defaults to the variable C(dsm_recovery_kit_wheelhouse).
         type: str
   look:
-    short_description: Read how a host is reached
+    short_description: Collect a host's connection details
     description:
-      - Reads the SSH host keys of a host and the options with which Ansible connects to it. Changes nothing.
+      - Reads a host's SSH host keys and Ansible connection options. Makes no changes.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors

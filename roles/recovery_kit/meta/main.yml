@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: Build a kit that recovers DSM from a fresh host
+  description: Build a kit for recovering DSM from a fresh host
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

@@ -3,10 +3,10 @@
 ---
 argument_specs:
   main:
-    short_description: Rehearse the recovery while production is running
+    short_description: Rehearse a recovery while production is running
     description:
-      - Restores a backup on the isolated DR node without opening it to clients, checks the canary keys, wipes the node
-        again even if the rehearsal fails, and checks that production has not changed.
+      - Restores a backup on the isolated DR node without admitting clients, and checks the canary keys. The role then
+        wipes the node, even if the rehearsal failed, and checks that production has not changed.
       - A successful rehearsal proves that this node can decrypt this backup.
     version_added: 0.1.0
     author:
@@ -25,49 +25,49 @@ argument_specs:
     options:
       rehearsal_members:
         description:
-          - Inventory hosts of the cluster members. Members that are down may stay in the list; they are reported as
+          - Inventory names of the cluster members. The list may include members that are down, which are reported as
             down.
         type: list
         elements: str
         default: []
       rehearsal_hosts:
-        description: Inventory hosts that are DR nodes. Other hosts are refused.
+        description: Inventory names of the DR nodes. The role refuses to run on other hosts.
         type: list
         elements: str
         default: []
       rehearsal_standby:
         description:
-          - Number of standby nodes, DR nodes and spares together. Used to warn when there are fewer than three.
-            Negative values disable the warning.
+          - Total number of standby nodes (DR nodes and spare nodes). The role warns if there are fewer than three. A
+            negative value disables the warning.
         type: int
         default: -1
       rehearsal_store:
-        description: Inventory host of the store.
+        description: Inventory name of the backup store.
         type: str
         default: ''
       rehearsal_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       rehearsal_confirm:
         description:
-          - Confirms scheduled rehearsals, like C(dsm_confirm).
+          - DR node that scheduled rehearsals may wipe. It confirms the host in the same way as C(dsm_confirm).
           - Defaults to the variable C(dsm_rehearsal_host), else C(dsm_confirm).
         type: str
       rehearsal_allowed:
         description:
-          - C(true), if rehearsals may start a working copy of the production keys on the DR node.
+          - Whether rehearsals may run a working copy of the production keys on the DR node.
           - Defaults to the variable C(dsm_rehearsal_allowed).
         type: bool
       rehearsal_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       rehearsal_address:
         description:
-          - Address of the node in the cluster network.
+          - The node's address on the cluster network.
           - Defaults to the variable C(dsm_address).
         type: str
       rehearsal_serial:
@@ -77,12 +77,12 @@ argument_specs:
         type: str
       rehearsal_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       rehearsal_node_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the nodes.
+          - CA file on the nodes that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_node_api_ca).
         type: str
       rehearsal_service_name:
@@ -91,7 +91,8 @@ argument_specs:
           - Defaults to the variable C(dsm_service_name).
         type: str
       rehearsal_production_endpoints:
-        description: Nodes of production that the DR node must not reach, besides those that the hosts and the store name.
+        description: Production nodes that the DR node must not be able to reach, in addition to those reported by the
+          hosts and the backup store.
         type: list
         elements: dict
         options:
@@ -101,8 +102,8 @@ argument_specs:
         default: []
       rehearsal_forbidden_paths:
         description:
-          - Paths that production delivers its backups to. The configuration of the new cluster must not contain any of
-            them.
+          - Paths to which production delivers its backups. The new cluster's configuration must not contain any of
+            these paths.
         type: list
         elements: str
         default: []
@@ -112,7 +113,7 @@ argument_specs:
         default: /var/lib/kmsops-staging
       rehearsal_unisolate_argv:
         description:
-          - Your command that lifts the isolation.
+          - Command that removes the network isolation.
           - Defaults to the variable C(dsm_unisolate_argv).
         type: list
         elements: str
@@ -127,12 +128,12 @@ argument_specs:
         default: false
       rehearsal_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str
       rehearsal_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str

@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: Rehearse the recovery while production is running
+  description: Rehearse a recovery while production is running
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

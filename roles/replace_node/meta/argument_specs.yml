@@ -3,12 +3,12 @@
 ---
 argument_specs:
   main:
-    short_description: Replace a broken node of a cluster
+    short_description: Replace a broken cluster node
     description:
-      - Removes the broken node, joins this host in its place with its data centre label, and waits until the new node
-        is healthy.
-      - Refuses while the global quorum is lost, if this host holds data, or if it runs another DSM release. The next
-        run continues an interrupted one.
+      - Removes the broken node, joins this host in its place with its data centre label, and waits for the new node to
+        become healthy.
+      - The role refuses to run if the global quorum is lost, or if this host holds data or runs a different DSM
+        version. If a run is interrupted, the next run resumes it.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -23,7 +23,7 @@ argument_specs:
               replace_node_broken: ams-dsm1
     options:
       replace_node_nodes:
-        description: Inventory hosts of the cluster nodes, including the new one.
+        description: Inventory names of the cluster nodes, including the new node.
         type: list
         elements: str
         default: []
@@ -40,23 +40,23 @@ argument_specs:
         elements: str
       replace_node_name:
         description:
-          - Name of the node in Kubernetes.
+          - Kubernetes node name.
           - Defaults to the variable C(dsm_node_name).
         type: str
       replace_node_datacenter:
         description:
-          - Data centre of the host.
+          - The host's data centre.
           - Defaults to the variable C(dsm_datacenter).
         type: str
       replace_node_version_argv:
         description:
-          - A command that prints the DSM release of an empty host.
+          - Command that prints the DSM version of an empty host.
           - Defaults to the variable C(dsm_version_argv).
         type: list
         elements: str
       replace_node_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       replace_node_remove_timeout:
@@ -64,12 +64,13 @@ argument_specs:
         type: raw
         default: 1800
       replace_node_join_timeout:
-        description: Maximum duration of the join, in seconds or with a unit, including the time until a person approves it.
+        description: Maximum duration of the join, in seconds or with a unit. This includes any time spent waiting for
+          approval.
         type: raw
         default: 3600
       replace_node_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str

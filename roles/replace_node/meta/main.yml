@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: Replace a broken node of a cluster
+  description: Replace a broken cluster node
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

@@ -3,10 +3,11 @@
 ---
 argument_specs:
   main:
-    short_description: (Building block) Check the setup of a host
+    short_description: (Building block) Check a host's setup
     description:
-      - Checks the programs, files and permissions that playbooks need on the host, the CA of the DSM API, and the free
-        space on the store. Tries the destination of a restored cluster with a test file, and changes no setting.
+      - Checks the programs, files and permissions that the playbooks need on the host, the DSM API's CA, and the backup
+        store's free space. The role also writes a test file to the backup destination that a restored cluster would
+        use. It does not change any settings.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -34,13 +35,13 @@ argument_specs:
               tasks_from: report.yml
     options:
       setup_check_groups: &groups
-        description: Names of the groups in this inventory, by default name.
+        description: Maps each default group name to the group's name in this inventory.
         type: dict
         default: {}
   report:
     short_description: Report all setup problems
     description:
-      - Fails with all reasons at once.
+      - If there are any problems, fails and lists them all.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -48,7 +49,7 @@ argument_specs:
       setup_check_groups: *groups
       setup_check_accept:
         description:
-          - Reasons to accept, as a refusal prints them.
+          - Refusals to override. Specify each one exactly as the refusal prints it.
           - Defaults to the variable C(dsm_accept).
         type: list
         elements: str

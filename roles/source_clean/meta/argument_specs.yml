@@ -5,10 +5,10 @@ argument_specs:
   main:
     short_description: Delete shipped backups from the delivery hosts
     description:
-      - Deletes backups from the delivery hosts once the store holds a verified copy.
-      - A backup is only deleted if it is old enough and not among the newest, every byte of the stored copy has just
-        been verified, and every byte on the delivery host is still what was shipped. Names alone are never sufficient,
-        and nothing is deleted by default.
+      - Deletes backups from the delivery hosts once the backup store holds a verified copy.
+      - A backup is deleted only if it is old enough and not among the newest, the stored copy has just been verified in
+        full, and the files on the delivery host are identical to the shipped files. Matching file names are never
+        sufficient. By default, nothing is deleted.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -25,36 +25,37 @@ argument_specs:
     options:
       source_clean_store:
         description:
-          - Inventory host of the store.
+          - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
       source_clean_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       source_clean_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
       source_clean_sources:
-        description: Directories that production delivers its backups to, in the format of C(backup_ship_sources).
+        description: Directories to which production delivers its backups, in the same format as C(backup_ship_sources).
         type: list
         elements: dict
         default: []
       source_clean_older_than:
         description:
-          - Minimum age of backups that C(clean_sources) deletes, in seconds or with a unit. Refused when 0.
+          - Minimum age of the backups that C(clean_sources) deletes, in seconds or with a unit. The role refuses to run
+            if this is 0.
           - Defaults to the variable C(dsm_source_clean_older_than).
         type: raw
       source_clean_keep:
         description:
-          - Number of newest backups that C(clean_sources) always keeps on a delivery host.
+          - Number of most recent backups that C(clean_sources) always keeps on a delivery host.
           - Defaults to the variable C(dsm_source_clean_keep).
         type: int
       source_clean_run_id:
         description:
-          - Identifier of the run in the journals and in the event log.
+          - Run ID that is recorded in the journals and the event log.
           - Defaults to the variable C(dsm_run_id).
         type: str

@@ -3,10 +3,10 @@
 ---
 argument_specs:
   main:
-    short_description: (Building block) Gather the state of the cluster and read the event log
+    short_description: (Building block) Query the cluster state and read the event log
     description:
-      - Queries every member separately for the state of the cluster, reads the event log of the store, and selects the
-        first healthy member. Members that do not respond are reported as such.
+      - Queries each member separately for the cluster state, reads the event log on the backup store, and selects the
+        first healthy member. Members that do not respond are reported as unreachable.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -20,28 +20,30 @@ argument_specs:
     options:
       witnesses_members:
         description:
-          - Inventory hosts of the cluster members. Members that are down may stay in the list; they are reported as
+          - Inventory names of the cluster members. The list may include members that are down, which are reported as
             down.
         type: list
         elements: str
         default: []
       witnesses_clusters:
-        description: Fingerprints of the clusters whose members are considered. Any cluster when empty.
+        description: Fingerprints of the clusters whose members are considered. If empty, members of any cluster are
+          considered.
         type: list
         elements: str
         default: []
       witnesses_one_is_enough:
         description:
-          - Query the members only until one describes a healthy cluster. Recent results of the others are still used.
+          - Whether to stop querying members once one of them reports a healthy cluster. Recent results from the other
+            members are still used.
         type: bool
         default: false
       witnesses_kubeconfig:
         description:
-          - Path of the kubeconfig on the nodes.
+          - Path to the kubeconfig file on the nodes.
           - Defaults to the variable C(dsm_kubeconfig).
         type: str
       witnesses_timeout:
-        description: Time to wait for the state of one member, in seconds or with a unit.
+        description: How long to wait for each member's state, in seconds or with a unit.
         type: raw
         default: 60
       witnesses_connect_timeout:
@@ -51,7 +53,7 @@ argument_specs:
         default: 5
       witnesses_node_api_ca:
         description:
-          - CA file for the certificates of the DSM API, on the nodes.
+          - CA file on the nodes that is used to verify the DSM API certificates.
           - Defaults to the variable C(dsm_node_api_ca).
         type: str
       witnesses_service_name:
@@ -60,17 +62,17 @@ argument_specs:
           - Defaults to the variable C(dsm_service_name).
         type: str
       witnesses_store:
-        description: Inventory host of the store. The event log is not read when empty.
+        description: Inventory name of the backup store. If empty, the event log is not read.
         type: str
         default: ''
       witnesses_store_path:
         description:
-          - Directory of the store.
+          - Root directory of the backup store.
           - Defaults to the variable C(dsm_store_path).
         type: str
       witnesses_cluster_id:
         description:
-          - ID of the cluster in the store.
+          - The cluster's ID in the backup store.
           - Defaults to the variable C(dsm_cluster_id).
         type: str
-      witnesses_run_id: {type: str, description: Deprecated. Has no effect. The role records nothing.}
+      witnesses_run_id: {type: str, description: Deprecated. Has no effect. The role does not record anything.}
