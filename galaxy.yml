@@ -8,8 +8,8 @@ readme: README.md
 authors:
   - The kmsops.fortanix_dsm contributors
 description: >-
-  Disaster recovery of Fortanix DSM clusters - prepare DR nodes, ship and verify backups out of region,
-  rehearse, fail over and fail back.
+  Disaster recovery for Fortanix DSM clusters. Prepares DR nodes, copies backups to another region and verifies them,
+  rehearses recovery, and handles failover and failback.
 license:
   - GPL-3.0-or-later
 tags:

@@ -1,22 +1,22 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The nine steps of the vendor's disaster recovery plan, with modules only:
+# This playbook implements the nine steps of the vendor's disaster recovery plan, using only modules:
 # https://support.fortanix.com/docs/introduction-to-fortanix-dsm-backup-and-restore
 #
-# It CHANGES PRODUCTION, WIPES oor-dsm1, and ends with a copy of all keys on three isolated nodes.
-# It needs an inventory like examples/inventory, and a store that ship_backups has set up.
-# /opt/site/isolate stands for your command that isolates a node. See docs/options/own-playbooks.md.
+# It CHANGES PRODUCTION, WIPES oor-dsm1, and leaves a copy of all keys on three isolated nodes.
+# It requires an inventory like examples/inventory, and a backup store that ship_backups has set up.
+# /opt/site/isolate is a placeholder for your node isolation command. See docs/options/own-playbooks.md.
 #
 # Each module checks its own host. The roles add:
-#   - a plan for the whole site, with all refusals before the first change, and with --check
-#   - going on after an interruption, where this playbook would begin again
-#   - the choice of a backup that the node can decrypt, and the proof with canary keys
-#   - isolation by the node's own firewall, data centre labels, and the redirection of clients
-#   - the record of each step in the event log, and reports
+#   - a site-wide plan that reports all refusals before the first change and supports --check
+#   - resumption after an interruption (this playbook would start again from the beginning)
+#   - selection of a backup that the node can decrypt, and verification with canary keys
+#   - isolation with the node's own firewall, data centre labels and client redirection
+#   - reports, and a record of each step in the event log
 
 - name: Follow the vendor's disaster recovery plan
-  # 1. Designate a DR node out of region.
+  # 1. Designate an out-of-region DR node.
   hosts: oor-dsm1
   become: true
   gather_facts: false
@@ -37,7 +37,7 @@
       production_endpoints:
         - address: "{{ hostvars[member].dsm_address }}"
   tasks:
-    # 2. Join it to production, where it gets its own copy of the master key.
+    # 2. Join the DR node to production, so that it receives its own copy of the master key.
     - name: Join with a token that is deleted afterwards
       block:
         - name: Get a token (kubeadm token create)
@@ -81,7 +81,7 @@
       register: production_config
       no_log: true
 
-    # 4. Store them out of region.
+    # 4. Store the backups in another region.
     - name: Pull the backup into the store
       kmsops.fortanix_dsm.backup_ship:
         cluster:
@@ -116,7 +116,7 @@
         confirm: "{{ member }}"
       delegate_to: "{{ member }}"
 
-    # 6. Wipe it. The module refuses unless most of the recorded members say that it has left.
+    # 6. Wipe the DR node. The module refuses unless a majority of the recorded members confirm that the node has left.
     - name: Ask the members
       kmsops.fortanix_dsm.cluster_info:
       delegate_to: "{{ item }}"
@@ -132,7 +132,7 @@
         confirm: "{{ inventory_hostname }}"
         host_role: dr
 
-    # 7. Create a cluster on it. From here on, the steps are those of a disaster.
+    # 7. Create a cluster on the DR node. This step and the remaining steps are performed after a disaster.
     - name: Isolate the DR node and the spare nodes from production and from clients
       ansible.builtin.command:
         argv: [/opt/site/isolate, "{{ item }}"]
@@ -237,7 +237,7 @@
         api_address: "{{ dsm_address }}"
         api_host: "{{ dsm_service_name }}"
 
-    # 9. Add two nodes, so that the cluster survives the loss of one.
+    # 9. Add two nodes, so that the cluster can tolerate the loss of one node.
     - name: Add them with a token that is deleted afterwards
       block:
         - name: Get a token of the new cluster (kubeadm token create)

@@ -5,16 +5,16 @@ dsm_site:
   children: {dsm_nodes, dsm_dr_nodes, dsm_spare_nodes, dsm_backup_sources, dsm_store, dsm_home_nodes, dsm_second_store}
 all:
   children:
-    dsm_nodes:  # the members of production; nodes that are down stay in the list
+    dsm_nodes:  # production members, including any that are down
       hosts:
         fra-dsm1:
-          ansible_host: 192.0.2.11    # where Ansible logs in
-          dsm_address: 192.0.2.11     # its address in the cluster
-          dsm_datacenter: frankfurt   # its label for read-only mode
-          dsm_serial: FX2200-0101     # no playbook changes another machine under this name
+          ansible_host: 192.0.2.11    # address that Ansible connects to
+          dsm_address: 192.0.2.11     # address on the cluster network
+          dsm_datacenter: frankfurt   # data centre label for read-only mode
+          dsm_serial: FX2200-0101     # playbooks will not modify a machine with a different serial number
         ams-dsm1: {ansible_host: 192.0.2.75, dsm_address: 192.0.2.75, dsm_datacenter: amsterdam, dsm_serial: FX2200-0102}
         par-dsm1: {ansible_host: 192.0.2.139, dsm_address: 192.0.2.139, dsm_datacenter: paris, dsm_serial: FX2200-0103}
-    dsm_dr_nodes:  # backups are restored only on these hosts
+    dsm_dr_nodes:  # the only hosts on which backups may be restored
       hosts:
         oor-dsm1: {ansible_host: 203.0.113.11, dsm_address: 203.0.113.11, dsm_datacenter: madrid, dsm_serial: FX2200-0201}
     dsm_spare_nodes:  # empty nodes that join the restored cluster
@@ -24,8 +24,8 @@ all:
     dsm_backup_sources:  # the delivery host
       hosts:
         fra-landing: {ansible_host: 192.0.2.50}
-    dsm_store:  # pulls the backups from there, and keeps them
+    dsm_store:  # the backup store, which pulls backups from the delivery host
       hosts:
         oor-store: {ansible_host: 203.0.113.50, dsm_datacenter: madrid}
     # dsm_second_store:  # optional; pulls from the first store
-    # dsm_home_nodes:    # after a failover, the nodes to which fail_back returns
+    # dsm_home_nodes:    # the nodes to which fail_back returns production after a failover

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Prometheus rules for the files that a node exporter reads. Delete a group whose variable you have not set.
-# Each group has a rule for silence: a file that is old, one that has disappeared while other hosts may still report, and none at all.
-# A host is missed for 14 days. If you have retired or renamed it, silence its alert for that long.
+# Prometheus alerting rules for the metrics files that a node exporter reads. Delete any group whose variable you have not set.
+# Each group has a rule for missing metrics. It fires if a file is stale, if one host's file has disappeared, or if no host is reporting.
+# The alert for a missing host fires for 14 days. If you retire or rename a host, silence its alert for that period.
 groups:
   # dsm_readiness_metrics. report_readiness is expected to run every hour.
   - name: dsm-readiness
@@ -14,7 +14,7 @@ groups:
           severity: critical
         annotations:
           summary: "DSM cluster {{ $labels.cluster }} could not be recovered now"
-          description: Run report_readiness, which names the reasons and the commands.
+          description: Run report_readiness to see the reasons and the commands that fix them.
       - alert: DsmRecoveryAtRisk
         expr: kmsops_dsm_readiness_level == 1
         for: 1d
@@ -22,7 +22,7 @@ groups:
           severity: warning
         annotations:
           summary: "The recovery of DSM cluster {{ $labels.cluster }} is at risk"
-          description: Run report_readiness, which names the reasons and the commands.
+          description: Run report_readiness to see the reasons and the commands that fix them.
       - alert: DsmDataLossAboveTarget
         expr: time() - kmsops_dsm_readiness_backup_taken_timestamp_seconds > kmsops_dsm_readiness_data_loss_target_seconds
         for: 15m
@@ -30,7 +30,7 @@ groups:
           severity: warning
         annotations:
           summary: "A recovery of DSM cluster {{ $labels.cluster }} would lose {{ $value | humanizeDuration }} of data"
-          description: Run ship_backups, and check that production delivers backups.
+          description: Run ship_backups, and check that production is delivering backups.
       - alert: DsmReadinessUnknown
         expr: >-
           time() - kmsops_dsm_readiness_written_timestamp_seconds > 3 * 3600
@@ -41,9 +41,9 @@ groups:
           severity: warning
         annotations:
           summary: "It is not known whether DSM could be recovered{{ with $labels.instance }} ({{ . }}){{ end }}"
-          description: report_readiness has not run for three hours, or no exporter reads its file. Check its job and the exporter.
+          description: report_readiness has not run for three hours, or no exporter is reading its metrics file. Check the scheduled job and the exporter.
 
-  # dsm_store_metrics. The limits are for a backup and a shipment every hour: use your schedule and a margin.
+  # dsm_store_metrics. The thresholds assume hourly backups and shipping. Adjust them to your schedule, and allow a margin.
   - name: dsm-store
     rules:
       - alert: DsmNoNewBackup
@@ -53,7 +53,7 @@ groups:
           severity: critical
         annotations:
           summary: "No new backup of DSM cluster {{ $labels.cluster }} was verified for {{ $value | humanizeDuration }}"
-          description: Run ship_backups, which says what is missing.
+          description: Run ship_backups to see what is missing.
       - alert: DsmNewestBackupOld
         expr: time() - kmsops_dsm_store_last_success_taken_timestamp_seconds > 3 * 3600
         for: 15m
@@ -61,7 +61,7 @@ groups:
           severity: warning
         annotations:
           summary: "The newest backup of DSM cluster {{ $labels.cluster }} was taken {{ $value | humanizeDuration }} ago"
-          description: Deliveries are late, or only old ones arrive. Check the backup job of production.
+          description: Deliveries are late, or only old backups are arriving. Check production's backup job.
       - alert: DsmNoVerifiedBackup
         expr: kmsops_dsm_store_verified_copies == 0
         for: 15m
@@ -69,28 +69,28 @@ groups:
           severity: critical
         annotations:
           summary: "The store has no verified backup of DSM cluster {{ $labels.cluster }}"
-          description: Run list_backups to see what it has, then ship_backups and verify_backups.
+          description: Run list_backups to see the stored backups, then run ship_backups and verify_backups.
       - alert: DsmBackupDamaged
         expr: kmsops_dsm_store_failed_copies > 0
         labels:
           severity: warning
         annotations:
           summary: "The store has damaged backups of DSM cluster {{ $labels.cluster }}"
-          description: Run verify_backups, which names them. A second store can repair them.
+          description: Run verify_backups to list the damaged backups. They can be repaired from a second store.
       - alert: DsmBackupSuspect
         expr: kmsops_dsm_store_suspect_copies > 0
         labels:
           severity: warning
         annotations:
           summary: "Backups of DSM cluster {{ $labels.cluster }} are unlike the ones before them"
-          description: Run list_backups. If they are good, rehearse with one, or clear it with module backup_pin.
+          description: Run list_backups. If a suspect backup is valid, rehearse with it or clear it with the backup_pin module.
       - alert: DsmStoreFull
         expr: kmsops_dsm_store_missing_bytes > 0 or kmsops_dsm_store_missing_inodes > 0
         labels:
           severity: critical
         annotations:
           summary: "The next backup of DSM cluster {{ $labels.cluster }} will not fit into the store"
-          description: Retention may not make room. Enlarge the disk, or run list_backups to see why each backup is kept.
+          description: The retention policy does not allow enough backups to be deleted. Enlarge the disk, or run list_backups to see why each backup is kept.
       - alert: DsmStoreUnknown
         expr: >-
           time() - kmsops_dsm_store_written_timestamp_seconds > 2 * 86400
@@ -101,9 +101,9 @@ groups:
           severity: warning
         annotations:
           summary: "The state of the DSM backup store{{ with $labels.instance }} {{ . }}{{ end }} is not known"
-          description: Verification and retention have not run for two days, or no exporter reads their file.
+          description: Verification and retention have not run for two days, or no exporter is reading their metrics file.
 
-  # dsm_watch_metrics. quorum_watch observes every minute, and reports a state after two observations that agree.
+  # dsm_watch_metrics. quorum_watch checks every minute, and reports a state after two checks return the same result.
   - name: dsm-quorum
     rules:
       - alert: DsmQuorumLost
@@ -119,7 +119,7 @@ groups:
           severity: critical
         annotations:
           summary: Two DSM clusters accept writes
-          description: Run cluster_status now, which says what to switch off.
+          description: Run cluster_status now to see which nodes to power off.
       - alert: DsmNodeDown
         expr: kmsops_dsm_quorum_state{state="degraded"} == 1
         for: 15m
@@ -154,4 +154,4 @@ groups:
           severity: warning
         annotations:
           summary: Reports about the quorum of DSM are not delivered
-          description: dsm_watch_notify_argv fails. See journalctl -u kmsops-quorum-watch on the store.
+          description: The dsm_watch_notify_argv command is failing. See journalctl -u kmsops-quorum-watch on the store.
