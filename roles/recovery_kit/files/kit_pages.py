@@ -16,7 +16,8 @@ table { border-collapse: collapse; margin: 1rem 0; }
 td, th { border: 1px solid #bbb; padding: .3rem .6rem; text-align: left; }
 pre { background: #f3f3f3; padding: .7rem; overflow-x: auto; } code { background: #f3f3f3; }
 @media print { body { margin: 0; max-width: none; font: 10pt/1.25 sans-serif; } pre { white-space: pre-wrap; }
-  h1, h2, p, pre, table { margin: .4em 0; } h2 { font-size: 13pt; } pre { padding: .3em; font-size: 9pt; } }
+  h1, h2, p, pre, table { margin: .4em 0; } h2 { font-size: 13pt; } pre { padding: .3em; font-size: 9pt; }
+  h1 { font-size: 16pt; } td, th { padding: .15rem .6rem; } }
 """.strip()
 #: The start of playbook commands in the documentation. The kit has ``./recover.sh`` instead.
 COMMAND = re.compile(r"ansible-playbook -i inventory kmsops\.fortanix_dsm\.")
