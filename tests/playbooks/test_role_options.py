@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from typing import Any
 
@@ -104,7 +105,9 @@ def test_clients_are_not_redirected_while_a_listed_node_responds(recovered: Site
     world.join(world.hosts["dr2"], world.found(), recovered.file("dr2", "/"))
     listed = [{"name": "forgotten", "address": world.hosts["dr2"].address}]
     played = own(recovered, role("open_service", {"accepted_by": "Ada", "production": listed}))
-    assert played.code != 0 and "NOT_FENCED: forgotten: " in played.output and not played.ran("lead"), played.output
+    assert played.code != 0, played.output
+    assert re.search(r"NOT_FENCED: [^.]*\bforgotten\b", played.output), played.output
+    assert not played.ran("lead")
 
 
 def test_no_backup_is_restored_beside_the_cluster_that_has_replaced_production(replaced: Site) -> None:
@@ -124,7 +127,7 @@ def test_a_preparation_checks_its_options_before_the_join(site: Site) -> None:
     site.create_store_directories()
     site.world.clusters[site.production].labels = {name: name[:3] for name in NODES}
     played = own(site, role("dr_node", {"store_datacenter": "dc2", "minimum_size": 4}))
-    assert "the store is in dc2, the same data centre as production" in played.output, played.output
+    assert "The store is in dc2, the same data centre as production" in played.output, played.output
     assert "BELOW_MINIMUM: production has only 3 of the required 4 nodes" in played.output
     assert not played.ran("cluster_join")
 

@@ -83,7 +83,9 @@ def test_a_good_failover_says_each_thing_once_in_40_lines_without_red(prepared: 
         assert output.count(words) == 1, output
     assert output.index("cannot read the delivery host") < output.index("Step 1 ")
     # The path of the report is too long here to share a line with its label.
-    assert len([line for line in played.summary_lines if line != "Report:"]) <= 8, played.summary
+    assert len([line for line in played.summary_lines if line != "Report:"]) <= 11, played.summary
+    labels = re.findall(r"(?m)^([A-Z][a-z ]+):", output.partition("SUMMARY")[2])
+    assert labels == ["Result", "Clients", "Data loss", "Backups", "Warning", "Warning", "Report", "Next"]
     assert output.count("SUMMARY") == 1
     assert "Keep dc1-n1, dc2-n1, dc3-n1 powered off" in output.partition("SUMMARY")[2]
     status = prepared.play("cluster_status").summary
@@ -146,7 +148,8 @@ def test_the_output_is_as_usual_with_v(site: Site, steps: None) -> None:
     output = plain(site.play("simulate_quorum", "-v").output)
     tasks, _banner, summary = output.partition("\nSUMMARY ")
     assert "TASK [" in tasks and "PLAY RECAP" in tasks and "SUMMARY" not in summary
-    assert tasks.splitlines().count(summary.splitlines()[1]) == 1
+    result = summary.splitlines()[1].removeprefix("Result:").strip()
+    assert tasks.splitlines().count(result) == 1
 
 
 def test_the_output_of_other_playbooks_is_as_usual_without_escape_sequences_of_files(site: Site, steps: None) -> None:
@@ -190,5 +193,5 @@ def test_discover_prints_the_line_if_a_file_would_do_harm(undiscovered: Site, ob
         undiscovered.top.chmod(0o777)
     undiscovered.inventory = "dc1-n1,"
     played = undiscovered.play("discover", **SIMULATION)
-    assert f"    {LINE}" in played.summary_lines, played.output
+    assert LINE in map(str.strip, played.summary_lines), played.output
     assert not (undiscovered.top / "ansible.cfg").exists()

@@ -29,10 +29,12 @@ def test_steps_are_numbered_as_in_the_plan_which_is_text(recovery: tuple[Site, P
 
 
 @pytest.mark.core
-def test_a_recovery_is_restored_and_names_the_lost_hosts_once(recovery: tuple[Site, Played]) -> None:
+def test_a_recovery_is_restored_and_reports_the_outage_once(recovery: tuple[Site, Played]) -> None:
     assert recovery[1].field("Result").startswith("Restored on dr1")
     assert recovery[1].field("Clients").startswith("Not detected on any cluster")
-    assert recovery[1].summary.count("dc1-n1, dc2-n1, dc3-n1") == 1
+    assert "(dc1-n1, dc2-n1, dc3-n1) is unreachable" in recovery[1].field("Clients")
+    assert recovery[1].summary.count("unreachable") == 1
+    assert "dc1-n1" not in recovery[1].field("Warning") + recovery[1].field("Error")
 
 
 @pytest.mark.core

@@ -75,7 +75,7 @@ def test_preflight_knows_which_python_the_controller_needs_on_the_nodes(decide):
 
 def test_preflight_suggests_an_older_ansible_only_where_that_helps(decide_all):
     remedies = {
-        ("2.20.1", "3.8", "3.8"): "Python 3.9 or newer, or run this with an ansible-core before 2.20",
+        ("2.20.1", "3.8", "3.8"): "Python 3.9 or newer, or use an ansible-core version older than 2.20",
         ("2.20.1", "3.8", "3.7"): "Python 3.9 or newer",
         ("2.20.1", "3.9", "3.8"): "Python 3.9 or newer",
         ("2.19.0", "3.11", "3.10"): "Python 3.11 or newer",
@@ -129,7 +129,7 @@ def test_preflight_warns_where_one_disaster_takes_everything(decide):
     warnings = decide("preflight", {**GOOD, **thin}, "__preflight_warnings")["__preflight_warnings"]
     assert len(warnings) == 4
     assert "localhost is in oor" in warnings[0]
-    assert "the store is in oor" in warnings[1]
+    assert "store is in oor" in warnings[1]
 
 
 def test_templates_that_cannot_run_are_all_named(decide):

@@ -63,7 +63,7 @@ def test_a_removed_module_is_a_reason(tmp_path: Path, monkeypatch: pytest.Monkey
     loader = Mock(**{"find_plugin_with_context.side_effect": AnsiblePluginRemovedError("Use include_tasks.")})
     monkeypatch.setattr(task_files, "module_loader", loader)
     (tmp_path / "own.yml").write_text("- include: more.yml\n")
-    assert "own.yml uses include, which Ansible refuses: Use include_tasks" in said(
+    assert "own.yml uses include, which Ansible rejects: Use include_tasks" in said(
         tmp_path, "dsm_isolation", "own.yml"
     )
 
@@ -72,8 +72,8 @@ def test_what_no_rehearsal_can_try_is_named_without_the_arguments(tmp_path: Path
     (tmp_path / "own.yml").write_text("- ansible.builtin.uri: {url: x}\n- debug: {}\n")
     steps = [{"tasks": "haproxy"}, {"argv": ["lead", "pl4nted"]}, {"tasks": "by_hand"}, {"tasks": "own.yml"}]
     assert task_files.list_unrehearsed_steps(steps, [str(tmp_path)])["untried"] == [
-        "that step 2 redirects clients: no rehearsal runs its command",
-        "that people redirect clients by hand, and how long they take",
+        "that step 2 redirects clients: rehearsals do not run its command",
+        "manual client redirection, and how long it takes",
         "that own.yml can make its changes: it ran in check mode, which skips ansible.builtin.uri",
     ]
 
@@ -82,7 +82,9 @@ def test_mistyped_names_get_the_right_ones(tmp_path: Path) -> None:
     assert said(tmp_path, "dsm_isolation", "iptables").endswith("or firewall")
     assert "haproxy, route53, by_hand" in said(tmp_path, STEPS, [{"tasks": "dns"}])
     assert "Did you mean note?" in said(tmp_path, STEPS, [{"tasks": "by_hand", "settings": {"notes": "x"}}])
-    assert "is missing key_secret" in said(tmp_path, STEPS, [{"tasks": "nsupdate", "settings": {"server": "192.0.2.1"}}])
+    assert "is missing key_secret" in said(
+        tmp_path, STEPS, [{"tasks": "nsupdate", "settings": {"server": "192.0.2.1"}}]
+    )
     assert said(tmp_path, "dsm_isolation", "firewall") == said(tmp_path, STEPS, [{"tasks": "by_hand"}]) == ""
 
 
@@ -91,7 +93,7 @@ def test_a_failure_shows_no_secret() -> None:
     looped = {"msg": "One or more items failed", "results": [{"failed": True, "msg": "dsm refuses pl4nted."}, {}]}
     assert (
         task_files.describe_task_failure(looped, {"name": "Log in"}, steps)
-        == "the task 'Log in' says: dsm refuses ********."
+        == "the task 'Log in' reported: dsm refuses ********."
     )
     assert "other" not in task_files.describe_task_failure({"msg": "other"}, {"name": "Log in", "no_log": True}, steps)
 
