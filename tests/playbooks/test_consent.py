@@ -50,7 +50,7 @@ def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_
     lead_by_hand(recovered)
     recovered.world.service = recovered.production
     refused = recovered.play("fail_over", dsm_start_over=True, **NAMED)
-    assert "the store reaches the API of dr1" in " ".join(refused.summary.split()), refused.output
+    assert "store can reach the API on dr1" in refused.field("Error"), refused.output
 
     played = recovered.paste(refused.command_with("WAS_OPENED"))
     assert played.code == 0, played.output
@@ -66,7 +66,8 @@ def test_a_cancellation_without_a_writable_store_says_so_and_is_recorded_later(r
     played = replaced.paste(replaced.play("abort_recovery", **NAMED).command_with("WAS_OPENED"))
     assert played.code == 0, played.output
     assert "NO LAST BACKUP" in played.summary
-    assert "Kept the database of dr1 until you delete it" in played.summary
+    (path,) = replaced.kept("dr1")
+    assert f"{path} until you delete it" in played.summary
 
     replaced.world.store_read_only = False
     assert replaced.paste(played.command_with("abort_recovery")).code == 0

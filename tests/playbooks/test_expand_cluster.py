@@ -14,7 +14,8 @@ def test_spare_nodes_join_until_the_recovery_has_three(recovered: Site) -> None:
     assert played.code == 0, played.output
     assert {recovered.cluster_on(name) for name in ("spare1", "spare2")} == {recovered.cluster_on("dr1")}
     assert recovered.events("expanded") == [("expanded", "spare1"), ("expanded", "spare2")]
-    assert "make sure that it is off, then redirect" in played.summary
+    steps = played.field("Next")
+    assert steps.index("powered off") < steps.index("dsm_open_service=true")
 
     again = recovered.play("expand_cluster")
     assert (again.code, again.ran("cluster_join")) == (0, []), again.output
@@ -97,8 +98,10 @@ def test_a_lost_node_of_the_recovery_does_not_count(recovered: Site) -> None:
     recovered.world.hosts["spare1"].alive = False
     recovered.upgrade("5.5.1", "dr2")
     refused = recovered.play("expand_cluster")
-    assert refused.code != 0 and "has 2 of 3 nodes" in refused.output, refused.output
-    assert "VERSION: dr2 has DSM 5.5.1" in refused.output and refused.ran("cluster_join") == []
+    assert refused.code != 0, refused.output
+    assert "has 2 of 3 nodes" in refused.summary
+    assert "VERSION: dr2 runs DSM 5.5.1" in refused.summary
+    assert refused.ran("cluster_join") == []
 
     recovered.upgrade("5.4.2031", "dr2")
     played = recovered.play("expand_cluster")

@@ -158,11 +158,18 @@ def test_the_first_backup_is_that_of_the_opened_recovery(recovered: Site) -> Non
     assert played.ran("backup_run") == [("backup_run", "dr2")]
 
 
+def fencing_error(played: Played) -> str:
+    """Return the cause that the NOT_FENCED error reports, without its fix."""
+    (error,) = (error for error in played.entries("Error") if error.startswith("NOT_FENCED"))
+    return error.partition("Fix:")[0]
+
+
 def test_production_that_only_the_controller_cannot_reach_is_alive(recovered: Site) -> None:
     recovered.bring_production_back()
     recovered.world.cut_off = True
     played = recovered.play("fail_over", **OPENING)
-    assert played.code != 0 and "NOT_FENCED: dc1-n1" in played.output, played.output
+    assert played.code != 0, played.output
+    assert "dc1-n1" in fencing_error(played)
     assert "PRODUCTION IS ALIVE: dc1-n1" in played.output
     assert played.ran("lead", "unisolate") == [] == recovered.events("fenced", "accepted")
 
@@ -174,7 +181,8 @@ def test_production_is_found_although_its_service_name_leads_nowhere(recovered: 
     recovered.world.cut_off = True
     recovered.variables["dsm_service_address"] = "192.0.2.99"
     played = recovered.play("fail_over", **OPENING)
-    assert played.code != 0 and "NOT_FENCED: dc" in played.output, played.output
+    assert played.code != 0, played.output
+    assert any(node in fencing_error(played) for node in NODES)
     assert played.ran("lead", "unisolate") == [] == recovered.events("accepted")
 
 
@@ -296,7 +304,9 @@ def test_a_backup_that_cannot_be_opened_is_stepped_back_from(prepared: Site) -> 
     assert played.code == 0, played.output
     assert modules(played).count("restore") == 2 and prepared.cluster_on("dr1")
     newest = prepared.events("shipped")[-1]
-    assert newest != golden and f"{golden[1]} is " in played.output
+    assert newest != golden
+    assert f"after backup {golden[1]}" in played.field("Data loss")
+    assert f"(KEY_DID_NOT_OPEN): {newest[1]}" in played.summary
 
 
 def test_an_unrelated_acceptance_makes_no_backup_openable(prepared: Site) -> None:

@@ -43,7 +43,7 @@ def test_the_key_of_a_wiped_cluster_is_in_its_copy_until_that_expires(cut_off: S
     clean_up(site, "--check")
     assert list(site.kept("dr1")) == [path]
     played = clean_up(site)
-    assert f"Deleted the expired copy of a database on dr1: {path}" in played.summary, played.output
+    assert f"Deleted an expired database copy on dr1: {path}" in played.summary, played.output
     assert site.kept("dr1") == {}
 
 
@@ -58,7 +58,7 @@ def test_without_room_the_printed_command_wipes_without_a_copy(cut_off: Site) ->
     played = site.paste(command)
     assert played.code == 0, played.output
     assert (site.cluster_on("dr1"), site.kept("dr1")) == ("", {})
-    assert "No copy of the database of dr1 is kept" in played.summary
+    assert "No copy of the database on dr1 was kept" in played.summary
 
 
 @pytest.mark.core
@@ -95,7 +95,8 @@ def test_the_test_of_a_node_finds_a_reset_that_harms_a_copy(site: Site, trait, v
     setattr(site.world.appliance, trait, value)
     played = site.play("test_dr_node", dsm_confirm="dr1")
     assert played.code != 0
-    assert f"dsm_appliance.{key} differs" in played.summary, played.output
+    assert "APPLIANCE_DIFFERS" in played.codes, played.output
+    assert f"dsm_appliance.{key} (differs)" in played.summary
 
     site.variables["dsm_appliance"] = {key: setting}
     played = site.play("test_dr_node", dsm_confirm="dr1")

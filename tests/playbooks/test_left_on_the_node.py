@@ -47,14 +47,15 @@ def test_readiness_names_secrets_that_lie_on_the_node_until_a_vault_lends_them(p
     lying = prepared.file("dr1", "/etc/dsm/secrets.yaml")
     lying.write_text(SECRETS)
     lying.chmod(0o600)
-    told = prepared.play("report_readiness", dsm_fail_when="never").output
-    assert "lie unprotected on dr1" in told and "ssh dr1 sudo rm /etc/dsm/secrets.yaml" in told, told
+    told = prepared.play("report_readiness", dsm_fail_when="never").summary
+    assert "unprotected on dr1" in told, told
+    assert "ssh dr1 sudo rm /etc/dsm/secrets.yaml" in told
 
     lying.unlink()
     prepared.vault["vault_dsm_secrets"] = SECRETS
     prepared.variables["dsm_secrets_content"] = "{{ vault_dsm_secrets }}"
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
-    assert played.summary.startswith("Passed on dr1"), played.output
+    assert played.field("Result").startswith("Passed on dr1"), played.output
     files = [path for path in prepared.file("dr1", "/").rglob("*") if path.is_file()]
     assert [path for path in files if b"c2VjcmV0" in path.read_bytes() or "runs" in path.parts] == []
 
@@ -64,7 +65,7 @@ def test_a_backup_of_any_name_is_restored_and_its_name_is_no_command(prepared: G
     prepared.deliver_scheduled(name)
     assert prepared.play("ship_backups").code == 0
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
-    assert played.summary.startswith("Passed on dr1"), played.output
+    assert played.field("Result").startswith("Passed on dr1"), played.output
     (path,) = [call.args["candidates"][0]["path"] for call in played.calls if call.module == "restore"]
     assert "scheduled" in path
     subprocess.run(["sh", "-c", f"BACKUP={path} true"], cwd=prepared.top, check=True)

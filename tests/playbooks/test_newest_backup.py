@@ -25,6 +25,11 @@ def attempts(played: Played) -> list[str]:
     return [call.args["candidates"][0]["id"] for call in played.calls if call.module == "restore"]
 
 
+def reported_origins(played: Played) -> list[str]:
+    """Return the backups after which the summary reports that all writes are lost."""
+    return re.findall(r"after backup ([\w-]+)", played.field("Data loss"))
+
+
 def ship(site: Site, *values: str) -> list[str]:
     """DSM makes a backup on its schedule after each value, and the store pulls them. Returns all ids, oldest first."""
     for value in values:
@@ -56,15 +61,15 @@ def test_a_damaged_backup_is_passed_over_before_anything_changes(prepared: Site)
     prepared.deliver_scheduled("today")
     prepared.kill_before("backup_verify", "store1")
     prepared.play("ship_backups")
-    _golden, damaged = (backup for _kind, backup in prepared.events("shipped"))
+    golden, damaged = (backup for _kind, backup in prepared.events("shipped"))
     (data,) = prepared.file("store1", "/srv/dsm-store").glob(f"*/backups/{damaged}/data/*")
     data.chmod(0o600)
     data.write_bytes(b"x" * data.stat().st_size)
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0 and damaged not in attempts(played), played.output
-    assert f"skipped (DAMAGED): {damaged}" in played.output and "is lost" in played.summary
-    assert f"It has backup {damaged}" not in played.summary
+    assert f"skipped (DAMAGED): {damaged}" in played.output
+    assert reported_origins(played) == [golden]
 
 
 def test_a_slow_start_is_waited_for(prepared: Site) -> None:
@@ -96,11 +101,11 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     golden, _untried, second, newest = ship(site, "monday", "tuesday", "wednesday")
     rehearsed = site.play("rehearse", dsm_rehearsal_host="dr1")
     assert rehearsed.code == 0 and attempts(rehearsed) == [newest, second, golden], rehearsed.output
-    advice = f"the master key in {newest} could not be decrypted. A recovery loses all data written since the last"
+    advice = f"could not decrypt the master key in {newest}. A recovery will lose all data written since the last"
     advice += " preparation, so prepare it every 3 days"
-    assert advice in rehearsed.output
+    assert advice in " ".join(rehearsed.output.split())
     assert re.findall(r"Selected backup ([\w-]+)", rehearsed.summary) == [golden]
-    assert advice in site.play("cluster_status").output
+    assert advice in site.play("cluster_status").summary
     checked = site.play("prepare_dr_node", "--check", dsm_confirm="dr1")
     assert advice in checked.summary and "1. join dr1 to production" in checked.summary, checked.output
 
@@ -108,7 +113,8 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     site.lose_production()
     played = site.play("fail_over", dsm_confirm="dr1", dsm_tries=1)
     assert played.code == 0 and attempts(played) == [golden], played.output
-    assert newest in played.summary and "is lost" in played.output
+    assert newest in played.summary
+    assert reported_origins(played) == [golden]
     assert site.events("restored")[-1] == ("restored", "dr1")
 
 
@@ -124,10 +130,9 @@ def test_a_rotation_that_is_recorded_after_a_fallback_brings_back_the_backups_be
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1", dsm_tries=2)
     assert played.code == 0 and attempts(played) == [after, golden], played.output
-    assert re.findall(r"It has backup ([\w-]+)", played.summary) == [golden]
+    assert reported_origins(played) == [golden]
     assert f"skipped (KEY_DID_NOT_OPEN): {after}, because" in played.summary
-    assert f"not tried (KEY_DID_NOT_OPEN): {before}, because" in played.summary
-    assert f"What was written after {golden} is lost" in played.summary
+    assert f"not be tried (KEY_DID_NOT_OPEN): {before}, because" in played.summary
 
     prepared.variables["dsm_master_key_rotated_at"] = rotated_at
     assert "NEWER_BACKUP" in prepared.play("fail_over", dsm_confirm="dr1").codes
@@ -191,7 +196,9 @@ def test_only_production_was_upgraded(prepared: Site) -> None:
     assert "before the upgrade" in restored(prepared)
     assert [module for module, _host in played.ran("cluster_create", "cluster_reset")] == ["cluster_create"]
     assert f"skipped (VERSION): {newer[-1]} and 3 more" in played.output
-    assert NEWER in played.output and RELEASE in played.output and f"written after {good} is lost" in played.output
+    assert NEWER in played.output
+    assert RELEASE in played.output
+    assert reported_origins(played) == [good]
 
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
@@ -199,8 +206,9 @@ def test_a_dr_node_that_was_upgraded_with_production_is_prepared_again(prepared:
     prepared.variables["dsm_version_argv"] = ["dsm-release"]
     prepared.upgrade(NEWER, "dr1", *NODES)
     ship(prepared, "monday")
-    status = prepared.play("cluster_status").output
-    assert "sealed for DSM 5.4.2031, and dr1 now runs 5.6.1000" in status and "fail_over refuses" in status
+    warnings = prepared.play("cluster_status").field("Warning")
+    assert "sealed for DSM 5.4.2031, and dr1 now runs 5.6.1000" in warnings
+    assert "failover to dr1 would be refused" in warnings
     checked = prepared.play("check_setup")
     assert checked.code != 0 and "dr1: it can no longer decrypt any backup" in checked.output, checked.output
     planned = prepared.play("fail_over", "--check", dsm_confirm="dr1")

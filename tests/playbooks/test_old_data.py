@@ -39,10 +39,11 @@ def test_after_an_upgrade_the_last_backup_of_the_old_release_is_promised_and_ser
     prepared.upgrade("5.6.100", *NODES)
     ship(prepared, "after the upgrade", after=HOUR // 2)
     readiness = prepared.play("report_readiness")
-    assert "dr1 cannot decrypt any backup since" in readiness.summary, readiness.output
+    assert "dr1 cannot decrypt backups taken since" in readiness.summary, readiness.output
     prepared.lose_production()
     played = prepared.play("fail_over", **OPENING)
-    assert played.code == 0 and f"lacks writes since backup {before}" in played.summary, played.output
+    assert played.code == 0, played.output
+    assert f"after backup {before}" in played.field("Data loss")
 
 
 def test_a_damaged_backup_is_passed_over_and_the_loss_is_put_to_a_person(prepared: GuideSite) -> None:
@@ -70,7 +71,7 @@ def test_a_backup_that_was_restored_for_a_look_does_not_get_the_clients(prepared
     prepared.lose_production()
     stopped = prepared.paste(prepared.play("cluster_status").command_with("dsm_open_service"))
     assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
-    assert f"The choice of {golden} was made by bob at " in stopped.summary
+    assert f"{golden} was chosen by bob at " in stopped.field("Error")
     assert stopped.summary.index("dsm_start_over") < stopped.summary.index("dsm_accept=")
     played = prepared.paste(stopped.command_with("dsm_start_over"))
     assert played.code == 0 and "made since" in served_keys(prepared), played.output
@@ -83,7 +84,8 @@ def test_a_delivery_stays_known_when_its_host_is_lost_after_the_restore(prepared
     assert prepared.play("fail_over", dsm_confirm="dr1").code == 0
     prepared.lose_production()
     stopped = prepared.play("fail_over", **OPENING)
-    assert stopped.codes == {"NEWER_BACKUP"} and "out of reach" in stopped.summary, stopped.output
+    assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
+    assert "was seen earlier" in stopped.field("Error")
 
 
 def test_a_damaged_event_log_hides_no_delivery(prepared: GuideSite) -> None:
@@ -95,8 +97,10 @@ def test_a_damaged_event_log_hides_no_delivery(prepared: GuideSite) -> None:
     prepared.lose_production()
     now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
     checked = prepared.play("fail_over", "--check", dsm_disaster_at=now, dsm_target_data_loss=0, **OPENING)
-    assert "waits at the delivery host" in checked.summary and checked.command_with("ship_backups"), checked.output
-    assert "old at the disaster (target: 0 s)" in checked.summary and "cannot read" not in checked.summary
+    assert "waiting on the delivery host" in checked.field("Error"), checked.output
+    assert checked.command_with("ship_backups")
+    assert "old at the disaster (target: 0 s)" in checked.field("Error")
+    assert "cannot read" not in checked.summary
 
 
 def test_only_a_cancelled_recovery_that_clients_could_reach_is_asked_about(prepared: GuideSite) -> None:
@@ -109,7 +113,7 @@ def test_only_a_cancelled_recovery_that_clients_could_reach_is_asked_about(prepa
     for is_isolated in (True, False):
         prepared.go_back(restored)
         prepared.world.hosts["dr1"].isolated = is_isolated
-        assert "as the last backup" in prepared.paste(cancel).summary
+        assert "final backup" in prepared.paste(cancel).field("Note")
         prepared.lose_production()
         checked = prepared.play("fail_over", "--check", **OPENING)
         assert checked.codes == (set() if is_isolated else {"NEWER_BACKUP"}), checked.output
@@ -132,7 +136,8 @@ def test_a_run_with_the_second_store_asks_the_first_one_too(prepared: GuideSite)
     prepared.lose_production()
     checked = prepared.play("fail_over", "--check", dsm_store_group="dsm_second_store", **OPENING)
     assert f"The other store has {newest}" in checked.summary, checked.output
-    assert f"Selected backup {newest}" in prepared.paste(checked.command_with("dsm_store_group=dsm_store")).summary
+    switched = prepared.paste(checked.command_with("dsm_store_group=dsm_store"))
+    assert f"restore backup {newest}" in switched.field("Plan"), switched.output
 
 
 def test_the_store_remembers_the_last_good_time_if_the_node_is_lost(prepared: GuideSite) -> None:
@@ -169,7 +174,8 @@ def test_leaving_an_option_out_answers_no_question(prepared: GuideSite) -> None:
     assert "old (target: 2 hours)" in prepared.play("fail_over", "--check", **OPENING).summary
     assert prepared.play("fail_over", dsm_disaster_at=now, dsm_target_data_loss="10min", **unconfirmed).code != 0
     asked = prepared.play("fail_over", "--check", **OPENING)
-    assert asked.codes == {"NEWER_BACKUP"} and f"had dsm_disaster_at={now}" in asked.summary, asked.output
+    assert asked.codes == {"NEWER_BACKUP"}, asked.output
+    assert f"specified dsm_disaster_at={now}" in asked.field("Error")
     assert prepared.play("fail_over", "--check", dsm_target_data_loss="2h", **OPENING).code == 0
 
 

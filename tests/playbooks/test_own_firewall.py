@@ -21,7 +21,7 @@ def test_a_test_says_what_was_blocked_but_not_its_own_probes_and_leaves_nothing(
     played = site.play("test_dr_node", dsm_confirm="dr1", dsm_isolation_allow=[f"{LANDING_ADDRESS}/31"])
     assert played.code == 0, played.output
     assert REACHES_DELIVERIES in " ".join(played.summary.split())
-    assert "has blocked its connections to 192.0.2.99:8081/tcp. If DSM needs" in played.summary
+    assert "blocked connections from dr1 to 192.0.2.99:8081/tcp. If DSM needs" in played.field("Warning")
     assert leftovers(site, "dr1") == []
 
 
@@ -56,7 +56,8 @@ def test_rules_that_people_have_removed_are_not_put_back_and_the_service_is_remo
 
 def test_a_wrong_entry_is_refused_before_anything_begins(site: Site) -> None:
     played = site.play("test_dr_node", dsm_confirm="dr1", dsm_isolation_allow=["hsm example", "0.0.0.0/0"])
-    assert "entry 1 of dsm_isolation_allow is no host" in played.output
+    assert played.codes == {"VARIABLE_TYPE"}, played.output
+    assert "entry 1 of dsm_isolation_allow" in played.field("Error")
     assert played.code != 0 and not played.ran("isolate", "cluster_create")
 
 

@@ -33,7 +33,8 @@ def test_a_preparation_makes_the_file_and_readiness_notices_when_it_is_outdated(
     wanted = with_virtual_address(site, *NODES)
     derived = site.file("dr1", DERIVED_CONFIG)
     checked = site.play("prepare_dr_node", "--check", dsm_confirm="dr1")
-    assert "make the config.yaml for a recovery on dr1" in checked.output and not derived.exists(), checked.output
+    assert "config.yaml on dr1" in checked.field("Plan"), checked.output
+    assert not derived.exists()
 
     played = site.play("prepare_dr_node", "--diff", "-vv", dsm_confirm="dr1")
     assert played.code == 0, played.output
@@ -44,7 +45,7 @@ def test_a_preparation_makes_the_file_and_readiness_notices_when_it_is_outdated(
     assert again.code == 0 and not again.ran("slurp"), again.output
 
     with_virtual_address(site, *NODES, interface="bond0")
-    assert "they differ in keepalived" in site.play("report_readiness").summary
+    assert "current file in keepalived" in site.play("report_readiness").summary
     site.lose_production()
     played = site.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0, played.output
@@ -75,7 +76,8 @@ def test_the_address_of_the_delivery_host_is_refused_before_anything_changes(sit
     with_virtual_address(site, *NODES)
     site.variables["dsm_appliance"] = {"recovery_address": site.world.hosts["landing"].address}
     for played in (site.play("check_setup"), site.play("prepare_dr_node", dsm_confirm="dr1")):
-        assert played.code != 0 and "which is an address of landing" in played.summary, played.output
+        assert played.code != 0, played.output
+        assert f"{site.world.hosts['landing'].address}, which belongs to landing" in played.field("Error")
     assert not site.world.hosts["dr1"].operations
 
 

@@ -78,32 +78,36 @@ def test_a_rehearsal_tries_the_file_and_readiness_says_when_it_worked(prepared: 
     assert played.ran("isolate", "unisolate", "node_firewall") == [("isolate", "localhost"), ("unisolate", "localhost")]
     assert prepared.world.service == prepared.production
     assert [call.check for call in played.calls if call.module == "lead"] == [True]
-    assert "The redirection was tried without moving a client" in played.summary
-    assert "Not tried: that redirect.yml can make its changes" in played.summary
+    assert "redirection was tested successfully" in played.field("Note")
+    assert "Not tested: that redirect.yml can make its changes" in played.field("Note")
 
     redirect_by_tasks(prepared, expired=True)
     failed = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert failed.code != 0 and not prepared.world.hosts["dr1"].isolated
-    summary = failed.summary
-    assert "REDIRECT_FAILED" in summary and "the task 'Log in at the balancer' says: ******** has expired" in summary
+    assert "REDIRECT_FAILED" in failed.summary
+    assert "'Log in at the balancer' reported: ******** has expired" in failed.field("Error")
 
     readiness = " ".join(prepared.play("report_readiness").output.split())
-    assert "the redirection failed when it was tried on" in readiness and "It last worked on" in readiness
+    assert "redirection failed a test on" in readiness
+    assert "It last worked on" in readiness
     assert "has expired" not in readiness
 
     prepared.variables["dsm_open_service_steps"] = [
         {"tasks": "haproxy", "settings": {"hosts": ["lb"], "backend": "dsm"}}
     ]
-    assert "Untried: the redirection of clients" in prepared.play("report_readiness").summary
+    assert "Not tested: client redirection" in prepared.play("report_readiness").summary
 
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")
 def test_people_are_told_what_to_change_and_the_repeated_run_goes_on(recovered: Site) -> None:
     recovered.variables["dsm_open_service_steps"] = [{"tasks": "by_hand", "settings": {"note": "Quote DR-1"}}]
     asked = recovered.play("fail_over", **OPEN)
-    summary = asked.summary
-    assert asked.code != 0 and "REDIRECT_BY_HAND" in summary and "Quote DR-1." in summary
-    assert f"redirect {SERVICE} to {recovered.world.hosts['dr1'].address} (dr1), and no longer to" in summary
+    assert asked.code != 0, asked.output
+    assert "REDIRECT_BY_HAND" in asked.field("Result")
+    steps, hosts = asked.field("Next"), recovered.world.hosts
+    assert SERVICE in steps
+    assert f"Add: {hosts['dr1'].address} (dr1) Remove: {hosts['dc1-n1'].address} (dc1-n1)" in steps
+    assert "Quote DR-1." in steps
     assert not recovered.world.hosts["dr1"].isolated
 
     too_early = recovered.play("fail_over", **OPEN).summary
