@@ -88,8 +88,9 @@ class Operator(NamedTuple):
         return effects[step.action]()
 
     def _start(self, world: World, names: Iterable[str]) -> World:
-        """Start the hosts that are not lost, or repair the network that hides them."""
+        """Start the hosts that are not lost, or repair the network or the wrong address that hides them."""
         wanted = set(names) - self.lost
+        world = world._replace(inventory=world.inventory | {name: name for name in wanted & world.inventory.keys()})
         if "store" in wanted:
             world = happen(world, "store returns") or world
         if not wanted.isdisjoint(PRODUCTION):

@@ -16,7 +16,7 @@ from model.follower import LOOP, NO_WAY, NOTHING_TO_DO, STILL_OPEN, UNANNOUNCED,
 from model.playbooks import NEED_CURRENT_INVENTORY
 from model.safety import find_exposure
 from model.search import GROWN, OPEN, SAVED, Search, try_tell
-from model.world import BALANCER, NEXT, PRODUCTION, Groups, World, beginning
+from model.world import BALANCER, NEXT, PRODUCTION, RESTORE_FAILS, Groups, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import open_work
@@ -129,6 +129,20 @@ MISADVISED = {
     "an unmounted store": f"{FAILED_OVER}; store not mounted; follow advice and fail back",
     "a guest outside dsm_dr_nodes": (
         f"{FAILED_OVER}; {GROWN}; prepare a1 accepting RETIRED_MEMBER:a1 cut after join_as_guest; follow advice"
+    ),
+    "an unverified golden backup": "prepare d1; upgrade d1; prepare d2; newest backup damaged; follow advice",
+    "a DR node that the inventory lacks": "prepare d1; inventory without d1 and s1; A burns; follow advice",
+    "a failed recovery on a former member": (
+        "prepare d1; a3 dies; replace a3 by s1; power lost at A; "
+        f"start_over s1 accepting NO_BACKUP:s1:records,STRANDED_MEMBER:s1:c1; {WITHOUT_A}"
+    ),
+    "a failed recovery with a second node": (
+        f"prepare d1; {RESTORE_FAILS}; fail_over d1; expand s1 with d1; {WITHOUT_A}"
+    ),
+    "a powered-off second recovery": f"{FAILED_OVER}; start_over d2; d2 dies; follow advice",
+    "a recovery behind a wrong address": f"{FAILED_OVER}; start_over d2; d2 has the address of a3; follow advice",
+    "a running member that a move has declared dead": (
+        "prepare d1; move to a1,a2,d2 cut after redirect; follow advice without d1,d2,s1"
     ),
 }
 

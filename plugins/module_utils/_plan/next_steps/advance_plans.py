@@ -35,6 +35,9 @@ def plan_way(way: Way, situation: Situation) -> Way:
         return way
     if way.command.playbook in NEED_CURRENT_INVENTORY and situation.is_inventory_outdated:
         way = _add_first_steps(way, list_inventory_steps(situation))
+    if way.command.playbook == "expand_cluster" and _starts_open_recovery(way, situation):
+        # The playbook would try to enlarge that recovery. The next status will list the ways to resolve it.
+        return way._replace(command=None, purpose="")
     if any(step.action in _UNPREDICTABLE for step in way.first):
         return _add_expected_installations(way, situation)
     refusals = _list_hard_refusals(way, situation)
@@ -42,6 +45,13 @@ def plan_way(way: Way, situation: Situation) -> Way:
         way = _add_first_steps(way, installations)
         refusals = _list_hard_refusals(way, situation)
     return way._replace(blocked=tuple(dict.fromkeys(map(_build_blocker, refusals))))
+
+
+def _starts_open_recovery(way: Way, situation: Situation) -> bool:
+    """Return whether a way starts a host that, according to the event log, holds an unapproved restored cluster."""
+    recovery = situation.site.store.recovery if situation.site.store else None
+    started = [host for step in way.first if step.action is Action.START for host in step.hosts]
+    return recovery is not None and not recovery.members.isdisjoint(map(situation.name_node, started))
 
 
 def list_inventory_steps(situation: Situation) -> list[ManualStep]:

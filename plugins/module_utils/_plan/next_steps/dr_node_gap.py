@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ..._base.output.playbook_commands import YOUR_NAME
 from ..._cluster.quorum import is_majority
-from ..facts.backup_choice import choose_best_backup
+from ..facts.backup_choice import choose_best_backup, should_decrypt
 from ..goals.standby_goals import explain_needed_preparation
 from ..plan_types import Goal
 from .advance_plans import plan_way
@@ -26,7 +26,7 @@ def find_missing_dr_node(situation: Situation) -> Work | None:
         return None
     reachable = [host for host in dr_nodes if host in site.nodes]
     able = [host for host in reachable if _can_decrypt_backups(host, situation)]
-    reasons = {host: explain_needed_preparation(Goal("prepare", host), site) for host in able}
+    reasons = {host: _explain_needed_preparation(host, situation) for host in able}
     is_rehearsing = any(map(site.find_running_rehearsal, reachable))
     if is_rehearsing or not all(reasons.values()):
         return None
@@ -57,6 +57,18 @@ def _can_decrypt_backups(host: str, situation: Situation) -> bool:
     cluster = site.cluster_on(host)
     holds_former_production = cluster is not None and bool(cluster.generation) and not site.is_production(cluster)
     return not holds_former_production and choose_best_backup(site, site.nodes[host]) is not None
+
+
+def _explain_needed_preparation(host: str, situation: Situation) -> str:
+    """Return why ``prepare_dr_node`` has to run on a host, or "". The playbook also verifies the golden backup."""
+    site = situation.site
+    if reason := explain_needed_preparation(Goal("prepare", host), site):
+        return reason
+    # If production has no verified backup at all, the item about missing backups has the steps.
+    verified = [backup for backup in site.backups if backup.verified and backup.cluster == site.production().cluster]
+    if verified and not any(should_decrypt(backup, site.nodes[host]) for backup in verified):
+        return "none of the backups that it can decrypt has been verified"
+    return ""
 
 
 def _list_preparation_ways(hosts: list[str], situation: Situation) -> list[Way]:

@@ -75,14 +75,40 @@ def _build_repair_way(hosts: tuple[str, ...]) -> Way:
 
 
 def list_failover_ways(situation: Situation) -> list[Way]:
-    """Return a failover to the DR node that would lose the least data."""
+    """Return a failover to the DR node that would lose the least data.
+
+    If no responding host can decrypt a backup, a prepared node that is missing from the inventory is offered too.
+    """
     candidates = [host for host in situation.groups.dr_nodes if not situation.is_member(host)]
     if not any(_rank_backup(host, situation) >= 0 for host in candidates):
         candidates += [host for host in _list_unlisted_standby_hosts(situation) if _rank_backup(host, situation) >= 0]
+    best = _build_best_failover_way(candidates, situation)
+    forgotten = _find_forgotten_dr_node(situation)
+    if not forgotten or any(_rank_backup(host, situation) >= 0 for host in candidates):
+        return [best]
+    way = build_previewed_failover_way(forgotten, situation)
+    way = way._replace(first=(ManualStep(Action.ADD_TO_GROUP, (forgotten,), "dsm_dr_nodes"), *way.first))
+    return [best, way] if any(map(situation.is_unreachable, candidates)) else [way, best]
+
+
+def _find_forgotten_dr_node(situation: Situation) -> str:
+    """Return the node outside production and the inventory that has the newest golden backup, or ""."""
+    if not situation.has_node_groups:
+        return ""
+    site = situation.site
+    listed = set(map(situation.name_node, [*site.nodes, *site.silent, *situation.groups.dr_nodes]))
+    newest_golden = {}
+    for node in situation.log.joins.keys() - listed - site.production().members:
+        if golden := situation.log.find_golden_backups(node):
+            newest_golden[node] = max(golden)
+    return max(sorted(newest_golden), key=newest_golden.__getitem__, default="")
+
+
+def _build_best_failover_way(candidates: list[str], situation: Situation) -> Way:
     if not candidates:
         support = "call Fortanix support, because the inventory has no DR node that could take over"
         condition = Condition(When.STAYS_DOWN, situation.production_hosts)
-        return [Way(condition, first=(ManualStep(Action.REPAIR, detail=support),))]
+        return Way(condition, first=(ManualStep(Action.REPAIR, detail=support),))
     ways = {host: build_previewed_failover_way(host, situation) for host in candidates}
 
     def rank(host: str) -> tuple[bool, int, bool]:
@@ -90,8 +116,8 @@ def list_failover_ways(situation: Situation) -> list[Way]:
         return not ways[host].blocked, _rank_backup(host, situation), situation.is_unreachable(host)
 
     if not situation.site.backups:
-        return [ways[max(candidates, key=lambda host: host in situation.site.nodes)]]
-    return [ways[max(candidates, key=rank)]]
+        return ways[max(candidates, key=lambda host: host in situation.site.nodes)]
+    return ways[max(candidates, key=rank)]
 
 
 def _list_unlisted_standby_hosts(situation: Situation) -> list[str]:

@@ -46,11 +46,18 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
     finding = f"A failover to {begun.names} has begun, but has not restored a backup yet."
     work = Work(Kind.BEGUN_RECOVERY, Harm.NO_SERVICE, tuple(begun.hosts), (finding,))
     if not situation.production.works and _has_chosen_wrong_host(begun, situation):
-        return work._replace(findings=(finding, f"{begun.names} cannot decrypt any backup, but another DR node can."))
+        work = work._replace(findings=(finding, f"{begun.names} cannot decrypt any backup, but another DR node can."))
+        # A failover to another host would mistake a responding host on production's member list for production.
+        is_obstacle = any(situation.is_member(host) and not situation.is_empty(host) for host in begun.hosts)
+        return work._replace(ways=(_build_clearing_way(begun, situation),)) if is_obstacle else work
     if not situation.production.works:
         caution = "Before you continue the failover, make sure that no other operator is running it."
-        resume = build_failover_way(begun, situation)
-        return work._replace(cautions=(caution,), ways=(_leave_cluster_if_needed(resume, begun, situation),))
+        resume = _leave_cluster_if_needed(build_failover_way(begun, situation), begun, situation)
+        # A failover wipes only its own host before it retries, so the other hosts would still list that host.
+        is_obstacle = any(blocker.code == "STILL_LISTED" for blocker in plan_way(resume, situation).blocked)
+        if is_obstacle and len(begun.hosts) > 1:
+            resume = _build_clearing_way(begun, situation)
+        return work._replace(cautions=(caution,), ways=(resume,))
     cancel = Way(
         build_condition(When.NO_RUN_ACTIVE, begun),
         command=build_abort_command(begun, situation),
@@ -66,6 +73,13 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
         purpose=f"continue the restore of {begun.requested}",
     )
     return work._replace(ways=(restore, cancel))
+
+
+def _build_clearing_way(begun: ClusterOverview, situation: Situation) -> Way:
+    """Return the way that wipes a recovery without data, because it would block the next failover."""
+    purpose = f"wipe the unfinished recovery on {begun.names}, which blocks a new failover"
+    wipe = Way(build_condition(When.NO_RUN_ACTIVE, begun), (), build_abort_command(begun, situation), purpose)
+    return _leave_cluster_if_needed(wipe, begun, situation)
 
 
 def _leave_cluster_if_needed(way: Way, begun: ClusterOverview, situation: Situation) -> Way:

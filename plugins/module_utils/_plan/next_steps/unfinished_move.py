@@ -94,6 +94,9 @@ def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
 
 def _build_ending_way(dead: frozenset[str], situation: Situation) -> Way:
     """Return a move to the surviving members, which ends a move whose destination has lost too many hosts."""
+    production = situation.site.production_with_quorum()
+    # A member that was once declared dead, but is running, stays in production.
+    dead = dead.difference(situation.name_hosts(production.up) if production else ())
     survivors = [host for host in situation.production_hosts if host not in dead]
     command = build_command(
         "move_production",
