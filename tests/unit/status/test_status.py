@@ -229,7 +229,10 @@ def test_the_manual_page_shows_what_is_printed() -> None:
         for one in result["endpoints"]:
             one["name"] = names[list(SITES).index(one["name"])]
     manual = (Path(__file__).resolve().parents[3] / "docs/options/quorum.md").read_text(encoding="utf-8")
-    assert "\n".join(decide(names, hostvars, seen)["report"][2:-3]) in manual
+    headline, _, header, row, _down, _, cause, _next = decide(names, hostvars, seen)["report"]
+    assert f"READ-ONLY. {headline}\n" in manual
+    assert f"{cause.removeprefix('Cause: ')}\n" in manual
+    assert f"{header}\n{row}\n" in manual
 
 
 def test_why_a_node_is_missing() -> None:
