@@ -53,8 +53,9 @@ def test_the_last_good_backup_is_restored_although_it_is_shipped_late(prepared: 
     assert restored(prepared) & {"good key", "corruption"} == {"good key"}
     assert f"The next backup is {id_of(prepared, 'scheduled corruption')}" in played.summary
     for_people = re.search(r"the backup of \d+ \w+ \d+, (\d\d:\d\d) UTC", played.output)
-    in_the_plan = re.search(r"It has backup \S+ taken \d+ \w+ \d+, (\d\d:\d\d)", played.summary)
-    assert for_people and in_the_plan, played.summary
+    in_the_plan = re.search(r"after backup \S+ taken \d+ \w+ \d+, (\d\d:\d\d)", played.field("Data loss"))
+    assert for_people, played.output
+    assert in_the_plan, played.summary
     assert for_people[1] == in_the_plan[1]
 
 

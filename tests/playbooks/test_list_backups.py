@@ -36,6 +36,8 @@ def test_after_a_failover_it_tells_the_clusters_apart(replaced: Site) -> None:
 def test_a_store_that_is_empty_or_missing_is_explained(site: Site) -> None:
     site.create_store_directories()
     empty = site.play("list_backups")
-    assert empty.code == 0 and empty.summary.startswith("The store has no backup. What to do:"), empty.output
+    assert empty.code == 0, empty.output
+    assert "has no backups" in empty.field("Warning"), empty.summary
+    assert empty.command_with("ship_backups")
     missing = site.play("list_backups", dsm_store_path="/srv/elsewhere")
     assert missing.code != 0 and "/srv/elsewhere cannot be listed" in missing.summary, missing.output

@@ -118,4 +118,5 @@ def test_silent_hosts_are_reported_without_the_key_skipped(site: Site) -> None:
     (site.top / "callback_plugins/as_under_2_23.py").write_text(AS_UNDER_2_23)
     played = site.play("status.yml")
     assert played.output.count("ok: [") > usual.output.count("ok: [")
-    assert played.summary == usual.summary and "No response from dc1-n1, dc2-n1, dc3-n1, store1" in played.summary
+    assert played.summary == usual.summary
+    assert "SSH timed out: dc1-n1, dc2-n1, dc3-n1, store1" in played.entries("Error")

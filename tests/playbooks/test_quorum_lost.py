@@ -91,4 +91,4 @@ def test_each_loss_of_quorum_starts_cluster_status_once(tmp_path: Path) -> None:
         ("changed", "full", "read_only")
     ] * 2, output
     results = output.split("Show the result]")[1:]
-    assert ["Cause: 2 of 3 nodes are down. Writes need 2 " in result for result in results] == [True, True], output
+    assert ["Error: 2 of 3 production nodes are down" in result for result in results] == [True, True], output

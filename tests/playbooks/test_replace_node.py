@@ -25,7 +25,9 @@ def test_the_broken_node_stays_until_the_new_one_may_join(broken: Site) -> None:
     broken.hostvars["spare2"] = {"dsm_serial": "SN-dc2-n1"}
     broken.upgrade("5.5.1", "spare2")
     played = broken.play("replace_node", dsm_broken_node="dc2-n1", dsm_new_node="spare2")
-    assert played.code != 0 and "SERIAL_MISMATCH" in played.codes and "has DSM 5.5.1" in played.output, played.output
+    assert played.code != 0, played.output
+    assert "SERIAL_MISMATCH" in played.codes, played.output
+    assert "VERSION: spare2 runs DSM 5.5.1" in played.field("Error"), played.summary
     assert played.ran("cluster_remove", "cluster_join") == []
 
 

@@ -69,7 +69,9 @@ def test_an_api_key_that_production_rejects_is_reported(prepared: Site) -> None:
 def test_a_store_that_does_not_respond_is_never_a_green_job(prepared: Site) -> None:
     prepared.world.hosts["store1"].alive = False
     played, _found = report(prepared)
-    assert played.code != 0 and "nothing to restore is known on store1: no response" in played.output, played.output
+    assert played.code != 0, played.output
+    assert played.field("Result").startswith("NOT READY"), played.summary
+    assert "Cannot query store1" in played.field("Backups"), played.summary
 
 
 def test_after_a_failover_the_new_production_needs_a_dr_node_of_its_own(replaced: Site) -> None:
