@@ -27,7 +27,8 @@ def test_a_wrong_password_is_a_risk_until_a_later_try_works(just_prepared: Guide
 
     site.world.hosts["store1"].scp_password = RECOVERY_PASSWORD
     checked = site.play("check_setup")
-    assert checked.code == 0 and "backups works: dsmbackup@" in checked.summary, checked.output
+    assert checked.code == 0, checked.output
+    assert "works: dsmbackup@" in checked.field("Note"), checked.summary
     assert count_logins(site) == 2 and list(site.file("store1", RECOVERED).iterdir()) == []
     ready = site.play("report_readiness")
     assert ": READY" in ready.summary and "dsm_recovery_backup" not in ready.summary, ready.output
