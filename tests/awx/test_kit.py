@@ -239,8 +239,8 @@ def keyed(with_key: list[str], with_ssh_args: tuple[str, ...] = ()) -> awx.Inven
     [
         (keyed(["dr1", "store1", "spare1"]), {}, True, [], ""),
         (keyed([]), {}, False, [], "are not checked"),
-        (keyed(["dr1", "store1"]), {}, True, [], "no SSH host key of spare1"),
-        (keyed(["dr1", "spare1"]), {}, True, ["UNKNOWN_HOST"], "no SSH host key of store1"),
+        (keyed(["dr1", "store1"]), {}, True, [], "no SSH host key for spare1"),
+        (keyed(["dr1", "spare1"]), {}, True, ["UNKNOWN_HOST"], "no SSH host key for store1"),
         (keyed(["dr1"]), {"ansible_host_key_checking": True}, False, [], ""),
         (keyed(["dr1"]), {"ansible_host_key_checking": False}, False, [], "are not checked"),
         (keyed(["dr1", "store1", "spare1"], ("dr1",)), {}, True, ["VARIABLE_INVALID"], ""),
@@ -317,7 +317,7 @@ def test_own_mails_and_messages_for_programs_stay() -> None:
 def test_the_mail_of_an_earlier_release_is_replaced(earlier: str) -> None:
     planned = plan_messages({"error": {"body": earlier, "message": "our subject"}})["error"]
     assert planned["message"] == "our subject"
-    assert "has a report" in awx_api.render_mail(planned["body"], type="workflow_job")
+    assert "its last step reports" in awx_api.render_mail(planned["body"], type="workflow_job")
 
 
 def test_the_mail_of_an_approval_has_its_question_and_where_to_answer() -> None:
@@ -439,10 +439,10 @@ def test_only_a_manual_redirection_waits_for_an_approval() -> None:
 @pytest.mark.parametrize(
     ("result", "cause"),
     [
-        ({"skipped": True}, "no credential"),
-        ({"status": -1, "msg": "[SSL: CERTIFICATE_VERIFY_FAILED]"}, "does not trust the certificate"),
+        ({"skipped": True}, "no AWX credential"),
+        ({"status": -1, "msg": "[SSL: CERTIFICATE_VERIFY_FAILED]"}, "does not trust the AWX certificate"),
         ({"status": 401, "json": {"detail": "no"}}, "HTTP 401"),
-        ({"status": -1, "msg": "Invalid header value b'Bearer canary'"}, "does not respond"),
+        ({"status": -1, "msg": "Invalid header value b'Bearer canary'"}, "is not responding"),
     ],
 )
 def test_the_report_says_why_it_names_no_approver(result: dict[str, Any], cause: str) -> None:

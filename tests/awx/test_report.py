@@ -60,5 +60,5 @@ def test_the_report_has_the_status_of_each_approval(tmp_path: Path, answers: boo
     assert "Nothing was changed." in done.stdout and awx.token not in done.stdout
     told = " ".join(done.stdout.partition("\nSUMMARY ")[2].split())
     steps = "first: approved by the AWX user bob approve the restore: not answered in time"
-    assert (steps if answers else "with HTTP 401") in told, done.stdout
+    assert (steps if answers else "HTTP 401") in told, done.stdout
     assert 'launch the workflow "DSM fail over"' in told

@@ -130,7 +130,7 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     left = prepared.paste(shlex.join(what_is_left))
     assert left.code != 0, left.output
     assert left.field("Result").startswith("NOT READY"), left.output
-    assert "no DR node" in left.field("Error"), left.output
+    assert "no other host" in left.summary, left.output
 
 
 @pytest.mark.slow(reason="it takes several runs; CI plays the usual cases of this file")

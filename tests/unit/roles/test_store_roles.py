@@ -267,7 +267,8 @@ def test_verification_notices_without_a_schedule_that_backups_stopped_coming(tmp
     }
     assert [said for said, text in told.items() if "failed=1" in text] == ["nothing"], told
     assert '"error_code": "STALE"' in told["nothing"]
-    assert "3 days are allowed" in told["nothing"] and "production is lost" in told["nothing"]
+    assert "limit is 3 days" in told["nothing"]
+    assert "production is lost" in told["nothing"]
     verified = ClusterStore.require(str(tmp_path / "store")).ledger.require_intact().events[2:]
     assert [event.data["verdict"] for event in verified] == ["ok"] * 4, "a verdict is recorded whatever the age"
 
