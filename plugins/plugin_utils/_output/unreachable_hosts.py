@@ -31,10 +31,19 @@ def build_unreachable_fields(
     is_offline = len(run.silent) > 1 and not run.heard and not run.inaccessible
     entries = _describe_inaccessible_hosts(run, failed, said)
     entries += _describe_silent_hosts(run, () if is_offline else failed, said, expected)
-    steps = [_CHECK_CONTROLLER] if is_offline and not others.next else []
-    if others.severity == BAD:
-        return SummaryFields(error=entries, next=steps)
-    return SummaryFields(warning=entries, next=steps)
+    fields = SummaryFields(error=entries) if others.severity == BAD else SummaryFields(warning=entries)
+    return fields.extended(_advise_checking_controller(others, said)) if is_offline else fields
+
+
+def _advise_checking_controller(others: SummaryFields, said: t.Sequence[str]) -> SummaryFields:
+    """Return the advice for an offline controller. It must precede any other step, such as a failover."""
+    if any(_CHECK_CONTROLLER.lower() in entry for entry in said):
+        return SummaryFields()
+    if others.next:
+        return SummaryFields(
+            warning=[f"No hosts are responding, so the steps below may not apply. {_CHECK_CONTROLLER}"]
+        )
+    return SummaryFields(next=[_CHECK_CONTROLLER])
 
 
 def _describe_inaccessible_hosts(run: RunNotes, failed: t.Collection[str], said: t.Sequence[str]) -> list[str]:

@@ -215,6 +215,15 @@ def test_hosts_with_the_same_cause_share_one_entry() -> None:
     assert summarise(run)["warning"] == [f"SSH refused: {', '.join(nodes[:-1])}"]
 
 
+def test_an_offline_controller_is_reported_once_even_if_there_are_other_steps() -> None:
+    def summarise_offline(step: str) -> dict[str, Any]:
+        return summarise(show(RunNotes("x", silent=dict.fromkeys("ab", "SSH timed out")), next=step))
+
+    assert "VPN" in summarise_offline("Preview a failover.")["warning"][-1]
+    advised = summarise_offline("Check this controller's network connection, including any VPN.")
+    assert advised["warning"] == ["SSH timed out: a, b"]
+
+
 def test_a_host_that_an_error_reports_as_unreachable_is_not_listed_again() -> None:
     problem = diagnose_connection("Connection timed out")
     run = RunNotes("x", failures={"dr1": f"NO_STORE: a, b.example, c-1: {problem.why}."}, heard={"dr1"})
