@@ -123,7 +123,7 @@ class ProtectionChecklist:
             if set(nodes) == set(self._around["members"]):
                 yield self._done("WATCHER", f"the watcher on {host} monitors the production nodes")
             else:
-                message = f"the watcher on {host} is not monitoring the current production nodes: {', '.join(nodes)}"
+                message = f"the watcher on {host} monitors {', '.join(nodes)} instead of the current production nodes"
                 yield self._left("WATCHER", message, format_command("quorum_watch"))
 
     def _labels(self) -> t.Iterator[ReadinessFact]:

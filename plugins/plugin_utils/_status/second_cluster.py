@@ -25,9 +25,9 @@ def find_second_cluster(log: EventLog, names: Names, asked: t.Sequence[Result], 
 
     :param asked: the ``clusters`` of an earlier call, as ``health_info`` returns them
     :param read: results of ``cluster_info`` from a loop over the ``unidentified`` of an earlier call
-    :returns: ``clusters``, the endpoints of production and of clusters that may run beside it, if there are such;
-        ``unidentified``, those of the latter that respond, and ``beside``, unless they hold another cluster now;
-        whether production ``works``; sentences for people (``told``); the ``urgent`` next step
+    :returns: ``clusters``, the endpoints of all recorded clusters (empty if production is the only one);
+        ``unidentified``, the responding hosts outside production; ``beside``, the same hosts without any that have
+        been wiped or reused; whether production ``works``; the operator's messages (``told``); the ``urgent`` step
     """
     production_writes = _any_host_writes(host for host in asked if host["cluster"] == log.production)
     unidentified = [host for host in asked if host["state"] != "unreachable" and host["cluster"] != log.production]

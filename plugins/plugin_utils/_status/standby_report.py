@@ -11,7 +11,7 @@ import typing as t
 from ...module_utils._base.output.tables import group_by_key
 from .status import Result
 
-#: Kinds of hosts that wait for a failover. The use of any other host already says what stands in its way.
+#: The kinds of hosts that are available for a failover. For any other host, its current use is the obstacle.
 _WAITING = ("standby", "empty")
 
 
