@@ -122,16 +122,25 @@ def _build_keeping_production_way(condition: Condition | None, old: ClusterOverv
     hosts = situation.production_hosts
     point_dns = build_dns_step(hosts, situation)
     loss = f"You will lose the latest client writes to {old.names}." if old.works else ""
+    if not production.works and old.works:
+        # Redirecting clients before the repair would take them away from the only operational cluster.
+        repair = ManualStep(Action.REPAIR, hosts, f"repair {join_hosts(hosts)} and wait until DSM is operational there")
+        return _build_redirection_way(condition, (repair, point_dns), loss)
     if not production.works:
         return Way(condition, first=(point_dns,), loss=loss)
     is_isolated = any(situation.site.nodes[host].isolated for host in hosts if host in situation.site.nodes)
     observed = situation.site.production_cluster()
     is_unfinished = is_isolated or (observed is not None and not observed.makes_backups)
     if production.kind != RECOVERED or not is_unfinished:
-        return Way(condition, first=(point_dns,), loss=loss)
+        return _build_redirection_way(condition, (point_dns,), loss)
     # A failover removes network isolation only while the old cluster is off.
     first = (point_dns, build_power_off_step(old)) if is_isolated else (point_dns,)
     return Way(condition, first, build_open_command(production, situation), "finish the failover", loss)
+
+
+def _build_redirection_way(condition: Condition | None, steps: tuple[ManualStep, ...], loss: str) -> Way:
+    """Return a way that only redirects clients. The other cluster keeps running, so the operator must check again."""
+    return Way(condition, steps, build_command("cluster_status"), "check the status for the remaining steps", loss)
 
 
 def _list_ways_during_outage(old: ClusterOverview, situation: Situation) -> list[Way]:
@@ -148,10 +157,10 @@ def _list_ways_before_saving(old: ClusterOverview, situation: Situation) -> list
         return [*to_majority, Way(first=(build_power_off_step(old),)) if to_majority else _retire(old, situation)]
     if not _is_failover_reversible(situation):
         return _list_saving_ways(None, old, situation)
-    false_alarm = Way(
+    false_alarm = _build_redirection_way(
         build_condition(When.KEEP_CLUSTER, old),
-        first=(build_dns_step(old.hosts, situation),),
-        loss=_describe_production_loss(situation),
+        (build_dns_step(old.hosts, situation),),
+        _describe_production_loss(situation),
     )
     return [*_list_saving_ways(Condition(When.KEEP_CLUSTER, situation.production_hosts), old, situation), false_alarm]
 

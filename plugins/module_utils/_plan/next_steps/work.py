@@ -4,7 +4,7 @@
 
 """Defines open work: what is wrong with a site, how harmful it is, and the ways to resolve it. No side effects.
 
-Texts in these types are only printed. Every decision uses the enumerations, the hosts and the command.
+The texts in these types are for display only. Decisions are based on the enumerations, the hosts and the command.
 """
 
 from __future__ import annotations
@@ -61,6 +61,7 @@ class When(enum.Enum):
     NO_FAILOVER = enum.auto()  # the same, and no failover has replaced their cluster
     FAILOVER_CANCELLED = enum.auto()  # the hosts can be started, and the operator decides against the failover
     STAYS_DOWN = enum.auto()  # the hosts will not return in time
+    BEYOND_REPAIR = enum.auto()  # the hosts will never return
     NO_RUN_ACTIVE = enum.auto()  # no other run is still working on the hosts
     CLIENTS_USE = enum.auto()  # clients are using the cluster on the hosts
     KEEP_CLUSTER = enum.auto()  # the operator chooses the cluster on the hosts over the other cluster
@@ -163,7 +164,7 @@ class Work(t.NamedTuple):
 
     @property
     def has_command(self) -> bool:
-        """Whether a command can run now. That does not count if the way that applies otherwise is blocked."""
+        """Whether one of its commands can run now. It is false if the last way, which is the fallback, is blocked."""
         return any(way.can_run for way in self.ways) and not self.ways[-1].blocked
 
     @property

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns open work into the entries of a summary. This is the only place that words conditions and steps.
+"""Turns open work into the entries of a summary. All wording for conditions and steps is defined here.
 
 No side effects.
 """
@@ -21,6 +21,7 @@ _CONDITIONS = {
     When.NO_FAILOVER: "if there has been no failover",
     When.FAILOVER_CANCELLED: "only if you decide against the failover",
     When.STAYS_DOWN: "if {hosts} will not return in time",
+    When.BEYOND_REPAIR: "only if {hosts} cannot be repaired",
     When.NO_RUN_ACTIVE: "unless another run is still working on {hosts}",
     When.CLIENTS_USE: "if clients are using {hosts}",
     When.KEEP_CLUSTER: "if you are keeping the cluster on {hosts}",
