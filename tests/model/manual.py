@@ -40,11 +40,13 @@ class Operator(NamedTuple):
         cluster = next((host.cluster for host in hosts if host.cluster), "")
         may_return = any(self._may_return(world, host) for host in hosts)
         is_retired = _was_replaced(world, cluster) and not world.works(cluster)
+        stays_down = not may_return or is_retired or not self.lost.isdisjoint(condition.hosts)
         answers: dict[When, Callable[[], bool]] = {
             When.MAY_RETURN: lambda: may_return,
             When.NO_FAILOVER: lambda: may_return and not _was_replaced(world, cluster),
             When.FAILOVER_CANCELLED: lambda: may_return,
-            When.STAYS_DOWN: lambda: not may_return or is_retired or not self.lost.isdisjoint(condition.hosts),
+            When.STAYS_DOWN: lambda: stays_down,
+            When.BEYOND_REPAIR: lambda: stays_down,
             When.NO_RUN_ACTIVE: lambda: True,
             When.CLIENTS_USE: lambda: _has_clients(world, cluster),
             When.KEEP_CLUSTER: lambda: cluster == self._choose_cluster(world),

@@ -124,7 +124,7 @@ def _list_down_members(found: ClusterStatus) -> list[Work]:
         return []
     hosts = tuple(node.name for node in unreachable)
     command = build_replace_command(hosts[0], NEW_HOST)
-    replace = Way(Condition(When.STAYS_DOWN, hosts), command=command, purpose=f"replace {hosts[0]}")
+    replace = Way(Condition(When.BEYOND_REPAIR, hosts), command=command, purpose=f"replace {hosts[0]}")
     finding = f"{format_nodes_with_verb(unreachable, 'is', 'are')} down or unreachable."
     return [Work(Kind.MEMBER_DOWN, Harm.NO_MARGIN, hosts, (finding,), (build_restart_way(hosts), replace))]
 

@@ -339,8 +339,23 @@ def test_after_a_failed_redirection_the_operator_chooses_a_cluster_before_anythi
     assert work.forbids_start and all(way.loss for way in work.ways)
 
 
+def test_production_is_repaired_before_clients_leave_the_only_operational_cluster() -> None:
+    ways = next_ways(site(OLD, NEW._replace(state=NO_MAJORITY)), ("dr1",))
+    assert ways[0] == "REPAIR dr1; POINT_DNS dr1; cluster_status"
+
+
+def test_a_false_alarm_does_not_end_with_the_dns_change() -> None:
+    assert next_ways(site(OLD, NEW, service="dr1"))[-1] == "POINT_DNS a1 a2 a3; cluster_status"
+
+
+def test_a_member_is_only_replaced_if_it_cannot_be_repaired() -> None:
+    (down,) = [work for work in work_on(without(site(OLD), "a3")) if work.kind is Kind.MEMBER_DOWN]
+    assert [way.condition.when for way in down.ways] == [When.MAY_RETURN, When.BEYOND_REPAIR]
+
+
 def test_clients_that_return_home_before_the_failback_are_sent_back_first() -> None:
-    assert next_ways(site(OLD, NEW), ("dr1",)) == ["POINT_DNS dr1", "LIST_AS_PRODUCTION a1 a2 a3; declare_production"]
+    ways = next_ways(site(OLD, NEW), ("dr1",))
+    assert ways == ["POINT_DNS dr1; cluster_status", "LIST_AS_PRODUCTION a1 a2 a3; declare_production"]
 
 
 @pytest.mark.parametrize("production", [OLD, NEW], ids=["the first production", "after a failover"])

@@ -209,7 +209,7 @@ def build_replacement_way(lost: tuple[str, ...], situation: Situation) -> Way:
     """Return the replacement of the first lost member."""
     broken = lost[0]
     also_dead = [host for host in lost if host != broken]
-    way = Way(Condition(When.STAYS_DOWN, lost), purpose=f"replace {broken}")
+    way = Way(Condition(When.BEYOND_REPAIR, lost), purpose=f"replace {broken}")
     production = situation.site.production_with_quorum()
     members = situation.name_hosts(production.up - production.guests) if production else ()
     working = [host for host in members if host not in lost and host in situation.site.nodes]

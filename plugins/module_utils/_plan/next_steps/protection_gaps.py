@@ -62,7 +62,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
         return _find_unreadable_deliveries(situation)
     finding = "The backup store has no verified backup of production."
     if is_any_verified:
-        finding = f"The newest stored backup was taken at {stored[-1].taken_text}, which misses the RPO target."
+        finding = f"The newest stored backup was taken at {stored[-1].taken_text} and is overdue."
     way = Way(command=build_command("ship_backups", dsm_backup_now="true"), purpose="take and ship a backup")
     if obstacle.cause in (BackupCause.NOT_SHIPPED, BackupCause.NOT_CHECKED):
         way = Way(command=build_command("ship_backups"), purpose="ship the delivered backups")
