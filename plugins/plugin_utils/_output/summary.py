@@ -86,10 +86,12 @@ def format_changed_tasks(run: RunNotes) -> list[str]:
 def format_interruption(run: RunNotes, task: str) -> list[str]:
     """Return the lines to print after Ctrl-C."""
     alarm = run.last_plan.alarm
+    reported = merge_reported_fields(run)
     fields = SummaryFields(
         result=[f"INTERRUPTED. {run.playbook} stopped at: {task}"],
-        clients=merge_reported_fields(run).clients,
+        clients=reported.clients,
         error=[alarm] if alarm else [],
+        warning=reported.warning,
         next=[] if COMMAND.search(alarm) else [choose_step_after_interruption(run)],
     )
     return list_lines(lay_out_fields(run, fields))

@@ -280,6 +280,12 @@ def test_a_failed_step_is_followed_by_the_command_that_resumes() -> None:
     assert (fields["clients"], fields.get("next")) == (["None"], None)
 
 
+def test_an_interruption_keeps_the_warnings_of_the_plan() -> None:
+    run = RunNotes("prepare_dr_node")
+    run.note_plan("dr1", PlanDigest(fields=SummaryFields(warning=["dr1 is still a member."])))
+    assert "Warning:   dr1 is still a member." in summary.format_interruption(run, "Ship")
+
+
 # -- next steps and other facts ----------------------------------------------------------------------------------------
 
 

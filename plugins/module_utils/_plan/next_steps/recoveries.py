@@ -176,7 +176,9 @@ def _describe_wiped_writes(restored: ClusterOverview) -> str:
 
 
 def _build_work_during_outage(restored: ClusterOverview, situation: Situation, is_use_unknown: bool) -> Work:
-    production = situation.production_hosts
+    # The restored cluster may run on a host that production still lists as a member.
+    others = [host for host in situation.production_hosts if host not in restored.hosts]
+    old_nodes = join_hosts(others) or "the old production cluster"
     findings = [f"The restored cluster on {restored.names} has not been approved as production."]
     findings += _describe_choice(restored)
     cautions = []
@@ -193,10 +195,10 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
     approve = finish._replace(purpose=f"approve {restored.names} as production and enable its backups")
     if restored.led:
         findings.append(f"The service name points to {restored.names}, which is not making backups.")
-        cautions.append(f"Do not start {join_hosts(production)}.")
+        cautions.append(f"Do not start {old_nodes}.")
         ways = [approve._replace(condition=None)]
     elif is_use_unknown and not restored.is_isolated:
-        cautions.append(f"If clients are using {restored.names}, do not start {join_hosts(production)}.")
+        cautions.append(f"If clients are using {restored.names}, do not start {old_nodes}.")
         ways = [approve._replace(condition=build_condition(When.CLIENTS_USE, restored)), finish]
     hosts = tuple(restored.hosts)
     forbids_start = restored.led or bool(situation.overview.restarted)
