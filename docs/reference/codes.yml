@@ -35,7 +35,7 @@ Plans:
   NOT_OBSERVED: The hosts have not been queried since the last change.
   NOT_RESTORED: The node has no restored cluster to which clients could be redirected.
   NO_FORMER_PRODUCTION: No host from a former production cluster is responding.
-  NO_HEALTHY_MEMBER: The step requires a cluster in which a majority of the nodes are responding.
+  NO_HEALTHY_MEMBER: The cluster that the step requires does not have a majority of its nodes responding.
   NO_PROGRESS: A step finished without having the expected effect on the hosts.
   ONLY_COPY: The restored cluster that would be wiped may hold data that exists nowhere else.
   OTHER_BACKUP_RESTORED: The backup restored on the node is not the requested one.
@@ -85,7 +85,7 @@ Checks before a node is changed:
   CONFIRM_MISMATCH: The hostname does not match the expected name, which is taken from the `confirm` option, `dsm_node_name` or the inventory, in that order.
   CONFIRM_MISSING: The run would change a host irreversibly, but `dsm_confirm` does not specify that host.
   CONFIRM_OTHER_HOST: The confirmation does not specify the host that would be changed.
-  CREATOR_SILENT: The node on which the rehearsal cluster was created has not reported its state, so the cluster may have served clients.
+  CREATOR_SILENT: The node on which the rehearsal cluster was created has not reported its state, so clients may have been redirected to the cluster.
   DATA_PRESENT: The host has state that this run did not create.
   FOREIGN_MEMBER: The host and the peer belong to different clusters.
   HOST_NOT_DECLARED: The inventory does not list the host for this task.
@@ -282,7 +282,7 @@ Shipping:
   NO_SOURCE_HASH: The delivery host did not supply hashes, so the transferred files were checked only by size and time.
   OTHER_FORMAT: The delivery has a different format from earlier backups.
   PARTS_MISSING: The delivery has fewer parts than the cluster has members, or fewer files than previous backups.
-  RENAMED: The delivery's name resembles earlier backup names, but has extra characters.
+  RENAMED: The delivery is named like earlier backups, but has an extra suffix such as `.locked`.
   SHARED_DIRECTORY: Two clusters deliver to this directory. If you override this, a backup may be attributed to the wrong cluster.
   SHIP_INCOMPLETE: Some deliveries were not stored. The message lists the reasons.
   SHRUNK: The backup is much smaller than previous backups.
@@ -291,7 +291,7 @@ Shipping:
   SOURCE_HASH: A transferred file does not match the hash that the source reported.
   SOURCE_IS_STORE: The source and the store overlap.
   SOURCE_MISSING: DSM's backup destination is unknown, or no source covers a restored cluster's destination.
-  SOURCE_SKIPPED: A source or delivery was skipped because it is not known to belong to production.
+  SOURCE_SKIPPED: The run skipped a source or delivery that is not known to belong to production.
   SOURCE_UNREADABLE: A file or a directory cannot be read at the source.
   STRAY_FILE: A delivery contains unexpected files, such as other backups or files outside the per-node directories.
   SUSPECT: The backup is kept, but is not relied on until an operator clears it.
@@ -478,7 +478,7 @@ Readiness and evidence:
   PAGE_NOT_WRITTEN: A report's HTML page cannot be written.
   PRODUCTION: Reports whether production is responding, and on which nodes.
   RECOVERY_KIT_OLD: The recovery kit is out of date.
-  RECOVERY_TIME: Reports how long a recovery would take, compared with the RTO target.
+  RECOVERY_TIME: Reports how long a recovery would take, compared with the recovery time objective (RTO).
   REPORT_MISSING: The report to be signed does not exist.
   STALE_SOON: A DR node must be prepared again, or it may be unable to decrypt the next backup.
 

@@ -272,8 +272,8 @@ sections:
          dsm_isolate_host, dsm_open_service_steps, dsm_attested_by, dsm_keep_wiped_days]
     abort_recovery:
       does: >-
-        Cancels a recovery after a false alarm. It refuses if production has no quorum, or if the service name points to
-        a node in the restored cluster. See [Failover](../failover.md).
+        Cancels a recovery after a false alarm. It refuses unless production is responding with a quorum. It also refuses
+        if the service name points to a node in the restored cluster. See [Failover](../failover.md).
       changes:
         restored cluster: >-
           **Wipes** the nodes and removes their isolation.

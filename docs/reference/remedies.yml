@@ -16,7 +16,7 @@ Refusals that you can override:
   BELOW_MINIMUM: Add nodes with `expand_cluster` first. For a replacement, specify a new node that is not yet a member.
   CANARY_NOT_IN_BACKUP: Take a new backup with `ship_backups -e dsm_backup_now=true`.
   CANARY_NOT_PROVED: >-
-    Use the API key that was valid when the backup was taken. Alternatively, log in to the DR node and test a few keys before you override this.
+    Use the API key that was valid when the backup was taken. Alternatively, log in to DSM on the DR node and test a few keys before you override this.
   CHOICE_IN_INVENTORY: Remove [the line](recovery.md#choices-left-in-the-inventory) from the inventory, and pass the value with `-e` when you need it.
   CLIENTS_ELSEWHERE: Find out which cluster clients are using. If it is a different cluster, [declare it as production](safety.md#which-cluster-is-production).
   COMMAND_NAMES_OTHER_HOST: Write `{{ inventory_hostname }}` or `{{ dsm_address }}` in place of the fixed name.
@@ -197,6 +197,6 @@ Other refusals and errors:
   TRUNCATED: Check the delivery host's disk, and take a new backup.
   VARIABLE_UNREADABLE: >-
     Define the missing variable, or pass the setting with `-e`. For a vault, add `--ask-vault-pass`. If the password is lost, pass each secret with `-e`,
-    or leave it empty: `-e vault_dsm_api_key= -e vault_dsm_recovery_scp_password=`. The run then explains the consequences of continuing without the
+    or leave it empty: `-e vault_dsm_api_key= -e vault_dsm_recovery_scp_password=`. The run then prints the overrides needed to continue without the
     secret. Without SGX, also [put the secrets on the DR node](../options/without-sgx.md#in-a-disaster), and add `-e dsm_secrets_content=`.
   WORKFLOW_RUNS: Rerun `awx_setup` when the workflow has finished.
