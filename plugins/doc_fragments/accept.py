@@ -15,8 +15,8 @@ options:
   accept:
     description:
       - Codes of the refusals to override, for example V(UNVERIFIED). Overrides are recorded in the result.
-      - Hard refusals cannot be overridden. They apply when the target is production, is still running, belongs to
-        another cluster, is not isolated, or is not a DR host.
+      - Hard refusals cannot be overridden. For example, they apply if the target is production, is still running,
+        belongs to another cluster, is not isolated, or is not a DR host.
     type: list
     elements: str
     default: []

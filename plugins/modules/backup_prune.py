@@ -58,9 +58,9 @@ options:
     description:
       - O(max_copies) does not delete backups that are younger than this many seconds. This prevents anyone with upload
         access from flooding the store to push out recent backups.
-      - This protection does not apply when the disk is full. Backups of any age, except golden backups, are then
-        deleted to make room for the next backup, oldest first. To protect a backup in that case, pin it or keep it in a
-        second store.
+      - This protection does not apply when the disk is full. Backups of any age are then deleted to make room for the
+        next backup, oldest first. Golden backups and the other backups that are always kept are exempt. To protect any
+        other backup, pin it or keep it in a second store.
     type: float
     default: 0
   keep_history:

@@ -14,17 +14,17 @@ description:
     read access to the store directory. The P(kmsops.fortanix_dsm.backup_store#role) role sets up a key that is
     restricted to this access.
   - Backups keep their IDs and manifests. Each backup is checked against the other store's manifest during the transfer,
-    and is read back from disk before it is stored. Bundles (M(kmsops.fortanix_dsm.backup_part)) and rehearsal records
-    (M(kmsops.fortanix_dsm.drill)) are also replicated.
+    and is read back from disk before it is stored. Bundles (M(kmsops.fortanix_dsm.backup_part)) and the records of
+    rehearsals and recoveries (M(kmsops.fortanix_dsm.drill)) are also replicated.
   - The second store has its own event log. Events about the cluster are copied from the other store's log, but events
     about backup copies (shipped, verified, pruned) are not. The module also keeps an unmodified copy of the other
     store's log (C(other.jsonl)), from which that log can be restored. If the other store's log is repaired
     (M(kmsops.fortanix_dsm.ledger)), the pre-repair copy is kept as well.
   - Each store has its own retention policy and its own pins. Backups that the other store deletes are kept here, and
     backups that were pruned here are not replicated again.
-  - The exception is a cluster's final backup, which a playbook takes and which holds the only copy of that cluster's
-    latest keys. Its pin is replicated too, and the backup is fetched again if it was pruned here before it was pinned.
-    To allow its deletion, release it in each store.
+  - The exception is a cluster's final backup, which a playbook takes before the cluster is wiped or after it has been
+    replaced. This backup may hold the only copy of the cluster's latest keys. Its pin is replicated too, and the backup
+    is fetched again if it was pruned here before it was pinned. To allow its deletion, release it in each store.
   - If a copy has failed M(kmsops.fortanix_dsm.backup_verify) or is lost, it is replaced with the other store's copy.
     The damaged copy is kept until the replacement has been transferred and verified. If both copies are damaged, the
     module fails without changing either.

@@ -22,9 +22,9 @@ description:
     module refuses with V(STRANDED_MEMBER), which can be overridden.
   - V(own_trial) applies to a rehearsal cluster, or to a restored cluster that has not been approved. It requires the
     marker that M(kmsops.fortanix_dsm.cluster_create) wrote on this node (or that M(kmsops.fortanix_dsm.cluster_join)
-    copied to it). The cluster must not be production and must never have served clients, and all its members must be in
-    O(trial_hosts). Production does not need to be reachable. A recovery that holds restored data also requires
-    O(approval).
+    copied to it). The cluster must not be production, clients must never have been redirected to it, and all its
+    members must be in O(trial_hosts). Production does not need to be reachable. Except for a rehearsal, a cluster that
+    holds restored data also requires O(approval).
   - V(retired) requires O(approval). The event log must also show a newer, approved generation that has three healthy
     nodes and a verified backup.
   - Whatever the cause, the module first copies the database to C(kept_path) in O(appliance), where only root can read

@@ -10,13 +10,13 @@ module: drill
 short_description: (Building block) Record a rehearsal
 version_added: 0.2.0
 description:
-  - Keeps one record file per rehearsal in the cluster's C(drills) directory in the backup store. If a run is
-    interrupted, its rehearsal is recorded as aborted, together with the step that was running.
+  - Keeps one record file per rehearsal or recovery in the cluster's C(drills) directory in the backup store. If a run
+    is interrupted, it is recorded as aborted, together with the step that was running.
   - The C(rehearse) and C(fail_over) playbooks use this module. M(kmsops.fortanix_dsm.report_readiness) reads the
     records.
 options:
   id:
-    description: Identifier of the rehearsal. Use the same value in all tasks of a run.
+    description: Identifier of the rehearsal or recovery. Use the same value in all tasks of a run.
     type: str
     required: true
   state:
@@ -77,7 +77,7 @@ options:
     type: str
     default: ''
   findings:
-    description: Private. Questions that the client redirection test left unresolved, with O(state=redirected).
+    description: Private. What the client redirection test could not verify, with O(state=redirected).
     type: dict
     default: {}
     version_added: 0.4.0
@@ -92,8 +92,8 @@ options:
     type: int
   proved:
     description: >-
-      What was proved, with O(state=ended) or O(state=served). A rehearsal that has not proved anything counts as
-      failed.
+      What was proved, with O(state=ended) or O(state=served). A rehearsal or recovery that has not proved anything
+      counts as failed.
     type: list
     elements: str
     default: []
@@ -192,7 +192,7 @@ drill:
   type: dict
   contains:
     result:
-      description: V(passed) or V(failed), or V(aborted) until the rehearsal has ended.
+      description: V(passed) or V(failed), or V(aborted) until the rehearsal or recovery has ended.
       type: str
     sentence:
       description: The result in one sentence.

@@ -199,7 +199,7 @@ report:
       elements: dict
     needs:
       description:
-        - Each credential, host and switch that a failover requires (C(what)), with C(worked_at) and a C(note).
+        - Each credential, host and operation that a failover requires (C(what)), with C(worked_at) and a C(note).
         - C(result) is V(worked), V(failed), V(untried), or V(untriable) if no run can test it.
       type: list
       elements: dict
@@ -217,7 +217,7 @@ report:
       type: list
       elements: dict
     drills:
-      description: The recorded rehearsals, without their steps.
+      description: The recorded rehearsals and recoveries, without their steps.
       type: list
       elements: dict
 reports:

@@ -5,9 +5,9 @@ argument_specs:
   main:
     short_description: Cancel a recovery after a false alarm
     description:
-      - Use this role after a false alarm, when production is running again and the restored cluster has never served
-        clients. The role records the cancellation in the event log, wipes all nodes of the restored cluster and removes
-        their network isolation. The nodes can then be used as DR nodes again.
+      - Use this role after a false alarm, when production is running again and clients have never been redirected to
+        the restored cluster. The role records the cancellation in the event log, wipes all nodes of the restored
+        cluster and removes their network isolation. The nodes can then be used as DR nodes again.
       - The role refuses to run unless production responds with a quorum, the service name does not point to the
         restored cluster, and a named operator confirms that no client has written to that cluster. Every node is
         checked before any node is wiped.

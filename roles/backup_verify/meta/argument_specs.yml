@@ -6,7 +6,7 @@ argument_specs:
     short_description: Verify the integrity of stored backups
     description:
       - Reads the backups in full and compares them with their manifests. A backup fails verification if it is
-        unreadable, empty or in an unknown format, or if it belongs to another cluster.
+        unreadable or empty, belongs to another cluster, or has a manifest in an unknown format.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
