@@ -231,4 +231,5 @@ def test_unnoticed_damage_is_found_before_the_rest_of_its_day_goes(filler: Fille
 def test_a_run_says_that_the_history_does_not_fit(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ClusterStore, "free", lambda _store: (0, 100))
     done = prune(filler, need=30, **POLICY)
-    assert done.removed == filler.ids[1:4] and "too small for the history, which loses 1" in done.summary
+    assert done.removed == filler.ids[1:4]
+    assert "too small for the full history, so 1 " in done.summary
