@@ -167,6 +167,11 @@ def _list_production_work(situation: Situation) -> list[Work]:
         backups = None if has_equal_sites(situation.site) else protection_gaps.find_missing_backups(situation)
         return [*found, *_drop_missing(backups)]
 
+    emptied_store = None if failover else protection_gaps.find_emptied_store(situation)
+    if emptied_store:
+        # Without the store's records, DR nodes would appear to be unprepared and backups would appear to be missing.
+        return [*found, *_drop_missing(emptied_store, protection_gaps.find_outdated_inventory(situation))]
+
     is_preparing = any(work.kind is Kind.UNFINISHED_PREPARATION for work in membership)
     dr_node = None if is_preparing else find_missing_dr_node(situation)
     found += _drop_missing(dr_node, protection_gaps.find_outdated_inventory(situation))

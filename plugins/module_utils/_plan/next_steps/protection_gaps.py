@@ -42,6 +42,22 @@ def find_unusable_store(situation: Situation) -> Work | None:
     return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
 
 
+def find_emptied_store(situation: Situation) -> Work | None:
+    """Return the work item for a backup store that is empty, although production has shipped backups before."""
+    site = situation.site
+    store = situation.groups.store
+    production = site.production_with_quorum()
+    if not store or not site.store or not site.can_record or not production:
+        return None
+    is_empty = not site.store.accepted and not site.backups
+    if not is_empty or not production.generation:
+        return None
+    finding = f"The backup store ({store}) is empty, although production has used a store before."
+    mount = ManualStep(Action.REPAIR, (store,), f"unless {store} is new, mount its disk or correct dsm_store_path")
+    way = Way(first=(mount,), command=build_command("ship_backups"), purpose="ship the delivered backups")
+    return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
+
+
 def find_missing_backups(situation: Situation) -> Work | None:
     """Return the work item for a production cluster that has no recent backup in the store."""
     site = situation.site
