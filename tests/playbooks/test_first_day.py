@@ -34,7 +34,10 @@ def test_a_store_that_has_disappeared_is_an_error(prepared: Site) -> None:
     played = prepared.play("ship_backups")
     assert played.code != 0, played.output
     assert "OTHER_STORE" in played.codes
-    assert f"{STORE} cannot be listed" in played.summary
+    assert f"{STORE} cannot be listed" in played.output
+    assert "mount its disk or correct dsm_store_path" in played.field("Next")
+    # dr1 is prepared. Only the store's record of that is missing.
+    assert "prepare_dr_node" not in played.summary
     assert not any(prepared.file("store1", STORE).iterdir())
 
 
@@ -51,7 +54,7 @@ def test_the_cluster_takes_up_one_config_yaml_and_no_old_one(site: Site) -> None
     site.file("dc3-n1", CONFIG).write_text(current.replace("name: acme", "name: acme-2019"))
     refused = site.play("configure_backup")
     assert refused.code != 0 and "CONFIG_DIFFERS" in refused.codes, refused.output
-    assert "dc1-n1, dc2-n1 and on dc3-n1: see cluster" in refused.output
+    assert "one on dc1-n1, dc2-n1; another on dc3-n1 (sections: cluster)" in refused.field("Error")
     assert refused.ran("backup_config") == []
 
     site.file("dc3-n1", CONFIG).write_text(current)

@@ -83,10 +83,11 @@ def _check_configs_agree(read: t.Mapping[str, Result], path: str) -> list[Reason
         return []
     every = [set(result["settings"].items()) for result in read.values()]
     sections = sorted({key for key, _digest in set.union(*every) - set.intersection(*every)})
+    places = "; another on ".join(", ".join(hosts) for hosts in versions.values())
     return Reasons.of(
         "CONFIG_DIFFERS",
-        f"{path} differs between {' and '.join(', '.join(hosts) for hosts in versions.values())} (sections: "
-        f"{', '.join(sections)}). Applying an outdated file would restore outdated settings",
+        f"{path} has different versions: one on {places} (sections: {', '.join(sections)}). "
+        "Applying an outdated file would restore outdated settings",
         "replace the outdated files with the file that the cluster was last configured with, or delete them (only one "
         "node needs the file)",
     )
