@@ -120,9 +120,11 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
     assert completed.play("expand_cluster").code == 0
     assert completed.play("discover").code == 0
     completed.world.hosts["dc2-n1"].alive = True
-    assert "with no DR node" in completed.play("report_readiness").summary
-    told = completed.play("report_readiness", "-v").summary
-    assert 'prepare_dr_node -e dsm_confirm=dc2-n1 -e "dsm_attested_by' in told and "fail_back --check" in told
+    assert "No DR node is prepared" in completed.play("report_readiness").field("Warning")
+    # The old cluster's keys must be saved before any of its hosts is wiped.
+    steps = completed.play("report_readiness", "-v").field("Next")
+    assert "save_former_production" in steps
+    assert "prepare_dr_node -e dsm_confirm=dc2-n1" not in steps
     head, group, rest = hosts.read_text().partition("    dsm_dr_nodes:")
     hosts.write_text(head + group + rest.replace("hosts: {}", "hosts: {dc2-n1: {}}", 1))
     # One node alone cannot take a last backup of the former production.

@@ -83,5 +83,6 @@ def test_a_node_that_the_inventory_does_not_have_gets_no_label(site: Site) -> No
     labelled(site)
     assert "PARTIAL_LABELS" in site.play("label_datacenters").codes
     played = site.play("label_datacenters", dsm_accept=["PARTIAL_LABELS"])
-    assert played.code == 0 and "not in the inventory: dc3-n1" in played.output, played.output
+    assert played.code == 0, played.output
+    assert "in the inventory): dc3-n1" in played.summary
     assert site.world.clusters[site.production].labels == {"dc1-n1": "dc1", "dc2-n1": "dc1"}

@@ -65,7 +65,7 @@ def test_a_probe_from_preparation_to_cleaning(tmp_path_factory: pytest.TempPathF
     finally:
         process.close()
     table = told.split("Show the result]")[1].split("\nok: ")[0].splitlines()[1:]
-    assert "as documented  F1.1   user    Create a group: answered 503" in table
+    assert "as documented  F1.1   user    Create a group: returned 503" in table
     assert max(map(len, table)) <= 100
     result = json.loads((tmp_path / "probe.json").read_text())
     assert (tmp_path / "probe.json").stat().st_mode & 0o777 == 0o600

@@ -35,7 +35,8 @@ def test_what_was_typed_is_checked_before_any_host_is_asked(site: Site) -> None:
     typed = {"dsm_confirm": "dr-1", "dsm_backup_id": "lastest", "dsm_disaster_at": "yesterday"}
     played = site.play("fail_over", **typed)
     assert played.code != 0 and played.calls == []
-    assert {"HOST_UNKNOWN", "BACKUP_ID_INVALID", "TIME_INVALID"} <= played.codes and "write dr1" in played.output
+    assert {"HOST_UNKNOWN", "BACKUP_ID_INVALID", "TIME_INVALID"} <= played.codes
+    assert "you meant dr1" in played.field("Error")
 
 
 def test_a_malformed_disaster_time_does_not_stop_cluster_status(site: Site) -> None:
@@ -147,7 +148,7 @@ def test_slips_that_would_delete_too_much_are_refused_together(prepared: Site) -
     prepared.variables.update(dsm_keep_histroy={"daily": 7}, dsm_keep_within="6m")
     pruned = prepared.play("prune_backups", "-e", "dsm_max_age=30 days")
     assert pruned.code != 0 and "backup_prune" not in [call.module for call in pruned.calls], pruned.output
-    for said in ("split an -e option at a space", "Did you mean dsm_keep_history?", "write 6min or 186d"):
+    for said in ("split an -e option at a space", "Did you mean dsm_keep_history?", "6min or 186d"):
         assert said in pruned.summary, pruned.summary
 
 
@@ -159,7 +160,8 @@ def test_an_age_that_looks_like_days_keeps_its_meaning_with_a_warning(prepared: 
     assert prepared.play("ship_backups").code == 0
     for playbook in ("check_setup", "prune_backups"):
         played = prepared.play(playbook, dsm_max_age=30)
-        assert played.code == 0 and "write 30d or 30s" in played.summary, played.output
+        assert played.code == 0, played.output
+        assert "30d or 30s" in played.field("Warning")
     assert "Deleted 0 of 13" in played.summary, played.summary
     (command,) = [line.strip() for line in played.summary_lines if "dsm_accept=LARGE_EXPIRY" in line]
     assert "Deleted 9 of 13" in prepared.paste(command).summary
