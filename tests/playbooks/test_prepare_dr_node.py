@@ -94,7 +94,9 @@ def test_no_node_joins_a_production_that_would_depend_on_it(site: Site) -> None:
     site.world.hosts["dc3-n1"].alive = False
     for options in ("--check",), ():
         played = site.play("prepare_dr_node", *options, dsm_confirm="dr1", dsm_also_dead="dc3-n1")
-        assert played.code != 0 and "OTHER_NODE_DOWN: dc3-n1" in played.output, played.output
+        assert played.code != 0, played.output
+        assert "OTHER_NODE_DOWN" in played.field("Error")
+        assert played.command_with("replace_node -e dsm_broken_node=dc3-n1")
         assert played.ran("cluster_join") == []
 
 
