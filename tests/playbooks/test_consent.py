@@ -119,6 +119,7 @@ def test_a_start_that_outlasts_the_wait_is_waited_for_again(prepared: GuideSite)
     prepared.world.start_seconds = 2400
     slow = prepared.play("fail_over", dsm_confirm="dr1")
     assert (slow.codes, slow.ran("cluster_reset")) == ({"NOT_SERVING"}, []), slow.output
+    assert slow.field("Error").count("NOT_SERVING") == 1
 
     prepared.wait(3600)
     played = prepared.paste(slow.command_with("KEY_DID_NOT_OPEN"))

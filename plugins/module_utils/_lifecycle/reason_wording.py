@@ -19,8 +19,9 @@ Codes = t.Union[str, t.Iterable[str], None]
 
 def format_reason(reason: Reason, has_remedy: bool = True) -> str:
     """Return the line of a reason: its code, its message and its fix."""
-    # The message of a module may already end with a full stop.
-    cause = f"{reason.code}: {reason.message.rstrip('.')}."
+    # The message of a module may already begin with its code, or end with a full stop.
+    label = "" if reason.message.startswith(f"{reason.code}: ") else f"{reason.code}: "
+    cause = f"{label}{reason.message.rstrip('.')}."
     return f"{cause} {_format_remedy(reason.remedy)}" if has_remedy else cause
 
 
