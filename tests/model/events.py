@@ -292,7 +292,7 @@ def _store_is(**changes: bool) -> Event:
 def _unmounted(world: World) -> World | None:
     """The disk of the store is missing, and an empty directory is in its place."""
     store = world.stores["store"]
-    return world.with_store("store", Store(up=store.up, disk=store)) if store.backups else None
+    return world.with_store("store", Store(up=store.up, disk=store)) if store.backups and not store.disk else None
 
 
 def _mounted(world: World) -> World | None:

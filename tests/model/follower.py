@@ -15,10 +15,10 @@ from typing import NamedTuple
 
 from model import safety
 from model.harm import Finding
-from model.manual import Operator, repair_store
+from model.manual import Operator, lead_clients_to_production, repair_store
 from model.playbooks import WAITS, Pasted, list_open_work, list_outright_refusals, run_command
 from model.story import ATTESTED, Outcome
-from model.world import World
+from model.world import BALANCER, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
@@ -210,6 +210,13 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
             return outcome._replace(world=repaired)
         if before.landing and any(refusal.remedy.action in _SHIPPING for refusal in outcome.refusals):
             outcome = run_command(run_command(before, Pasted(AnsibleCommand("ship_backups", {}))).world, pasted)
+            continue
+        # Only a run can find out where a load balancer sends clients, so only its refusal can ask for this change.
+        must_move_clients = any(refusal.remedy.action is RemedyAction.LEAD_AWAY for refusal in outcome.refusals)
+        if must_move_clients and BALANCER in before.traits:
+            outcome = run_command(lead_clients_to_production(before), pasted)
+            if _loses_writes(before, outcome.world, operator):
+                return None
             continue
         amended = _amend_command(pasted, outcome)
         if amended == pasted:

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
+from model.answers import observe
 from model.events import happen
 from model.playbooks import WAITS, update_inventory
 from model.safety import Lost, list_restartable_clusters
@@ -131,6 +132,12 @@ def repair_store(world: World) -> World:
     for event in STORE_REPAIRS:
         world = happen(world, event) or world
     return world.with_store("store", world.stores["store"]._replace(read_only=False))
+
+
+def lead_clients_to_production(world: World) -> World:
+    """Point the service name or its load balancer to the running members of the cluster that the status reports."""
+    production = observe(world).production().cluster
+    return world._replace(service=world.living(production)) if world.works(production) else world
 
 
 def _find_hosts(world: World, names: Iterable[str]) -> list[Host]:

@@ -144,6 +144,13 @@ MISADVISED = {
     "a running member that a move has declared dead": (
         "prepare d1; move to a1,a2,d2 cut after redirect; follow advice without d1,d2,s1"
     ),
+    "an unprepared host while the DR node is down": (
+        "prepare d1; power lost at A; open d2 accepting IS_IT_OFF:c1,NO_BACKUP:d2:records; d1 dies; A burns; "
+        "follow advice"
+    ),
+    "a load balancer that points to a failed recovery": (
+        f"{BALANCER}; prepare d1; {RESTORE_FAILS}; fail_over d1; clients led to d1; follow advice"
+    ),
 }
 
 

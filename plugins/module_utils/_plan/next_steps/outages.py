@@ -13,6 +13,7 @@ from ..facts.replica_count import ENOUGH
 from ..messages.remedies import Remedy, RemedyAction
 from ..plan_types import Goal
 from ..planner import build_plan
+from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
 from .common_ways import (
     NEW_HOST,
@@ -77,31 +78,19 @@ def _build_repair_way(hosts: tuple[str, ...]) -> Way:
 def list_failover_ways(situation: Situation) -> list[Way]:
     """Return a failover to the DR node that would lose the least data.
 
-    If no responding host can decrypt a backup, a prepared node that is missing from the inventory is offered too.
+    If no responding host can decrypt a backup, a prepared node outside ``dsm_dr_nodes`` is offered too.
     """
     candidates = [host for host in situation.groups.dr_nodes if not situation.is_member(host)]
     if not any(_rank_backup(host, situation) >= 0 for host in candidates):
         candidates += [host for host in _list_unlisted_standby_hosts(situation) if _rank_backup(host, situation) >= 0]
     best = _build_best_failover_way(candidates, situation)
-    forgotten = _find_forgotten_dr_node(situation)
-    if not forgotten or any(_rank_backup(host, situation) >= 0 for host in candidates):
+    if any(_rank_backup(host, situation) >= 0 for host in candidates):
         return [best]
-    way = build_previewed_failover_way(forgotten, situation)
-    way = way._replace(first=(ManualStep(Action.ADD_TO_GROUP, (forgotten,), "dsm_dr_nodes"), *way.first))
+    unlisted = [host for host in list_absent_dr_nodes(situation) if host not in candidates]
+    if not unlisted:
+        return [best]
+    way = build_previewed_failover_way(unlisted[0], situation)
     return [best, way] if any(map(situation.is_unreachable, candidates)) else [way, best]
-
-
-def _find_forgotten_dr_node(situation: Situation) -> str:
-    """Return the node outside production and the inventory that has the newest golden backup, or ""."""
-    if not situation.has_node_groups:
-        return ""
-    site = situation.site
-    listed = set(map(situation.name_node, [*site.nodes, *site.silent, *situation.groups.dr_nodes]))
-    newest_golden = {}
-    for node in situation.log.joins.keys() - listed - site.production().members:
-        if golden := situation.log.find_golden_backups(node):
-            newest_golden[node] = max(golden)
-    return max(sorted(newest_golden), key=newest_golden.__getitem__, default="")
 
 
 def _build_best_failover_way(candidates: list[str], situation: Situation) -> Way:
@@ -129,8 +118,7 @@ def build_previewed_failover_way(host: str, situation: Situation) -> Way:
     """Return a new failover to a host, planned in advance."""
     way = build_failover_way(ClusterOverview(kind=BEGUN, hosts={host: ""}), situation)
     if situation.is_unreachable(host):
-        start = ManualStep(Action.START, (host,), "a failover needs this DR node")
-        way = way._replace(first=(start, *way.first))
+        way = way._replace(first=(*list_steps_to_reach(host, situation), *way.first))
     preview = AnsibleCommand("fail_over", identify_host(host, situation), check=True)
     return plan_way(way._replace(preview=preview), situation)
 

@@ -13,6 +13,7 @@ from ..facts.backup_choice import choose_best_backup
 from ..facts.client_facts import explain_client_reach
 from ..facts.cluster_overview import ABANDONED, ClusterOverview
 from ..facts.site_facts import list_read_only_survivors
+from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
 from .common_ways import (
     build_abort_command,
@@ -57,7 +58,7 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
         is_obstacle = any(blocker.code == "STILL_LISTED" for blocker in plan_way(resume, situation).blocked)
         if is_obstacle and len(begun.hosts) > 1:
             resume = _build_clearing_way(begun, situation)
-        return work._replace(cautions=(caution,), ways=(resume,))
+        return work._replace(cautions=(caution,), ways=(*_list_ways_to_prepared_nodes(begun, situation), resume))
     cancel = Way(
         build_condition(When.NO_RUN_ACTIVE, begun),
         command=build_abort_command(begun, situation),
@@ -73,6 +74,15 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
         purpose=f"continue the restore of {begun.requested}",
     )
     return work._replace(ways=(restore, cancel))
+
+
+def _list_ways_to_prepared_nodes(begun: ClusterOverview, situation: Situation) -> list[Way]:
+    """Return the ways to reach the absent DR nodes, if no backup is expected to decrypt on the recovery's hosts."""
+    site = situation.site
+    if any(choose_best_backup(site, site.nodes[host]) for host in begun.hosts if host in site.nodes):
+        return []
+    unreachable = filter(situation.is_unreachable, list_absent_dr_nodes(situation))
+    return [Way(Condition(When.MAY_RETURN, (host,)), list_steps_to_reach(host, situation)) for host in unreachable]
 
 
 def _build_clearing_way(begun: ClusterOverview, situation: Situation) -> Way:

@@ -1,0 +1,35 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Finds prepared DR nodes that this run cannot see, because they are down or not in the inventory. No side effects."""
+
+from __future__ import annotations
+
+from .situation import Situation
+from .work import Action, ManualStep
+
+
+def list_absent_dr_nodes(situation: Situation) -> list[str]:
+    """Return the hosts outside production that have a golden backup but have not responded, newest backup first."""
+    if not situation.has_node_groups:
+        return []
+    site = situation.site
+    responding = {node.name for node in site.nodes.values()}
+    found = []
+    for node in situation.log.joins.keys() - responding - site.production().members:
+        (host,) = situation.name_hosts([node])
+        golden = situation.log.find_golden_backups(node)
+        if golden and not situation.find_former_production(host):
+            found.append((max(golden), host))
+    return [host for _backup, host in sorted(found, reverse=True)]
+
+
+def list_steps_to_reach(host: str, situation: Situation) -> tuple[ManualStep, ...]:
+    """Return the manual steps after which a failover can use a host as its DR node."""
+    steps = []
+    if host not in situation.groups.dr_nodes:
+        steps.append(ManualStep(Action.ADD_TO_GROUP, (host,), "dsm_dr_nodes"))
+    if situation.is_unreachable(host):
+        steps.append(ManualStep(Action.START, (host,), "a failover needs this DR node"))
+    return tuple(steps)
