@@ -96,6 +96,7 @@ def test_a_disaster_time_in_the_inventory_does_not_excuse_old_data(prepared: Gui
     prepared.wait(20 * DAY)
     stopped = prepared.play("fail_over", **OPENING)
     assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
+    assert "dsm_accept=NEWER_BACKUP:age:" in stopped.command_with("dsm_accept="), "it omits the ignored override"
     assert stopped.summary.count("inventory sets dr_restore_reference_time") == 1, stopped.output
 
     played = prepared.play("fail_over", dsm_disaster_at=lost_at, **OPENING)

@@ -103,6 +103,7 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
             **around,
             **_build_observed_values(run, planned),
             **_list_files_to_remove(run, planned, seen.today),
+            "ignored_overrides": _list_ignored_overrides(goal, seen),
             "too_small": [_serialize_refusal(refusal, seen.today) for refusal in check_expanded_size(goal, site)],
         },
         "previous": params["after"],
@@ -135,6 +136,12 @@ def _build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
     if request is not None and request.name != inventory_choices.BACKUP:
         goal = goal._replace(choice=goal.choice._replace(is_recorded=False))
     return goal._replace(accept=inventory_choices.drop_inventory_overrides(goal.accept, seen.inventory_choices))
+
+
+def _list_ignored_overrides(goal: Goal, seen: PlannerInput) -> list[str]:
+    """Return the inventory's overrides that the goal ignores. A printed command must not pass them on with -e."""
+    overrides = [choice.value for choice in seen.inventory_choices if choice.variable == inventory_choices.OVERRIDES]
+    return [token for token in overrides if token not in goal.accept]
 
 
 def _name_other_store_group(seen: PlannerInput) -> str:

@@ -259,6 +259,9 @@ def _warn_of_no_backups(goal: Goal, site: Site) -> str:
     if goal.kind != "open" or (cluster and cluster.makes_backups):
         return ""
     again = Remedy(RemedyAction.OPEN, goal.host).text
+    is_preview_of_new_cluster = goal.only_checks and cluster is None
+    if is_preview_of_new_cluster and not goal.accepted_by_person:
+        return "Backups will be enabled only if an operator approves the restored cluster with dsm_accepted_by."
     if not goal.accepted_by_person:
         return (
             f"NO BACKUPS ARE MADE: the cluster on {goal.host} has not been approved as production. To approve it: "
