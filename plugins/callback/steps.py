@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The stdout callback that shows the steps of a playbook in place of its tasks."""
+"""The stdout callback that shows a playbook's steps instead of its individual tasks."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Option with what differs on an appliance from what the collection assumes."""
+"""The option that describes how an appliance differs from the collection's assumptions."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Author and attributes of every module, and the action groups that only some modules belong to."""
+"""The author and attributes shared by all modules, and the action groups that apply to only some modules."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Options with which modules that change a node verify that they run on the right host."""
+"""Options that let a module verify that it is running on the intended host before it modifies the node."""
 
 from __future__ import annotations
 

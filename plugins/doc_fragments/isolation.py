@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Option with the production endpoints that a host must not reach."""
+"""The option that lists the production endpoints which an isolated host must not reach."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads and writes the records of rehearsals and recoveries: one file each in a cluster's ``drills/``."""
+"""Reads and writes rehearsal and recovery records, each of which is one file in a cluster's ``drills/`` directory."""
 
 from __future__ import annotations
 

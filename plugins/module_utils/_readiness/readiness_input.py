@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Collects what the store and this run know about each cluster, and returns a readiness report for each."""
+"""Builds a readiness report for each cluster from the backup store's records and this run's observations."""
 
 from __future__ import annotations
 

@@ -4,10 +4,11 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Passes the choices that a command made in role ``dr_restore`` to role ``open_service``, for the data loss check.
+"""Passes a command's choices from the ``dr_restore`` role to the ``open_service`` role, for the data loss check.
 
-Role parameters end with their role, so a fact keeps them. The fact ends with the command and applies to one restored
-cluster. A role option that is set in the inventory is not a choice of the command, and is never passed on.
+Role parameters go out of scope when their role ends, so the choices are saved in a fact. The fact lasts until the
+command ends, and applies to one restored cluster. A role option that is set in the inventory does not count as the
+command's choice, and is never passed on.
 """
 
 from __future__ import annotations

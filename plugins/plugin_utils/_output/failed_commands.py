@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Quotes the errors of commands and of other modules in messages, which are shown and recorded despite ``no_log``."""
+"""Quotes command and module errors in messages. These messages are shown and recorded despite ``no_log``."""
 
 from __future__ import annotations
 

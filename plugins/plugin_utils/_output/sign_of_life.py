@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Prints a line every minute while a task is running. Ansible prints nothing until a join or a restore has ended."""
+"""Prints a line every minute while a task is running, because Ansible is silent during a join or a restore."""
 
 from __future__ import annotations
 

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Finds out which callback writes to standard output, and prints text for the summary and for module ``show``."""
+"""Determines which callback writes to standard output, and prints text for the summary and the ``show`` module."""
 
 from __future__ import annotations
 

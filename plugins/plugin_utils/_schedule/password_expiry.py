@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Warns if the jobs' account or its password will expire. Cron then starts no job, and sends no mail."""
+"""Warns if the jobs' account or its password will expire, after which cron will not start jobs or send mail."""
 
 from __future__ import annotations
 
