@@ -209,7 +209,7 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
         if repaired != before and _ends_differently(outcome, run_command(repaired, pasted)):
             return outcome._replace(world=repaired)
         if before.landing and any(refusal.remedy.action in _SHIPPING for refusal in outcome.refusals):
-            outcome = run_command(run_command(before, Pasted(AnsibleCommand("ship_backups", {}))).world, pasted)
+            outcome = run_command(run_command(repaired, Pasted(AnsibleCommand("ship_backups", {}))).world, pasted)
             continue
         # Only a run can find out where a load balancer sends clients, so only its refusal can ask for this change.
         must_move_clients = any(refusal.remedy.action is RemedyAction.LEAD_AWAY for refusal in outcome.refusals)
@@ -239,6 +239,9 @@ def _amend_command(pasted: Pasted, outcome: Outcome) -> Pasted:
     """Return a command with the options that its last run has offered, or unchanged if there were none of any use."""
     if outcome.remedy and outcome.remedy.detail.startswith("KEY_DID_NOT_OPEN:"):
         return pasted._replace(accept=pasted.accept | {outcome.remedy.detail})
+    for remedy in (refusal.remedy for refusal in outcome.refusals):
+        if remedy.action is RemedyAction.KEEP_RESTORED_BY_HAND and outcome.world.clusters[remedy.detail].restored:
+            return pasted._replace(accept=pasted.accept | {f"HALF_DONE:{remedy.detail}"})
     can_start_over = any(refusal.remedy.action is RemedyAction.CHECK_PODS_OR_GIVE_UP for refusal in outcome.refusals)
     if can_start_over and pasted.command.playbook == "fail_over":
         return pasted._replace(accept=pasted.accept | ATTESTED, start_over=True)

@@ -151,6 +151,25 @@ MISADVISED = {
     "a load balancer that points to a failed recovery": (
         f"{BALANCER}; prepare d1; {RESTORE_FAILS}; fail_over d1; clients led to d1; follow advice"
     ),
+    "a waiting backup and a read-only store": (
+        "prepare d1; backup of a1; A burns; store becomes read-only; follow advice"
+    ),
+    "a manual restore behind a load balancer": (
+        f"{BALANCER}; prepare d1; {RESTORE_FAILS}; fail_over d1; clients write to d1; {WITHOUT_A}"
+    ),
+    "a service name that points to a failed recovery on the wrong host": (
+        f"{SAVED}; {RESTORE_FAILS}; fail_over d1; clients led to d1; production upgraded; {WITHOUT_A}"
+    ),
+    "a powered-off recovery at the destination of a move": (
+        "prepare d2; lead to d1,d2,s1 cut after 2; fail_over d2; power lost at B; follow advice"
+    ),
+    "a recovery on a former member whose peers can be started": (
+        "a3 dies; replace a3 by s1; backup of a1; ship; A burns; start_over s1 accepting STRANDED_MEMBER:s1:c1; "
+        "follow advice"
+    ),
+    "a production cluster that can never regain its quorum": (
+        f"{BALANCER}; {SAVED}; replace a3 by d2; fail_over d1; clients led to d1; A burns; follow advice"
+    ),
 }
 
 

@@ -21,6 +21,8 @@ from .work import Action, Blocker, Groups, ManualStep, Way, When
 
 #: These playbooks refuse an inventory that lists a former production cluster.
 NEED_CURRENT_INVENTORY = frozenset({"configure_backup", "prepare_dr_node", "rehearse", "replace_node", "test_dr_node"})
+#: The playbooks that join hosts to production
+_JOINING_PLAYBOOKS = frozenset({"expand_cluster", "fail_back", "move_production", "prepare_dr_node", "replace_node"})
 #: The state of a host is unknown until it responds, so nothing can be planned after these actions.
 _UNPREDICTABLE = frozenset({Action.START, Action.START_APART, Action.ADD_HOST, Action.REPAIR, Action.WAIT})
 #: The fixes that are not printed in advance, because they override a refusal or power off hosts
@@ -35,9 +37,9 @@ def plan_way(way: Way, situation: Situation) -> Way:
         return way
     if way.command.playbook in NEED_CURRENT_INVENTORY and situation.is_inventory_outdated:
         way = _add_first_steps(way, list_inventory_steps(situation))
-    if way.command.playbook == "expand_cluster" and _starts_open_recovery(way, situation):
-        # The playbook would try to enlarge that recovery. The next status will list the ways to resolve it.
-        return way._replace(command=None, purpose="")
+    if way.command.playbook in _JOINING_PLAYBOOKS and _starts_open_recovery(way, situation):
+        # That recovery would block the join. The next status will list the ways to resolve it.
+        return Way(way.condition, tuple(step for step in way.first if step.action is Action.START))
     if any(step.action in _UNPREDICTABLE for step in way.first):
         return _add_expected_installations(way, situation)
     refusals = _list_hard_refusals(way, situation)

@@ -9,6 +9,7 @@ An abandoned recovery is only ever wiped. An operational production cluster is s
 
 from __future__ import annotations
 
+from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup
 from ..facts.client_facts import explain_client_reach
 from ..facts.cluster_overview import ABANDONED, ClusterOverview
@@ -46,19 +47,8 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a failover that has not restored a backup yet."""
     finding = f"A failover to {begun.names} has begun, but has not restored a backup yet."
     work = Work(Kind.BEGUN_RECOVERY, Harm.NO_SERVICE, tuple(begun.hosts), (finding,))
-    if not situation.production.works and _has_chosen_wrong_host(begun, situation):
-        work = work._replace(findings=(finding, f"{begun.names} cannot decrypt any backup, but another DR node can."))
-        # A failover to another host would mistake a responding host on production's member list for production.
-        is_obstacle = any(situation.is_member(host) and not situation.is_empty(host) for host in begun.hosts)
-        return work._replace(ways=(_build_clearing_way(begun, situation),)) if is_obstacle else work
     if not situation.production.works:
-        caution = "Before you continue the failover, make sure that no other operator is running it."
-        resume = _leave_cluster_if_needed(build_failover_way(begun, situation), begun, situation)
-        # A failover wipes only its own host before it retries, so the other hosts would still list that host.
-        is_obstacle = any(blocker.code == "STILL_LISTED" for blocker in plan_way(resume, situation).blocked)
-        if is_obstacle and len(begun.hosts) > 1:
-            resume = _build_clearing_way(begun, situation)
-        return work._replace(cautions=(caution,), ways=(*_list_ways_to_prepared_nodes(begun, situation), resume))
+        return _add_ways_during_outage(work, begun, situation)
     cancel = Way(
         build_condition(When.NO_RUN_ACTIVE, begun),
         command=build_abort_command(begun, situation),
@@ -74,6 +64,30 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
         purpose=f"continue the restore of {begun.requested}",
     )
     return work._replace(ways=(restore, cancel))
+
+
+def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situation) -> Work:
+    """Return the work item with the way that continues a begun failover, or that makes room for a new one."""
+    cautions = []
+    if begun.led and begun.works:
+        cautions.append(
+            f"If the restore on {begun.names} was completed manually, do not change the service name. Rerun fail_over, "
+            "which will show how to keep that cluster."
+        )
+    if _has_chosen_wrong_host(begun, situation):
+        findings = (*work.findings, f"{begun.names} cannot decrypt any backup, but another DR node can.")
+        # A failover to another host would mistake a responding host on production's member list for production.
+        was_member = any(situation.is_member(host) and not situation.is_empty(host) for host in begun.hosts)
+        ways = (_build_clearing_way(begun, situation),) if was_member or begun.led else ()
+        return work._replace(findings=findings, ways=ways, cautions=tuple(cautions))
+
+    cautions.append("Before you continue the failover, make sure that no other operator is running it.")
+    resume = _leave_cluster_if_needed(build_failover_way(begun, situation), begun, situation)
+    # A failover wipes only its own host before it retries, so the other hosts would still list that host.
+    is_still_listed = any(blocker.code == "STILL_LISTED" for blocker in plan_way(resume, situation).blocked)
+    if is_still_listed and len(begun.hosts) > 1:
+        resume = _build_clearing_way(begun, situation)
+    return work._replace(ways=(*_list_ways_to_prepared_nodes(begun, situation), resume), cautions=tuple(cautions))
 
 
 def _list_ways_to_prepared_nodes(begun: ClusterOverview, situation: Situation) -> list[Way]:
@@ -195,8 +209,11 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
     if restored.choice:
         # The command omits the choice, so that the run asks before it makes the loss final.
         cautions.append("To keep the chosen backup, repeat the choice in dsm_backup_id.")
+    # Production's nodes would contact a former member that now holds the restored cluster, unless it is isolated.
+    would_contact_recovery = bool(situation.overview.restarted) and not restored.is_isolated
+    can_return = _can_production_return(situation) and not would_contact_recovery
     finish = Way(
-        _build_outage_condition(situation),
+        _build_outage_condition(situation) if can_return else None,
         _list_fencing_steps(situation),
         build_open_command(restored, situation),
         f"redirect clients to {restored.names}",
@@ -211,7 +228,7 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
         cautions.append(f"If clients are using {restored.names}, do not start {old_nodes}.")
         ways = [approve._replace(condition=build_condition(When.CLIENTS_USE, restored)), finish]
     hosts = tuple(restored.hosts)
-    forbids_start = restored.led or bool(situation.overview.restarted)
+    forbids_start = restored.led or not can_return
     return Work(
         Kind.OPEN_RECOVERY, Harm.NO_SERVICE, hosts, tuple(findings), tuple(ways), tuple(cautions), forbids_start
     )
@@ -254,6 +271,12 @@ def _list_remaining_members(situation: Situation) -> tuple[str, ...]:
     """Return production's hosts, except those that are now empty or hold another cluster."""
     elsewhere = situation.site.nodes_without(situation.production.name)
     return tuple(host for host in situation.production_hosts if situation.name_node(host) not in elsewhere)
+
+
+def _can_production_return(situation: Situation) -> bool:
+    """Return whether the members that may still hold production's data would form a majority."""
+    members = situation.production_hosts
+    return not members or is_majority(len(_list_remaining_members(situation)), len(members))
 
 
 def _build_outage_condition(situation: Situation) -> Condition:
