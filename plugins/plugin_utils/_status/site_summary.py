@@ -9,9 +9,11 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.output.summary_fields import BAD, SummaryFields
+from ...module_utils._plan.next_steps.common_ways import build_command
+from ...module_utils._plan.next_steps.inventory_needs import depends_on_groups
 from ...module_utils._plan.next_steps.plan_steps import CHECK_READINESS
 from ...module_utils._plan.next_steps.site_state import SiteState
-from ...module_utils._plan.next_steps.work import Kind, Work, select_next_work
+from ...module_utils._plan.next_steps.work import Kind, Way, Work, select_next_work
 from ...module_utils._plan.next_steps.work_results import parse_work
 from ...module_utils._plan.next_steps.work_wording import format_next_steps
 from ...module_utils._plan.observe.host_reports import Result
@@ -106,6 +108,14 @@ def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str
     }
 
 
+def _adapt_to_new_inventory(work: Work) -> Work:
+    """Return an item without the steps that are valid only for the inventory that this run has replaced."""
+    if not depends_on_groups(work):
+        return work.without_inventory_steps()
+    look_again = Way(command=build_command("cluster_status"), purpose="check the status for the remaining steps")
+    return work._replace(ways=(look_again,))
+
+
 def build_site_outlook(
     recorded: RecordedProduction | None,
     planned: Result,
@@ -128,7 +138,7 @@ def build_site_outlook(
 
     items = parse_work(state["work"])
     if wrote_inventory:
-        items = [work.without_inventory_steps() for work in items if work.kind is not Kind.OUTDATED_INVENTORY]
+        items = [_adapt_to_new_inventory(work) for work in items if work.kind is not Kind.OUTDATED_INVENTORY]
     if failed_goal:
         omitted = (*_LASTING_GAPS, *_OWN_WORK.get(failed_goal, ()))
         items = [work for work in items if work.kind not in omitted]

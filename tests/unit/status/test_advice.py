@@ -621,3 +621,40 @@ def test_warnings_about_a_dr_node_need_no_v() -> None:
 def test_a_change_of_dns_lists_the_addresses_of_unreachable_hosts() -> None:
     step = build_dns_step(["dr1"], situation(site(NEW, service="")))
     assert all(f"{ADDRESSES[host]} ({host})" in step.detail for host in HOME)
+
+
+# -- commands must pass their playbook's inventory checks --------------------------------------------------------------
+
+#: The first production cluster after it has been declared production again
+REINSTATED = OLD._replace(generation=3)
+TAKEN_BACK = NEW._replace(replaces=3)
+
+
+def test_going_back_keeps_down_members_and_the_restored_hosts_in_the_inventory() -> None:
+    assert next_ways(without(site(OLD, GROWN), "a3"), DISCOVERED)[1] == (
+        "LIST_AS_PRODUCTION a1 a2 a3; ADD_TO_GROUP dr1; ADD_TO_GROUP dr2 spare; declare_production"
+    )
+
+
+def test_discover_prints_no_command_that_needs_the_groups_it_has_replaced() -> None:
+    planned = status_plan(site(OLD, GROWN))
+    assert "abort_recovery" in build_site_outlook(None, planned)["fields"]["next"][0]
+    (step,) = build_site_outlook(None, planned, wrote_inventory=True)["fields"]["next"]
+    assert step.endswith("cluster_status")
+
+
+def test_a_host_that_is_known_only_by_address_is_added_to_the_inventory_first() -> None:
+    seen = site(REINSTATED, TAKEN_BACK, recorded=(REINSTATED, TAKEN_BACK))
+    address = ADDRESSES["dr1"]
+    seen = seen._replace(nodes={**{name: seen.nodes[name] for name in HOME}, address: seen.nodes["dr1"]})
+    hosts = [*(InventoryHost(name, address=ADDRESSES[name]) for name in HOME), InventoryHost(address, address=address)]
+    reports = {"cluster_info": {}, "health_info": {}}
+    items = open_work.list_open_work(seen, hosts, reports, EventLog(None), Groups(HOME, store="store"))
+    addition, wipe = format_next_steps(select_next_work(items))
+    assert addition.startswith(f"Add dr1 to dsm_dr_nodes in the inventory, at {address} ")
+    assert "-e dsm_dr_host=dr1 -e dsm_confirm=dr1 " in wipe
+
+
+def test_a_recovery_on_a_spare_node_is_only_wiped_once_there_is_a_dr_node() -> None:
+    ways = next_ways(site(OLD, WAITING), Groups(HOME, spare_nodes=STANDBY, store="store"))
+    assert ways[0] == f"ADD_TO_GROUP dr1; {ABORT}"

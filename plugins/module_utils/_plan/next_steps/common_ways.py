@@ -10,10 +10,12 @@ import typing as t
 
 from ..._base.output.command_lines import AnsibleCommand
 from ..._base.output.playbook_commands import YOUR_NAME
-from ..facts.cluster_overview import BEGUN, ClusterOverview
+from ..facts.cluster_overview import BEGUN, RECOVERED, ClusterOverview
 from ..facts.dns_reading import read_dns
+from ..facts.site_facts import list_known_members
 from ..messages.dns_wording import describe_dns_change
 from ..site import ServiceAddress
+from .inventory_needs import list_steps_to_standby
 from .situation import Situation
 from .work import Action, Condition, ManualStep, Way, When
 
@@ -87,14 +89,36 @@ def _add_addresses(entries: t.Iterable[ServiceAddress], situation: Situation) ->
 
 def build_going_back_way(condition: Condition, situation: Situation, loss: str) -> Way:
     """Return the way that records the cluster on the condition's hosts as production. Clients must already use it."""
-    is_listed = set(situation.groups.nodes) == set(condition.hosts)
+    members = _add_absent_members(condition.hosts, situation)
+    is_listed = set(situation.groups.nodes) == set(members)
     return Way(
         condition,
-        first=() if is_listed else (ManualStep(Action.LIST_AS_PRODUCTION, condition.hosts),),
+        first=() if is_listed else (ManualStep(Action.LIST_AS_PRODUCTION, members), *_list_demotion_steps(situation)),
         command=build_command("declare_production", dsm_attested_by=YOUR_NAME),
         purpose="record that cluster as production",
         loss=loss,
     )
+
+
+def _add_absent_members(hosts: tuple[str, ...], situation: Situation) -> tuple[str, ...]:
+    """Return a cluster's responding hosts, followed by its members that are down, which belong in ``dsm_nodes`` too."""
+    site = situation.site
+    cluster = next(filter(None, map(site.cluster_on, hosts)), None)
+    if not cluster:
+        return hosts
+    members = cluster.permanent_members if cluster.has_quorum else list_known_members(cluster, site)
+    absent = members - site.nodes_without(cluster.name) - set(map(situation.name_node, hosts))
+    return (*hosts, *situation.name_hosts(absent))
+
+
+def _list_demotion_steps(situation: Situation) -> list[ManualStep]:
+    """Return the steps that keep a restored cluster's hosts in the inventory after they have left ``dsm_nodes``."""
+    groups = situation.groups
+    if situation.production.kind != RECOVERED or situation.has_moved:
+        return []
+    standby = {*groups.dr_nodes, *groups.spare_nodes}
+    displaced = [host for host in situation.production_hosts if host in groups.nodes and host not in standby]
+    return list_steps_to_standby(situation.choose_working_host(situation.production), displaced, situation)
 
 
 def build_failback_way(situation: Situation) -> Way | None:

@@ -18,6 +18,7 @@ from .advance_plans import plan_way
 from .common_ways import join_hosts
 from .dr_node_gap import find_missing_dr_node
 from .inventory_faults import find_inventory_fault
+from .inventory_needs import add_inventory_needs
 from .replaced_cluster import build_replaced_cluster_work
 from .situation import Situation
 from .unfinished_move import find_unfinished_move
@@ -69,7 +70,8 @@ def _build_doubt_work(situation: Situation) -> Work:
 
 
 def _plan_ways(work: Work, situation: Situation) -> Work:
-    return work._replace(ways=tuple(plan_way(way, situation) for way in work.ways))
+    planned = [plan_way(way, situation) for way in work.ways]
+    return work._replace(ways=tuple(add_inventory_needs(way, situation) for way in planned))
 
 
 def _drop_missing(*items: Work | None) -> list[Work]:

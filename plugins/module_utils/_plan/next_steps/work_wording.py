@@ -112,6 +112,8 @@ def _format_step(step: ManualStep) -> str:
     )
     if step.action is Action.START and step.detail:
         return f"{clause}, because {step.detail}"
+    if step.action is Action.ADD_TO_GROUP and addresses:
+        return f"{clause}, at {', '.join(step.addresses)} (discover keeps earlier inventories as hosts.yml.*~)"
     if step.action is not Action.POWER_OFF:
         return clause
     commands = [f"ssh {shlex.quote(address or host)} sudo poweroff  # {host}" for host, address in addresses.items()]
