@@ -64,7 +64,8 @@ _RESOLVED_BY: dict[str, tuple[Kind, ...]] = {
     "BACKUP_DESTINATION": (Kind.BACKUPS_DISABLED, Kind.UNFINISHED_FAILOVER),
     "DATA_LOSS": (*_OF_BACKUPS, *_OF_DR_NODE),
     "INVENTORY": (Kind.OUTDATED_INVENTORY, Kind.TOO_FEW_NODES),
-    "LAST_BACKUP": (Kind.UNSAVED_CLUSTER,),
+    # Only ``abort_recovery`` knows where a restored cluster delivers. It takes the final backup before the wipe.
+    "LAST_BACKUP": (Kind.UNSAVED_CLUSTER, Kind.LEFTOVER_RECOVERY),
     "LATE": _OF_BACKUPS,
     "NODE_OCCUPIED": (Kind.OPEN_RECOVERY, Kind.BEGUN_RECOVERY, Kind.LEFTOVER_RECOVERY, Kind.UNFINISHED_PREPARATION),
     "NO_BACKUP": (*_OF_BACKUPS, *_OF_DR_NODE),
