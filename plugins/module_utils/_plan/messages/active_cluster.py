@@ -20,6 +20,7 @@ from ..facts.site_facts import (
     is_former_production,
     is_production_inaccessible,
     list_guests,
+    list_known_members,
     list_nodes_clients_reach,
     list_writers_without_login,
     production_works,
@@ -157,7 +158,8 @@ def _describe_failover_author(cluster: Cluster, site: Site, log: EventLog) -> st
     if not began or log.is_drill(cluster.name) or is_history:
         return ""
     hosts = site.hosts_with(cluster.name)
-    host = cluster.restored_on or (hosts[0] if len(hosts) == 1 else "")
+    has_one_node = len(hosts) == 1 and len(list_known_members(cluster, site)) <= 1
+    host = cluster.restored_on or (hosts[0] if has_one_node else "")
     target = f" to {host}" if host else ""
     author = f" by {person}" if person else ""
     sentence = f"The failover{target} was started{author} at {began}"

@@ -105,6 +105,14 @@ def test_it_names_who_began_a_failover_until_production_has_moved():
     assert who({**record, "moved_at": "2026-02-01T00:00:00Z"}) == []
 
 
+def test_a_node_that_joined_later_is_not_reported_as_the_target_of_the_failover():
+    seen = site(recovery(), silent=ALL, backups=BACKUPS)
+    ((name, cluster),) = seen.clusters.items()
+    seen = seen._replace(clusters={name: cluster._replace(members=cluster.members | {"down"}, restored_on="")})
+    log = EventLog({"clusters": {name: {"drill": False, "begun_at": "2026-01-01T13:00:00Z"}}})
+    assert list_failover_authors(seen, log) == ["The failover was started at 2026-01-01T13:00:00Z."]
+
+
 def remedy(goal, seen):
     (refusal,) = build_plan(goal, seen).refusals
     return plan_wording.build_refusal_reason(refusal).remedy
