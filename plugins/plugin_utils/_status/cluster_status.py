@@ -43,6 +43,10 @@ _STATE_WORDS = {
     status.DOWN: "DOWN",
     status.UNKNOWN: "UNKNOWN",
 }
+_EMERGENCIES = {
+    Harm.TWO_CLUSTERS: "Hosts of another cluster are running alongside production.",
+    Harm.NO_SERVICE: "Clients may be without service.",
+}
 
 
 def build_cluster_status(
@@ -83,7 +87,7 @@ def build_status_summary(
         more = f"Review the other readiness findings: {format_command('report_readiness')}"
         fields = fields.extended(SummaryFields(next=[more]))
     fields = fields._replace(
-        result=[f"{_STATE_WORDS[found.state]}. {status_report.format_headline(found)}"],
+        result=_describe_result(found, items),
         table=status_report.format_node_table(found) if of_nodes else (),
         next=fields.next or [_NOTHING.capitalize()],
         severity=_rate_status(found, items),
@@ -109,8 +113,22 @@ def _add_urgent_step(items: list[Work], urgent: str) -> list[Work]:
     return sort_by_harm([*items, Work(Kind.URGENT, Harm.NO_SERVICE, ways=(way,))])
 
 
+def _find_emergency(items: t.Sequence[Work]) -> Work | None:
+    """Return the worst emergency that the run has observed. The harm of ``cluster_status_urgent`` is unknown."""
+    return next((work for work in items if work.is_emergency and work.kind is not Kind.URGENT), None)
+
+
+def _describe_result(found: ClusterStatus, items: t.Sequence[Work]) -> list[str]:
+    """Return the Result field. If production can write, an emergency comes before the state of its nodes."""
+    of_nodes = f"{_STATE_WORDS[found.state]}. {status_report.format_headline(found)}"
+    emergency = _find_emergency(items)
+    if not emergency or not found.is_writable:
+        return [of_nodes]
+    return [f"ACTION NEEDED. {_EMERGENCIES[emergency.harm]}", f"Production itself is {of_nodes}"]
+
+
 def _rate_status(found: ClusterStatus, items: t.Sequence[Work]) -> str:
-    if not found.is_writable or any(work.harm is Harm.TWO_CLUSTERS for work in items):
+    if not found.is_writable or _find_emergency(items):
         return BAD
     return CAUTION if items else GOOD
 

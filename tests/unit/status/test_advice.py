@@ -16,6 +16,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import build_host_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.goal_results import build_goal_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import advance_plans, open_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.common_ways import build_dns_step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.plan_steps import add_open_work
@@ -358,9 +359,25 @@ def test_clients_that_return_home_before_the_failback_are_sent_back_first() -> N
     assert ways == ["POINT_DNS dr1; cluster_status", "LIST_AS_PRODUCTION a1 a2 a3; declare_production"]
 
 
-@pytest.mark.parametrize("production", [OLD, NEW], ids=["the first production", "after a failover"])
+@pytest.mark.parametrize(
+    "production", [OLD, NEW._replace(was_opened=True)], ids=["the first production", "after a failover"]
+)
 def test_a_service_name_that_points_to_an_empty_host_is_corrected_first(production: Cluster) -> None:
     assert next_ways(site(production, service="spare")) == [f"POINT_DNS {' '.join(sorted(production.members))}"]
+
+
+def test_an_unfinished_failover_is_rerun_once_the_service_name_is_corrected() -> None:
+    seen = site(NEW._replace(makes_backups=False), service="spare")
+    assert next_ways(seen) == [f"KEEP_OFF a1 a2 a3; POINT_DNS dr1; {OPEN}"]
+
+
+def test_a_finished_failover_does_not_forbid_the_start_that_it_asks_for() -> None:
+    seen = site(GROWN, service="dr1")
+    goal = Goal("open", "dr1")
+    digest = PlanDigest(fields=build_goal_result(goal, seen))
+    digest = add_open_work(digest, goal, Plan(()), situation(seen, DISCOVERED))
+    assert digest.following[0].startswith("If possible, start a1, a2, a3 where no client can connect")
+    assert digest.fields.warning[0] == "Keep a1, a2, a3 powered off, except where no client can connect."
 
 
 @pytest.mark.parametrize("new", [NEW, WAITING], ids=["approved", "not approved"])

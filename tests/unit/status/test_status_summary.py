@@ -69,6 +69,17 @@ def test_a_healthy_cluster_has_nothing_to_do_only_if_the_site_is_protected() -> 
     assert playbooks(summarise("FFF", NO_DR_NODE)) == ["fail_back"]
 
 
+@pytest.mark.parametrize(
+    "work",
+    [item(Kind.CLIENTS_ELSEWHERE, Harm.NO_SERVICE, "a"), item(Kind.REPLACED_CLUSTER, Harm.TWO_CLUSTERS, "b")],
+    ids=["no service", "two clusters"],
+)
+def test_healthy_nodes_do_not_hide_an_emergency_in_the_first_line(work: Work) -> None:
+    fields = summarise("FFF", work)
+    assert fields["result"][0].startswith("ACTION NEEDED.") and fields["severity"] == "bad"
+    assert summarise("FFF", NO_DR_NODE)["result"][0].startswith("OPERATIONAL.")
+
+
 def test_an_outage_is_reported_once_with_the_observed_cause_and_the_planned_command() -> None:
     fields = summarise("...", OUTAGE)
     assert fields["error"] == ["3 of 3 production nodes are down; writes require 2."]
@@ -106,7 +117,12 @@ def test_readiness_prints_every_step_and_puts_the_dr_node_before_the_labels() ->
 
 @pytest.mark.parametrize(
     ("code", "kind"),
-    [("LATE", Kind.BACKUPS_MISSING), ("RECOVERY_TIME", Kind.RUNNING_REHEARSAL), ("REHEARSAL", Kind.RUNNING_REHEARSAL)],
+    [
+        ("LAST_BACKUP", Kind.LEFTOVER_RECOVERY),
+        ("LATE", Kind.BACKUPS_MISSING),
+        ("RECOVERY_TIME", Kind.RUNNING_REHEARSAL),
+        ("REHEARSAL", Kind.RUNNING_REHEARSAL),
+    ],
 )
 def test_a_finding_does_not_repeat_the_step_that_resolves_it(code: str, kind: Kind) -> None:
     fields = report([fact(code, "unplanned")], item(kind, Harm.CHORE, "planned"))

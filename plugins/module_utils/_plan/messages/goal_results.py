@@ -49,7 +49,7 @@ def _describe_abort(goal: Goal, site: Site) -> list[str]:
 
 def _build_failover_result(goal: Goal, cluster: Cluster, site: Site) -> SummaryFields:
     """Return the outcome once clients are redirected. The plan's warning explains an incomplete failover."""
-    fields = SummaryFields(warning=_warn_of_replaced_hosts(cluster, site))
+    fields = SummaryFields(warning=warn_of_replaced_hosts(cluster, site))
     if cluster.makes_backups:
         fields = fields._replace(backups=["Enabled."])
     if not cluster.purpose:
@@ -62,11 +62,15 @@ def _build_failover_result(goal: Goal, cluster: Cluster, site: Site) -> SummaryF
     return fields._replace(result=[outcome], severity=CAUTION)
 
 
-def _warn_of_replaced_hosts(cluster: Cluster, site: Site) -> list[str]:
-    """Return a warning that lists the hosts of every production cluster that this cluster has replaced."""
+def warn_of_replaced_hosts(cluster: Cluster, site: Site, will_start: bool = False) -> list[str]:
+    """Return a warning that lists the hosts of every production cluster that this cluster has replaced.
+
+    :param will_start: whether the summary's next steps start some of these hosts
+    """
     if not site.is_production(cluster):
         return []
     members: set[str] = set()
     for replaced in site.accepted():
         members |= replaced.members - site.nodes_without(replaced.cluster) - cluster.members
-    return [f"Keep {format_host_names(members, site)} powered off."] if members else []
+    exception = ", except where no client can connect" if will_start else ""
+    return [f"Keep {format_host_names(members, site)} powered off{exception}."] if members else []

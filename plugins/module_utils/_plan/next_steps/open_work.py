@@ -153,7 +153,8 @@ def _list_production_work(situation: Situation) -> list[Work]:
     failover = None if situation.site.move else unfinished_runs.find_unfinished_failover(situation)
     misdirected = outages.find_misdirected_clients(situation)
     if misdirected and (misdirected.forbids_start or not failover or _points_to_empty_hosts(situation)):
-        return _drop_missing(misdirected, outages.find_down_members(situation, frozenset()))
+        redirection = _add_end_of_failover(misdirected, failover)
+        return _drop_missing(redirection, outages.find_down_members(situation, frozenset()))
 
     membership = _list_membership_work(situation)
     found = [
@@ -184,6 +185,16 @@ def _list_production_work(situation: Situation) -> list[Work]:
     if backups and not (awaits_first_preparation and backups.kind is Kind.BACKUPS_MISSING):
         found.append(backups)
     return found
+
+
+def _add_end_of_failover(misdirected: Work, failover: Work | None) -> Work:
+    """Return the item for misdirected clients, with the command that then finishes an unfinished failover."""
+    if not failover or len(misdirected.ways) != 1:
+        return misdirected
+    (redirect,) = misdirected.ways
+    (finish,) = failover.ways
+    other_steps = [step for step in finish.first if step.action is not Action.POINT_DNS]
+    return misdirected._replace(ways=(finish._replace(first=(*other_steps, *redirect.first)),))
 
 
 def _points_to_empty_hosts(situation: Situation) -> bool:

@@ -15,13 +15,14 @@ from ..facts.cluster_overview import BEGUN, ClusterOverview
 from ..facts.goal_facts import find_move_sides
 from ..facts.newer_data import omits_noted_choice, warn_of_newer_data
 from ..facts.site_facts import find_current_recovery, production_works, serves_clients
+from ..messages.goal_results import warn_of_replaced_hosts
 from ..messages.move_wording import format_run_result
 from ..plan_types import Goal, Plan
 from ..site import Site, Stage
 from .open_work import list_work_for_summary
 from .recoveries import build_failover_way
 from .situation import Situation
-from .work import Harm, Kind, Work, select_next_work
+from .work import Action, Harm, Kind, Work, select_next_work
 from .work_wording import format_next_steps, format_way
 
 CHECK_READINESS = f"Check whether production is fully protected: {format_command('report_readiness')}"
@@ -46,8 +47,20 @@ def add_open_work(digest: PlanDigest, goal: Goal, planned: Plan, situation: Situ
     if not ends_with_open_work:
         return digest
     selected = select_next_work([work for work in items if not _is_covered_by_run(work, goal, planned)])
-    fields = digest.fields.extended(SummaryFields(warning=_list_new_warnings(selected, planned)))
+    fields = _allow_requested_start(digest.fields, selected, goal, site)
+    fields = fields.extended(SummaryFields(warning=_list_new_warnings(selected, planned)))
     return digest._replace(fields=fields, following=format_next_steps(selected) or [CHECK_READINESS])
+
+
+def _allow_requested_start(fields: SummaryFields, selected: t.Sequence[Work], goal: Goal, site: Site) -> SummaryFields:
+    """Return a run's fields with a warning about the replaced hosts that agrees with a step that starts them."""
+    cluster = site.cluster_on(goal.host)
+    ways = [way for work in selected for way in work.ways]
+    will_start = any(step.action is Action.START_APART for way in ways for step in way.first)
+    if not cluster or not will_start:
+        return fields
+    revised = dict(zip(warn_of_replaced_hosts(cluster, site), warn_of_replaced_hosts(cluster, site, will_start=True)))
+    return fields._replace(warning=[revised.get(warning, warning) for warning in fields.warning])
 
 
 def _previews_needed_failover(goal: Goal, planned: Plan, site: Site) -> bool:
