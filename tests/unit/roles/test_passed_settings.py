@@ -4,34 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Any
-
 import pytest
 from module_docs import COLLECTION, ROOT, action_groups, documents
+from module_tasks import tasks_of
 from playbook_files import read_with_imports
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import read_back
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_table import MODULES, ModuleKind
-
-FILES = [*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml"), *ROOT.glob("playbooks/private/**/*.yml")]
-INNER = ("tasks", "pre_tasks", "post_tasks", "block", "rescue", "always")
-
-
-def flattened(entries: list[dict[str, Any]], ignores_unreachable: bool = False) -> Iterator[dict[str, Any]]:
-    """Yield all tasks, each with the ``ignore_unreachable`` that it inherits from its blocks."""
-    for entry in entries:
-        task = {"ignore_unreachable": ignores_unreachable, **entry}
-        yield task
-        for key in INNER:
-            yield from flattened(task.get(key) or [], task["ignore_unreachable"])
-
-
-TASKS = [task for path in FILES for task in flattened(read_with_imports(path))]
-
-
-def tasks_of(module: str) -> list[dict[str, Any]]:
-    return [task for task in TASKS if f"{COLLECTION}.{module}" in task]
 
 
 @pytest.mark.parametrize("module", action_groups()["dsm_node"])
@@ -81,4 +60,7 @@ def test_a_task_passes_only_options_that_its_module_has(module: str) -> None:
     for task in tasks_of(module):
         passed = task[f"{COLLECTION}.{module}"]
         if isinstance(passed, dict):
-            assert set(passed) <= known, task["name"]
+            assert sorted(set(passed) - known) == [], (
+                f"add these options to DOCUMENTATION and argument_spec() in plugins/modules/{module}.py, "
+                f"or remove them from the task '{task['name']}'"
+            )

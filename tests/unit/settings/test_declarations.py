@@ -112,8 +112,9 @@ def test_each_variable_is_read() -> None:
     read = find_read_variables("playbooks", "roles", "plugins/plugin_utils", "plugins/module_utils", "plugins/filter")
     for template in re.findall(r"(?s)\{\{.*?\}\}", read_code("playbooks")):
         read.update(re.findall(r"\bdsm_\w+", template))
+    unread = sorted(set(variables.BY_NAME) - read)
 
-    assert sorted(set(variables.BY_NAME) - read) == []
+    assert unread == [], "read each variable with the _setting filter or with Settings, or remove its declaration"
 
 
 def test_other_is_declared_exactly_if_no_listed_operation_is() -> None:
@@ -145,8 +146,13 @@ def test_exactly_the_variables_of_a_deletion_stop_it() -> None:
 
 def test_every_age_of_a_deletion_is_checked_for_months_and_days() -> None:
     ages = set(variables.list_used_by(*DELETING)) & set(variables.DURATIONS)
+    checked = set(variables.list_with_check(Check.RETENTION_AGE))
 
-    assert ages == set(variables.list_with_check(Check.RETENTION_AGE)), "add Check.RETENTION_AGE to checks"
+    assert sorted(ages - checked) == [], "add Check.RETENTION_AGE to checks"
+    assert sorted(checked - ages) == [], (
+        "Check.RETENTION_AGE is only for a DURATION that PRUNING or SOURCE_CLEANING uses: "
+        "remove the check, or correct the type or used_by"
+    )
 
 
 def test_a_mistyped_name_cannot_make_a_deletion_keep_less() -> None:
@@ -206,8 +212,11 @@ def test_the_playbook_reference_lists_the_variables_of_an_operation(user: UsedBy
 def test_a_role_documents_the_variables_behind_its_options(role: str) -> None:
     specification = (ROOT / "roles" / role / "meta/argument_specs.yml").read_text("utf-8")
     documented = set(re.findall(r"dsm_\w+", specification))
+    undocumented = sorted(find_read_variables(f"roles/{role}/defaults") - documented)
 
-    assert sorted(find_read_variables(f"roles/{role}/defaults") - documented) == []
+    assert undocumented == [], (
+        f"describe the option in roles/{role}/meta/argument_specs.yml, with 'Defaults to the variable C(dsm_NAME).'"
+    )
 
 
 @pytest.mark.parametrize("user", sorted(DELETING, key=str))
@@ -225,5 +234,17 @@ def test_pruning_and_its_preview_both_receive_every_pruning_variable(tasks: str)
     for option, default in yaml.safe_load(read_code("roles/backup_prune/defaults/main.yml")).items():
         if re.search(rf"\b{option}\b", code):
             code += f"\n{default}"
+    missing = [name for name in variables.list_used_by(UsedBy.PRUNING) if f"'{name}'" not in code]
 
-    assert [name for name in variables.list_used_by(UsedBy.PRUNING) if f"'{name}'" not in code] == []
+    assert missing == [], (
+        "make each variable the default of an option in roles/backup_prune/defaults/main.yml, "
+        f"and pass that option to the module in roles/backup_prune/tasks/{tasks}"
+    )
+
+
+def test_the_example_in_the_recipe_is_a_real_declaration() -> None:
+    page = (ROOT / "docs/reference/architecture.md").read_text("utf-8")
+    (example,) = re.findall(r"(?s)```python\s+(Variable\(.*?)```", page)
+    table = (ROOT / "plugins/module_utils/_base/settings/table/retention.py").read_text("utf-8")
+
+    assert " ".join(example.split()) in " ".join(table.split()), "copy the declaration to architecture.md"

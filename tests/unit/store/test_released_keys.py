@@ -39,8 +39,13 @@ def test_retention_json_has_the_released_keys(tmp_path: Path, history: dict[str,
     metrics.record_retention_policy(SimpleNamespace(path=str(tmp_path)), RetentionPolicy(keep=3, keep_history=history))
 
     written = json.loads((tmp_path / "retention.json").read_text("utf-8"))
+    released = {*RETENTION_KEYS.split(), *more_keys}
 
-    assert set(written) == {*RETENTION_KEYS.split(), *more_keys}
+    assert sorted(set(written) - released) == [], (
+        "exclude these fields in record_retention_policy (_store/metrics.py). "
+        "Do not add them to RETENTION_KEYS: older releases ignore a file with an unknown key"
+    )
+    assert sorted(released - set(written)) == [], "keep writing these keys, because older releases read them"
 
 
 def list_keys(form: object, prefix: str = "") -> list[str]:
