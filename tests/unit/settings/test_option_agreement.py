@@ -162,10 +162,11 @@ def test_a_module_option_has_the_type_of_its_variable() -> None:
 def test_a_module_option_has_the_default_of_its_variable() -> None:
     problems = {}
     for one in list_module_receivers():
+        declared = variables.find_variable_default(one.variable.name)
+        actual = one.specification.get("default")
         # None, 0 and empty values all mean that the option is not set.
-        declared = variables.find_variable_default(one.variable.name) or None
-        actual = one.specification.get("default") or None
-        if actual != declared and not one.specification.get("required"):
+        differs = (actual or None) != (declared or None)
+        if differs and not one.specification.get("required"):
             problems[one.name] = f"use the default {declared!r} in argument_spec(), to match {one.variable.name}"
 
     assert_only_exceptions(problems, OTHER_MODULE_DEFAULT)
