@@ -138,6 +138,7 @@ CONDITIONS: dict[str, Callable[[Person, list[str]], bool]] = {
     rf"If {HOSTS} will not return in time,": lambda person, hosts: (
         person.wants_failover or not person.may_return(hosts or list(NODES))
     ),
+    rf"Only if {HOSTS} cannot be repaired,": lambda person, hosts: not person.may_return(hosts),
     r"Unless another run is still working on": lambda _person, _hosts: True,
     rf"If clients are using {HOSTS} and you want to keep that cluster,": lambda person, hosts: (
         person.is_used(hosts) and person.keeps(hosts)
