@@ -96,7 +96,8 @@ def list_failover_ways(situation: Situation) -> list[Way]:
 def _build_best_failover_way(candidates: list[str], situation: Situation) -> Way:
     if not candidates:
         support = "call Fortanix support, because the inventory has no DR node that could take over"
-        condition = Condition(When.STAYS_DOWN, situation.production_hosts)
+        unreachable = tuple(filter(situation.is_unreachable, situation.production_hosts))
+        condition = Condition(When.STAYS_DOWN, unreachable or situation.production_hosts)
         return Way(condition, first=(ManualStep(Action.REPAIR, detail=support),))
     ways = {host: build_previewed_failover_way(host, situation) for host in candidates}
 

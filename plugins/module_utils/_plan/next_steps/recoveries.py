@@ -13,7 +13,7 @@ from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup
 from ..facts.client_facts import explain_client_reach
 from ..facts.cluster_overview import ABANDONED, ClusterOverview
-from ..facts.site_facts import list_read_only_survivors
+from ..facts.site_facts import lacks_last_backup, list_read_only_survivors
 from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
 from .common_ways import (
@@ -146,6 +146,9 @@ def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work
     harm = Harm.TWO_CLUSTERS if is_reachable else Harm.NO_DR_NODE
     work = Work(Kind.LEFTOVER_RECOVERY, harm, tuple(leftover.hosts), (finding,))
     wipe = Way(command=build_abort_command(leftover, situation), purpose=f"wipe {leftover.names}")
+    cluster = situation.site.clusters.get(leftover.name)
+    if cluster and leftover.works and lacks_last_backup(cluster, situation.site):
+        work = work._replace(cautions=("Use only abort_recovery for the wipe: it tries to take a final backup first.",))
     if not leftover.led:
         return work._replace(ways=(wipe,))
     caution = f"Clients may have written to {leftover.names}. Save their data before you wipe that cluster."
