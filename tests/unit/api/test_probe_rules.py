@@ -165,7 +165,7 @@ def test_the_documentation_names_what_is_never_tried() -> None:
     manual = (ROOT / "docs/options/read-only-mode.md").read_text(encoding="utf-8")
     assert set(re.findall(r"^\| `(F[\d.]+)` \|", manual, re.MULTILINE)) == never
     module = (ROOT / "plugins" / "modules" / "read_only_probe.py").read_text(encoding="utf-8")
-    listed = module.split("Some operations cannot be tried")[1].split('."\n')[0]
+    listed = module.split("Some operations cannot be tested")[1].split("\n  - ")[0]
     assert set(re.findall(r"V\((F[\d.]+)\)", listed)) == never
 
 

@@ -162,7 +162,8 @@ def test_a_node_whose_own_back_end_is_down_does_not_count_although_its_address_r
         "degraded",
         ["n3"],
     )
-    assert "pod is not ready" in found["nodes"][2]["why"] and found["cause"].startswith("n3 does not work")
+    assert "pod is not ready" in found["nodes"][2]["why"]
+    assert found["cause"].startswith("n3 is up, but DSM is not working")
 
 
 def test_the_ring_may_have_the_addresses_of_pods(nodes: Nodes) -> None:

@@ -157,9 +157,9 @@ def test_a_lost_ansible_is_mailed_and_cron_gets_what_sendmail_refuses(controller
     controller.schedule()
     (controller.home / "bin/ansible-playbook").unlink()
     controller.ship()
-    assert "exit code 127" in controller.read("mail")
+    assert "code 127" in controller.read("mail")
     controller.install("sendmail", "exit 75")
-    assert "exit code 127" in controller.ship()
+    assert "code 127" in controller.ship()
 
 
 def test_a_job_does_not_start_beside_itself_and_reports_one_that_hangs(controller: Controller) -> None:

@@ -377,7 +377,7 @@ def _describe_last_saved_time(former: Cluster, site: Site) -> str:
     backup = _find_last_saved_backup(former, site)
     if backup and backup.taken_text:
         return backup.taken_text
-    return "its final backup"
+    return "its last backup"
 
 
 def _find_last_saved_backup(former: Cluster, site: Site) -> Backup | None:

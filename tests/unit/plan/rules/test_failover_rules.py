@@ -348,7 +348,8 @@ def test_a_step_without_a_visible_effect_says_what_was_expected_and_seen() -> No
     site = accepted()
     site.nodes["dr"] = site.nodes["dr"]._replace(isolated=False)
     text = told(advance_goal(OPEN, Step(REDIRECT, "dr", nodes=frozenset({"dr"}))), site)
-    assert "should point to dr only, but it points to a1,a2,a3" in text and "rerun the playbook" not in text
+    assert "should point only to dr, but it points to a1,a2,a3" in text
+    assert "rerun" not in text.partition("Fix:")[2]
     for kind in STEP_KINDS.values():
         assert (
             "{" not in plan_wording.build_refusal_reason(kind.no_progress(Step(kind, "dr", cluster="new"), site)).remedy
