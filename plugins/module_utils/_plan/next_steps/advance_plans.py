@@ -35,9 +35,10 @@ def plan_way(way: Way, situation: Situation) -> Way:
     """Return a way with the prerequisites of its command, and with the refusals that no override would lift."""
     if not way.command:
         return way
-    if way.command.playbook in NEED_CURRENT_INVENTORY and situation.is_inventory_outdated:
+    playbook = way.command.playbook
+    if playbook in NEED_CURRENT_INVENTORY and situation.is_inventory_outdated:
         way = _add_first_steps(way, list_inventory_steps(situation))
-    if way.command.playbook in _JOINING_PLAYBOOKS and _starts_open_recovery(way, situation):
+    if playbook in _JOINING_PLAYBOOKS and _starts_open_recovery(way, situation):
         # That recovery would block the join. The next status will list the ways to resolve it.
         return Way(way.condition, tuple(step for step in way.first if step.action is Action.START))
     if any(step.action in _UNPREDICTABLE for step in way.first):
