@@ -31,7 +31,7 @@
       register: rehearsed
       failed_when: >-
         rehearsed.rc != 0 or 'dr1 can only decrypt golden backups' not in unwrapped
-        or 'prepare it every 3 days' not in unwrapped
+        or 'prepare the node every 3 days' not in unwrapped
       vars:
         unwrapped: "{{ rehearsed.stdout.split() | join(' ') }}"
 
@@ -39,7 +39,7 @@
   ansible.builtin.import_playbook: ../ask.yml
   vars:
     asked:
-      - {playbook: cluster_status, rc: 0, says: [&only dr1 can only decrypt golden backups, &advice prepare it every 3 days]}
+      - {playbook: cluster_status, rc: 0, says: [&only dr1 can only decrypt golden backups, &advice prepare the node every 3 days]}
       - {playbook: prepare_dr_node, rc: 0, would_change: true, says: [*only, *advice, 1. join dr1 to production]}
 
 - name: Wait for another scheduled backup, which was never tried

@@ -296,7 +296,7 @@ def _build_apply_command(params: dict[str, t.Any]) -> tuple[list[str], list[Reas
     try:
         values = {"config": params["path"]}
         return runner.fill_argv_template(
-            params["apply_argv"], values, name="apply_argv (applies a changed file)", article=params["article"]
+            params["apply_argv"], values, name="the option 'apply_argv'", article=params["article"]
         ), []
     except errors.DsmError as error:
         return [], errors.list_error_reasons(error)

@@ -102,7 +102,7 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     rehearsed = site.play("rehearse", dsm_rehearsal_host="dr1")
     assert rehearsed.code == 0 and attempts(rehearsed) == [newest, second, golden], rehearsed.output
     advice = f"could not decrypt the master key in {newest}. A recovery will lose all data written since the last"
-    advice += " preparation, so prepare it every 3 days"
+    advice += " preparation, so prepare the node every 3 days"
     assert advice in " ".join(rehearsed.output.split())
     assert re.findall(r"Selected backup ([\w-]+)", rehearsed.summary) == [golden]
     assert advice in site.play("cluster_status").summary

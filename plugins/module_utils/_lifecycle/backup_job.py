@@ -106,9 +106,7 @@ class BackupTrigger:
         """Start a backup. If the schema changes meanwhile, retry once."""
         values = {"kubeconfig": self._params["kubeconfig"], "run_id": self._params["run_id"] or ""}
         article = self._params["article"]
-        argv = fill_argv_template(
-            self._params["argv"], values, name="argv (the command that starts a backup)", article=article
-        )
+        argv = fill_argv_template(self._params["argv"], values, name="the backup option 'argv'", article=article)
         first = self._start(argv)
         if first.changed_reason is None:
             return first

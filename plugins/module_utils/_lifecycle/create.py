@@ -242,8 +242,8 @@ class ClusterCreation:
                 ended,
                 "but the cluster is not complete",
                 "CREATE_INCOMPLETE",
-                f"{hint} Rerun the task with the same run_id. If the error persists, reset the node with because: "
-                "own_trial, then recreate the cluster.",
+                f"{hint} Rerun the task with the same run_id. If the error persists, reset the node with "
+                "'because: own_trial', then recreate the cluster.",
                 last_state=error.details.get("last_state"),
             ) from None
         vendor_command.warn_of_exit_code(self._context, OPERATION, ended, "the cluster is complete")

@@ -274,8 +274,8 @@ class NodeJoin:
             return
         self._context.operations.acknowledge(OPERATION)
         remedy = (
-            "Remove this node by running cluster_remove on another member, wipe it (cluster_reset with because: "
-            "removed), then join it again."
+            "Remove this node by running cluster_remove on another member, wipe it (cluster_reset with "
+            "'because: removed'), then join it again."
         )
         by_playbook = build_offer("To let prepare_dr_node perform these steps, add", dsm_also_dead=member.name)
         offers = [by_playbook] if self._params["guest"] else []
@@ -324,8 +324,8 @@ class NodeJoin:
             raise Refused(
                 "This host joined the wrong cluster.",
                 "OTHER_CLUSTER",
-                "Find out which cluster the peer belongs to. This host cannot be reset with because: own_trial, since "
-                "its marker does not match the cluster it joined.",
+                "Find out which cluster the peer belongs to. This host cannot be reset with 'because: own_trial', "
+                "since its marker does not match the cluster it joined.",
             )
         return ModuleOutcome(
             self._changed,

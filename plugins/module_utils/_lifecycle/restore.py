@@ -56,7 +56,7 @@ def build_restore_steps(params: Mapping[str, Any], candidate: RestoreCandidate) 
         "secrets": restore_secrets.choose_secrets_path(params),
     }
     if not steps:
-        fill_argv_template(None, values, name="steps (the commands that restore a backup)", article=ARTICLE)
+        fill_argv_template(None, values, name="the restore option 'steps'", article=ARTICLE)
     filled = [
         RestoreStep(
             step["name"],
@@ -263,9 +263,9 @@ def run_restore_steps(
                 "HALF_DONE",
                 "Read the output and fix the cause. If the backup is at fault, choose an earlier one with "
                 "dsm_backup_id. Rerunning the playbook will wipe this cluster and restore again. If you are not using "
-                "a playbook, run cluster_reset with because: own_trial. If vendor support completes this restore "
-                "manually, continue with step 3 of the runbook instead and override "
-                f"HALF_DONE:{str(entry.get('fingerprint'))[:TYPED_LENGTH]} in that step.",
+                "a playbook, run cluster_reset with 'because: own_trial'. If vendor support completes this restore "
+                "manually, continue with step 3 of the runbook instead. In that step, override "
+                f"HALF_DONE:{str(entry.get('fingerprint'))[:TYPED_LENGTH]}.",
                 step=name,
                 rc=result.rc,
                 output_tail=result.output_tail,
@@ -280,7 +280,7 @@ class MasterKeyError(DsmError):
 
     default_code = "NOT_SERVING"
     default_remedy = (
-        "Reset this host (cluster_reset with because: own_trial), recreate the cluster, and restore a backup taken "
+        "Reset this host (cluster_reset with 'because: own_trial'), recreate the cluster, and restore a backup taken "
         "while this node was a cluster member."
     )
 

@@ -36,7 +36,7 @@ _START_OVER = build_offer(
     "To wipe this cluster and restore again, rerun fail_over with", dsm_start_over="true", dsm_attested_by=YOUR_NAME
 )
 _AGAIN = (
-    f"{_START_OVER.text}. If you use your own playbook, reset this host (cluster_reset with because: own_trial) "
+    f"{_START_OVER.text}. If you use your own playbook, reset this host (cluster_reset with 'because: own_trial') "
     "and recreate the cluster."
 )
 NO_CANDIDATE = Reason("NO_CANDIDATE", "no backup was specified", "Copy a backup from the backup store first.")
@@ -167,7 +167,8 @@ def check_restore_target(host: RestoreTarget, observations: PeerResults | None) 
         reasons.add(
             "LEDGER_MISSING",
             "production's fingerprint was not read from the event log in this play",
-            "Run module ledger with state: read on the backup store first. If the store is lost, override this check.",
+            "First run the 'ledger' module with 'state: read' on the backup store. If the store is lost, override "
+            "this check.",
             hard=False,
         )
     return reasons

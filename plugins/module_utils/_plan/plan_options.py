@@ -37,7 +37,9 @@ def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Reason]:
             found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is a placeholder", remedy))
     fence: object = people.fence_attested
     if not isinstance(fence, t.Mapping):
-        found.append(Reason("VARIABLE_TYPE", "dsm_fence_attested must be a dictionary", "set its keys by and reason"))
+        found.append(
+            Reason("VARIABLE_TYPE", "dsm_fence_attested must be a dictionary", "set the keys 'by' and 'reason'")
+        )
     elif is_name_placeholder(fenced_by := str(fence.get("by") or "")):
         why = f"dsm_fence_attested.by is {fenced_by}, which is a placeholder"
         found.append(Reason("NAME_IS_PLACEHOLDER", why, "enter the name of the person who stopped production"))

@@ -218,7 +218,7 @@ def _list_unmeasured_claims(drill: Drill, production_was_compared: bool) -> list
     if drill["nodes_before"] and not production_was_compared:
         unproved.append("that production is unchanged")
     if drill["backup"]["taken_at"] and drill["data_loss"]["seconds"] is None:
-        unproved.append("the data loss: the clock of the store is behind the time of the backup")
+        unproved.append("the data loss: the store's clock is earlier than the backup's timestamp")
     if _clock_went_back(drill["steps"]):
         unproved.append("the recovery time: the clock of the store went back")
     return unproved
@@ -262,7 +262,7 @@ def list_production_changes(before: t.Iterable[Drill], after: t.Iterable[Drill])
     """Return how production changed, in sentences."""
     old = {node["name"]: node for node in before}
     new = {node["name"]: node for node in after}
-    found = [f"{name} is no member any more" for name in old if name not in new]
+    found = [f"{name} is no longer a member" for name in old if name not in new]
     found += [f"{name} is a new member" for name in new if name not in old]
     for name in old:
         for key, what in _CHANGES.items():

@@ -202,7 +202,7 @@ def _assess_release(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     what = f"The DSM version of {host.name}"
     release = str(host.state.get("version") or "")
     if not release:
-        note = "Unknown: dsm_version_argv is not set or prints no version. Only the same version can join."
+        note = "Unknown: dsm_version_argv is not set or prints no version. A node needs the cluster's version to join."
         return FailoverNeed(what, UNTRIED, note, None, "the spare nodes' DSM version (dsm_version_argv)")
     wanted = str(known.production.get("version") or known.event_log.version)
     if not wanted:
@@ -215,7 +215,7 @@ def _assess_release(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
 def _assess_join(known: ReadinessInput, dr_nodes: t.Iterable[StandbyHost]) -> FailoverNeed:
     joins = (str(known.event_log.find_last_join(host.name).get("joined_at") or "") for host in dr_nodes)
     last = max(joins, default="")
-    note = "A rehearsal has one node." + (
+    note = "A rehearsal uses only one node." + (
         f" A DR node last joined production on {format_time(last, clock=False)}." if last else ""
     )
     return FailoverNeed("Joining the other nodes to a restored cluster", UNTRIABLE, note)

@@ -26,7 +26,7 @@ HELP = {
     "recovery_time_high_seconds": "Upper estimate of the recovery time.",
     "recovery_time_target_seconds": "Recovery time objective (RTO).",
     "last_passed_drill_timestamp_seconds": "When the last passed rehearsal or recovery began.",
-    "next_change_timestamp_seconds": "When the next check will fail if nothing is done.",
+    "next_change_timestamp_seconds": "Earliest time at which a check will fail if no action is taken.",
     "written_timestamp_seconds": "When this was written.",
 }
 _LEVELS = {"ready": 0, "at_risk": 1, "not_ready": 2}

@@ -18,7 +18,8 @@ _DELIVER_AT_HOME = (
     "Give dsm_backup its value from before the failover, which discover keeps as a comment, and add its password. "
     "Replace the current host in dsm_backup_sources with that delivery host. Then: "
     f"{format_command('configure_backup')}. "
-    "Or, to go on delivering there, give dsm_recovery_backup and dsm_recovery_sources another directory."
+    "Alternatively, to keep delivering to the failover destination, set dsm_recovery_backup and dsm_recovery_sources "
+    "to another directory."
 )
 
 
@@ -88,7 +89,7 @@ class ProtectionChecklist:
         if set(self._around["listed"]) == set(self._around["members"]):
             return self._done("INVENTORY", "the inventory lists the production nodes")
         remedy = (
-            f"Update the groups manually or, if discover generated the inventory, run: {format_command('discover')}"
+            f"Update the groups manually or, if 'discover' generated the inventory, run: {format_command('discover')}"
         )
         return self._left("INVENTORY", f"the inventory is outdated: dsm_nodes must list {members}", remedy)
 

@@ -18,7 +18,7 @@ Estimate = t.Tuple[t.Optional[int], t.Optional[int], str]
 
 _WORKED = "the task files that redirect clients run in check mode without an error"
 _FAILED = "that clients can be redirected: "
-_NO_TRY = "that clients can be redirected: the last rehearsal had no task file, and none can try a command or people"
+_NO_TRY = "that clients can be redirected: rehearsals can test only task files, and the last one had none"
 _CHANGED = "that clients can be redirected: dsm_open_service_steps has changed since the last rehearsal"
 
 

@@ -66,7 +66,7 @@ def test_a_clock_that_is_behind_the_backup_measures_no_data_loss() -> None:
     found = drill_record.begin_step(begun(), "prove", BEGAN, {**BACKUP, "taken_at": "2026-12-16T09:00:00Z"})
     found = drill_record.end_record(found, BEGAN + 10, proved=["canary"], nodes=NODES)
     assert found["data_loss"] == {"seconds": None, "target": 7200, "met": None}
-    assert found["not_proved"] == ["the data loss: the clock of the store is behind the time of the backup"]
+    assert found["not_proved"] == ["the data loss: the store's clock is earlier than the backup's timestamp"]
 
 
 def test_a_clock_that_goes_back_measures_no_recovery_time() -> None:
@@ -114,7 +114,7 @@ def test_time_between_two_runs_of_a_recovery_is_that_of_people() -> None:
 @pytest.mark.parametrize(
     ("after", "told"),
     [
-        ([], ["dc1-n1 is no member any more"]),
+        ([], ["dc1-n1 is no longer a member"]),
         ([*NODES, {**NODES[0], "name": "dr1"}], ["dr1 is a new member"]),
         ([{**NODES[0], "version": "5.6"}], ["dc1-n1: its release changed from 5.4 to 5.6"]),
         ([{**NODES[0], "config": "bb"}], ["config.yaml changed"]),

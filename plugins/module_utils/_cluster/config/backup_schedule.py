@@ -42,7 +42,7 @@ def require_next_backup_time(params: dict[str, t.Any]) -> datetime:
         raise Refused(
             f"The next scheduled backup is at {when}, which is more than {params['timeout']:g} s away.",
             "TOO_FAR_AWAY",
-            "Increase timeout, or start a backup immediately (mode: now).",
+            "Increase the 'timeout' option, or set 'mode: now' to start a backup immediately.",
             next_firing=when,
         )
     return firing
@@ -84,8 +84,8 @@ def wait_for_running_backups(context: ModuleContext, reader: ClusterReader) -> t
         f"{', '.join(running)} is still running after {params['timeout']:g} s. Its snapshot is older than a new "
         "backup's would be, and either backup could be delivered next.",
         "Find out why the job is not finishing (kubectl get cronjobs,jobs --all-namespaces). If it is stuck, delete "
-        "it. If it is not a backup job, set scheduled to an expression that does not match it. Current value: "
-        f"{params['scheduled']}",
+        "it. If it is not a backup job, set the 'scheduled' option to an expression that does not match the job. "
+        f"Current value: {params['scheduled']}",
         hard=False,
     )
     return sorted(seen), refuse_unless_accepted([reason], params["accept"], "No backup was started.")

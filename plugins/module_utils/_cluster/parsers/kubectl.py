@@ -52,7 +52,7 @@ _BY_HAND = "Run the command manually on that member with the same KUBECONFIG."
 _REMEDIES = {
     NOT_VERIFIED: (
         "Check the system clock, and check for expired certificates: sudo kubeadm certs check-expiration. Before "
-        "you restart any node, renew them as advised by Fortanix support."
+        "you restart any node, renew any expired certificates as advised by Fortanix support."
     ),
     UNAUTHORIZED: (
         "Kubernetes rejected the credentials in that kubeconfig. If it is a copy, it may be outdated or belong to "

@@ -111,8 +111,8 @@ def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str
         has_service_address = not mine.isdisjoint(names.normalise_names(declared))
         can_be_accepted = is_recovery and not has_service_address
         accept = (
-            "If the name was changed early and you know that isolation is in place, override this check. "
-            "Otherwise, point"
+            "If the service name was redirected early and you know that isolation is in place, override this "
+            "check. Otherwise, point"
         )
         reasons.add(
             "SERVICE_LEADS_HERE",

@@ -20,7 +20,7 @@ NEW_CLUSTER_ROLES = ("dr", "spare", "rollback")
 
 REMOVE_THERE = (
     "First remove this host by running the removal on another member of that cluster. If that cluster has been "
-    "replaced, power it off instead. If this is the wrong host, correct the inventory."
+    "replaced, power that cluster off instead. If this is the wrong host, correct the inventory."
 )
 
 

@@ -65,7 +65,7 @@ def check_removal(
             "LAST_NODE",
             f"{target.name} is the only node in this cluster.",
             "The last node cannot be removed. To end a rehearsal or recovery, run cluster_reset with "
-            "because: own_trial.",
+            "'because: own_trial'.",
         )
     elif not quorum.survives_removal(size, others_up, target_votes):
         reasons.add(
@@ -159,14 +159,20 @@ def check_join_arguments(
             "Use the token from join_token. The example in the vendor's article is not a valid token.",
         )
     if not re.match(r"^[A-Za-z0-9][A-Za-z0-9.:-]{0,252}\Z", peer):
-        reasons.add("PEER_MALFORMED", f"{peer!a} is not a valid address or host name.", "Set peer to a single address.")
+        reasons.add(
+            "PEER_MALFORMED",
+            f"{peer!a} is not a valid address or host name.",
+            "Set the 'peer' option to a single address.",
+        )
     if peer in set(own_names):
-        reasons.add("PEER_IS_SELF", "the peer is this host itself.", "Set peer to a member of the cluster.")
+        reasons.add(
+            "PEER_IS_SELF", "the peer is this host itself.", "Set the 'peer' option to a member of the cluster."
+        )
     elif members and peer not in members:
         reasons.add(
             "PEER_NOT_MEMBER",
             f"{peer!a} is not one of the cluster's nodes ({', '.join(members)}).",
-            "Set peer to one of these nodes. If it is an address that they share, override this check.",
+            "Set the 'peer' option to one of these nodes. If the nodes share the current address, override this check.",
             hard=False,
         )
     return reasons
@@ -242,7 +248,7 @@ def check_cluster_creation(case: CreateCase) -> list[Reason]:
             "ALREADY_MEMBER",
             f"this host is already in a cluster: {case.membership_why}.",
             "If that cluster is production, this is the wrong host: correct the inventory. If this collection created "
-            "the cluster in an earlier run, first reset the host with because: own_trial.",
+            "the cluster in an earlier run, first reset the host with 'because: own_trial'.",
         )
     elif case.membership == UNKNOWN and not same_run:
         reasons.append(build_unknown_membership_reason(case.membership_why))
@@ -250,7 +256,7 @@ def check_cluster_creation(case: CreateCase) -> list[Reason]:
         reasons.add(
             "DATA_PRESENT",
             f"this host holds cluster data that this run did not create: {', '.join(case.state_paths)}.",
-            "Reset the host first. Use because: own_trial for data from an earlier run, or because: removed for a "
+            "Reset the host first. Use 'because: own_trial' for data from an earlier run, or 'because: removed' for a "
             "former member.",
         )
     for report in case.observations.list_member_reports(None):

@@ -39,9 +39,9 @@ def _check_planned_reset(case: ResetCase) -> list[Reason]:
     if not is_planned("reset", case.subject.name, case.observations):
         message = "wiping this host is not the next step in this run's latest plan."
         return Reasons.of(
-            "NOT_PLANNED", message, "Run the plan module in this play, then carry out the plan's first step."
+            "NOT_PLANNED", message, "Run the 'plan' module in this play, then carry out the plan's first step."
         )
     if case.fingerprint and case.fingerprint != case.observations.planned.cluster:
-        message = "the plan was to wipe a different cluster from the one now on this host."
+        message = "the cluster now on this host is not the cluster that this run planned to wipe."
         return Reasons.of("OTHER_CLUSTER", message, "Rerun the playbook to make a new plan.")
     return []

@@ -77,7 +77,7 @@ def check_removed_node(case: ResetCase) -> list[Reason]:
         reasons.add(
             "OTHER_CLUSTER",
             "the data on this host belongs to a different cluster from the members that were queried.",
-            "If it is a rehearsal or restored cluster, reset it with because: own_trial.",
+            "If it is a rehearsal or restored cluster, reset it with 'because: own_trial'.",
         )
     return reasons
 
@@ -176,8 +176,8 @@ def _check_not_production(case: ResetCase) -> list[Reason]:
         return Reasons.of(
             "LEDGER_MISSING",
             "production's fingerprint is unknown, so this cluster could be production.",
-            "Run module ledger with state: read on the backup store in this play. If the store is lost, override "
-            "this check.",
+            "In this play, run the 'ledger' module with 'state: read' on the backup store. If the store is lost, "
+            "override this check.",
             hard=False,
         )
     if case.fingerprint in production:
@@ -232,8 +232,8 @@ def _check_recovery_wipe(case: ResetCase) -> list[Reason]:
         "the cluster on this host holds restored data from a recovery, not a rehearsal. Clients may already be using "
         "it.",
         f"Cancel the recovery with abort_recovery, or continue it: {format_command('fail_over', dsm_confirm=HOST)}. "
-        "To wipe the cluster anyway, set approval (by, reason), naming an operator who can confirm that no client has "
-        "written to it.",
+        "To wipe the cluster anyway, set approval.by and approval.reason. Name an operator who can confirm that no "
+        "client has written to the cluster.",
     )
 
 
@@ -268,7 +268,7 @@ def _check_creation_marker(case: ResetCase) -> list[Reason]:
         message = (
             "this host has no marker showing that this collection created its cluster for a rehearsal or recovery."
         )
-        return Reasons.of("NOT_OUR_TRIAL", message, "Use a different value for the because option.")
+        return Reasons.of("NOT_OUR_TRIAL", message, "Use a different value for the 'because' option.")
     reasons = Reasons()
     if not marker.get("run_id"):
         reasons.add("MARKER_INVALID", "the cluster's marker has no run ID.", "Check the marker manually.")
@@ -306,7 +306,7 @@ def check_retired_node(case: ResetCase) -> list[Reason]:
         reasons.add(
             "LEDGER_MISSING",
             "the event log was not read in this run.",
-            "Run module ledger with state: read on the backup store.",
+            "Run the 'ledger' module with 'state: read' on the backup store.",
         )
     own = log.generation(case.fingerprint)
     if not own or case.fingerprint == log.newest:
@@ -317,13 +317,13 @@ def check_retired_node(case: ResetCase) -> list[Reason]:
             "production.",
         )
     elif not own.get("fenced"):
-        reasons.add("NOT_FENCED", "the event log does not show that the old generation was fenced.", "Fence it first.")
+        reasons.add("NOT_FENCED", "the event log does not show that the old cluster was fenced.", "Fence it first.")
     reasons += _check_newest_generation(case)
     if not case.approved:
         reasons.add(
             "NOT_APPROVED",
             "no approval is recorded.",
-            "Set approval (by, reason), naming the operator who made this decision.",
+            "Set approval.by to the operator who made this decision, and approval.reason to the reason.",
         )
     return reasons
 
@@ -334,21 +334,21 @@ def _check_newest_generation(case: ResetCase) -> list[Reason]:
     log = case.observations.log
     newest = log.newest
     if not log.generation(newest).get("accepted"):
-        reasons.add("NOT_ACCEPTED", "the event log does not show that the newer generation was accepted.", "Accept it.")
+        reasons.add("NOT_ACCEPTED", "the event log does not show that the newer cluster was accepted.", "Accept it.")
     reports = case.observations.list_member_reports(newest) if newest else []
     healthy = max((len(report.up) for report in reports), default=0)
     if healthy < 3:
         reasons.add(
             "SUCCESSOR_THIN",
-            f"the newer generation must have 3 healthy nodes, but reported {healthy} in this run.",
+            f"the newer cluster must have 3 healthy nodes, but reported {healthy} in this run.",
             "Expand the newer cluster first, then run cluster_info on its members in this play.",
         )
     if not _has_verified_backup(log, newest):
         reasons.add(
-            "NO_VERIFIED_BACKUP", "the newer generation has no verified backup.", "Pull and verify a backup first."
+            "NO_VERIFIED_BACKUP", "the newer cluster has no verified backup.", "Pull and verify a backup first."
         )
     if any(report.lists(case.subject) for report in reports):
-        reasons.add("STILL_LISTED", "the newer generation lists this host as a node.", REMOVE_THERE)
+        reasons.add("STILL_LISTED", "the newer cluster lists this host as a node.", REMOVE_THERE)
     return reasons
 
 

@@ -76,7 +76,7 @@ def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) 
     raise Refused(
         f"Backup {name} is not in the backup store.",
         "BACKUP_UNKNOWN",
-        "Specify latest, or a backup that the backup_info module lists.",
+        "Specify 'latest', or a backup that the backup_info module lists.",
     )
 
 
@@ -125,7 +125,7 @@ def check_backup_request(wanted: str) -> list[Reason]:
     return Reasons.of(
         "BACKUP_ID_INVALID",
         f"dsm_backup_id has an invalid value: '{wanted.strip()}'",
-        "specify latest, a backup ID from list_backups, or before: followed by a time in UTC",
+        "specify 'latest', a backup ID from list_backups, or 'before:' followed by a time in UTC",
     )
 
 

@@ -167,8 +167,9 @@ def describe_preparation_interval(site: Site, host: str) -> t.Iterator[str]:
         yield (
             f"{node.name} can only decrypt golden backups, which were taken while it was a member. It could not "
             f"decrypt the master key in {failed.name}. A recovery will lose all data written since the last "
-            f"preparation, so prepare it every {site.prepare_every_days} days. If the master key was rotated, one "
-            "preparation is enough; the next rehearsal of a scheduled backup will confirm this."
+            f"preparation, so prepare the node every {site.prepare_every_days} days. If a master key rotation caused "
+            "the failure, you only need to prepare the node once. The next rehearsal of a scheduled backup will "
+            "confirm this."
         )
 
 

@@ -36,7 +36,7 @@ def describe_dns_change(reading: DnsReading) -> str:
     if reading.unidentified:
         lines.append(
             f"The name currently points to {format_addresses(reading.unidentified)}. "
-            "Remove that too, unless it is a load balancer that can reach the new nodes."
+            "Also remove each such address, unless it belongs to a load balancer that can reach the new nodes."
         )
     return "\n".join(lines)
 

@@ -170,7 +170,7 @@ def _describe_restored_last_backup(host: str, site: Site) -> SummaryFields:
     wipe = format_command("abort_recovery", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
     return SummaryFields(
         result=[f"Restored on {host}, in isolation: the final backup of a former production cluster."],
-        next=[f"Use the keys that you need on {host}, then wipe it: {wipe}"],
+        next=[f"Use the keys that you need on {host}, then wipe that host: {wipe}"],
     )
 
 

@@ -198,7 +198,7 @@ class RemedyAction(enum.Enum):
     # -- repair or set something
     CHANGE_COPIES = (
         "replicate every keyspace to every node, as described in the vendor's FAQ \"How to perform Cassandra "
-        'replication". A move uses dsm_replication_steps to do this'
+        'replication". When production moves to another site, dsm_replication_steps does this'
     )
     CHECK_PODS = _PODS
     CHECK_PODS_OR_GIVE_UP = (_PODS, ". Once DSM has started, ", _AGAIN, ". ", _GIVE_UP)

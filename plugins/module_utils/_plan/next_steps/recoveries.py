@@ -211,7 +211,7 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
     cautions = []
     if restored.choice:
         # The command omits the choice, so that the run asks before it makes the loss final.
-        cautions.append("To keep the chosen backup, repeat the choice in dsm_backup_id.")
+        cautions.append("To keep the chosen backup, specify it again with dsm_backup_id.")
     # Production's nodes would contact a former member that now holds the restored cluster, unless it is isolated.
     would_contact_recovery = bool(situation.overview.restarted) and not restored.is_isolated
     can_return = _can_production_return(situation) and not would_contact_recovery

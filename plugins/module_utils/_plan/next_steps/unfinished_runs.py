@@ -179,7 +179,8 @@ def list_rehearsal_work(situation: Situation) -> list[Work]:
         cluster = site.cluster_on(host)
         if running := site.find_running_rehearsal(host):
             wait = (
-                f"let the rehearsal on {host} finish. Without progress, it will count as interrupted at {running.due}"
+                f"let the rehearsal on {host} finish. If it makes no progress by {running.due}, it will be treated as "
+                "interrupted"
             )
             way = Way(first=(ManualStep(Action.WAIT, (host,), wait),))
             found.append(Work(Kind.RUNNING_REHEARSAL, Harm.CHORE, (host,), ways=(way,)))

@@ -256,5 +256,5 @@ def move_has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
     for backup in site.backups:
         if backup.cluster == step.cluster and backup.verified and not backup.is_old and not backup.suspect:
             return
-    why = "the store has no verified production backup whose age is within dsm_target_data_loss"
+    why = "the store has no verified production backup that is recent enough to meet dsm_target_data_loss"
     yield Refusal("BACKUP_TOO_OLD", step.cluster, why, Remedy(RemedyAction.BACK_UP))

@@ -51,7 +51,8 @@ def report_other_cluster_backups(
         doubt = f"{what} It is newer than every production backup, and no shipment has seen that cluster running."
         remedy = (
             f"Check which clusters are running: {format_command('cluster_status')}. If production now delivers there, "
-            f"make that location its source in the inventory, and override this once: {take_over}"
+            "list that location as production's backup source in the inventory. Then override this check once: "
+            f"{take_over}"
         )
         if not run.passes([Reason("SHARED_DIRECTORY", doubt, remedy, hard=False)]):
             return
