@@ -290,7 +290,7 @@ Shipping:
   SOURCE_EMPTY: The source contains no backups, or the file to be stored is empty.
   SOURCE_HASH: A transferred file does not match the hash that the source reported.
   SOURCE_IS_STORE: The source and the store overlap.
-  SOURCE_MISSING: DSM's backup destination is unknown, or no source covers a restored cluster's destination.
+  SOURCE_MISSING: DSM's backup destination is unknown, or the backup store is not configured to collect backups from a restored cluster's destination.
   SOURCE_SKIPPED: The run skipped a source or delivery that is not known to belong to production.
   SOURCE_UNREADABLE: A file or a directory cannot be read at the source.
   STRAY_FILE: A delivery contains unexpected files, such as other backups or files outside the per-node directories.
