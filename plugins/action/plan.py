@@ -35,7 +35,7 @@ def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
     checked = ArgumentSpecValidator(plan.ARGUMENT_SPEC, required_if=plan.REQUIRED_IF).validate(args)
     wrong = [
         *checked.error_messages,
-        *(["seen is collected from this run and cannot be set"] if "seen" in args else []),
+        *(["the option 'seen' is collected from this run and cannot be set"] if "seen" in args else []),
     ]
     if wrong:
         remedy = "See ansible-doc kmsops.fortanix_dsm.plan."

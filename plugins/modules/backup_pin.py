@@ -134,9 +134,13 @@ def annotate_backup(context: ModuleContext) -> ModuleOutcome:
         except ValueError as error:
             raise Refused(f"until: {error}.", "BAD_TIME", "Write it as 2026-12-31T00:00:00Z.") from None
         if params["state"] != "pinned":
-            raise Refused("Only a pin can have an expiry time.", "BAD_OPTION", "Omit until, or set state to pinned.")
+            raise Refused("Only a pin can have an expiry time.", "BAD_OPTION", "Omit 'until', or set state=pinned.")
     if not params["who"].strip() or not params["why"].strip():
-        raise Refused("who or why is empty.", "BAD_OPTION", "Set who to the operator's name and why to the reason.")
+        raise Refused(
+            "The option 'who' or 'why' is empty.",
+            "BAD_OPTION",
+            "Set 'who' to the operator's name and 'why' to the reason.",
+        )
     store = open_chosen_store(params)
     if params["state"] == "cleared":
         cleared = _clear_suspect_backup(store, params["id"], params["who"], params["why"], not context.check_mode)
@@ -158,7 +162,9 @@ def _clear_suspect_backup(store: ClusterStore, backup_id: str, who: str, why: st
     """Clear the suspect status of a backup and all similar backups. Return the IDs of those that were suspect."""
     if is_name_placeholder(who):
         raise Refused(
-            f"who is {who}, which is a placeholder.", "NAME_IS_PLACEHOLDER", f"Replace {YOUR_NAME} with your name."
+            f"The option 'who' is {who}, which is a placeholder.",
+            "NAME_IS_PLACEHOLDER",
+            f"Replace {YOUR_NAME} with your name.",
         )
     store.require_manifest(backup_id)
     named = store.entry(backup_id)

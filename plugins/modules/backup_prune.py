@@ -331,7 +331,7 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
     summary = f"{'Would delete' if context.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
     if lost_history:
         summary += (
-            f" The store is too small for the full history, so {len(lost_history)} of them will be missing from it."
+            f" The store is too small for the full history, which will lose {len(lost_history)} of these backups."
         )
     if run.postponed:
         summary += f" Postponed until the next run because another job is reading them: {', '.join(run.postponed)}."

@@ -417,7 +417,7 @@ def _repair_event_log(context: ModuleContext) -> ModuleOutcome:
     if repaired.lost:
         context.warn(
             f"{len(repaired.lost)} events were lost from the event log, and {repaired.kept} were kept. If the lost "
-            "events are still valid, record them again (see lost; state: appended)."
+            "events are still valid, record them again with state=appended. They are listed in the 'lost' result."
         )
     if repaired.unverified:
         context.warn(

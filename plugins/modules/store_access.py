@@ -164,8 +164,8 @@ def choose_forced_command(context: ModuleContext, server: str) -> str:
     directory = store or context.params["staging"]
     if not can_run_python(context, user):
         context.warn(
-            f"{user} cannot run {sys.executable}, so the store's key is not confined to {directory}. It can access "
-            "all of that user's files over SFTP. Give the user a shell that can start this Python interpreter."
+            f"{user} cannot run {sys.executable}, so the store's key is not confined to {directory}. The key can "
+            "access all of that user's files over SFTP. Give the user a shell that can start this Python interpreter."
         )
         return "internal-sftp -R" if store else "internal-sftp"
     return shlex.join([sys.executable, "-I", server, "read" if store else "write", directory]).replace('"', '\\"')

@@ -145,14 +145,14 @@ class CanaryKeys:
             return
         came = "no canary has been written there"
         if found is not None:
-            came = f"writing {found.writing} was found (sequence {found.sequence}, {found.written_at})"
+            came = f"it has writing={found.writing} (sequence {found.sequence}, {found.written_at})"
         raise DsmError(
-            f"Another cluster responded, or the canary {self.name} was rewritten: writing {writing} was expected, but "
+            f"Another cluster responded, or the canary {self.name} was rewritten: expected writing={writing}, but "
             f"{came}.",
             "CANARY_OTHER_WRITING",
             remedy=(
                 "Check which cluster this address or name points to. If it is the right cluster, write the canary "
-                "again and expect the new value of writing."
+                "again and use the new 'writing' value as the expected one."
             ),
             writing=found.writing if found else None,
         )

@@ -140,7 +140,7 @@ class ProbeRunner:
             attempt, answer = self._try(row)
             result = self._judge(row, attempt, quorums, started)
             if attempt.succeeded and not row.idle and not self._succeeded(row, answer):
-                result["reason"] += "; it could not be undone, and clean will look for it"
+                result["reason"] += "; it could not be undone, so the clean phase will look for leftovers"
         else:
             result = self._row(row, probe_rules.judge_probe_attempt(False, ProbeAttempt(), False, quorums, True))
         if THERE in quorums:
@@ -157,7 +157,7 @@ class ProbeRunner:
         needs_calibration = row.opt_in or row.makes == "member"
         worked_in_prepare = self._record.ready.get(row.id) == ""
         if needs_calibration and not worked_in_prepare:
-            return "it must first succeed in prepare with the same options"
+            return "it must first succeed in the prepare phase with the same options"
         return ""
 
     def _succeeded(self, row: ProbeRow, answer: dict[str, Any]) -> bool:
@@ -194,7 +194,8 @@ class ProbeRunner:
         unseen = {OBJECTS[purpose].who for purpose in self._record.objects} - set(self._access.sessions)
         if unseen:
             lacking = [
-                Reason("CREDENTIAL_NEEDED", CREDENTIALS[who], "Use the same options as for prepare.") for who in unseen
+                Reason("CREDENTIAL_NEEDED", CREDENTIALS[who], "Use the same options as in the prepare phase.")
+                for who in unseen
             ]
             raise Refused("Nothing was deleted: some probe objects need another credential.", reasons=lacking)
         found = probe_objects.list_probe_objects(self._access, self._record.run, self._record.data.get("invited"))
@@ -249,7 +250,7 @@ class ProbeRunner:
         except probe_rules.MissingFactError as missing:
             needed = str(missing.args[0])
             why = self._objects.refused.get(needed) or self._record.ready.get(row.id)
-            return why or f"it needs {needed.replace('_', ' ')}, which is created while writes work (prepare)"
+            return why or f"it needs {needed.replace('_', ' ')}, which the prepare phase creates while writes work"
         return self._stranger(row) if row.makes == "member" else ""
 
     def _stranger(self, row: ProbeRow) -> str:

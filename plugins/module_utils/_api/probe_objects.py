@@ -46,7 +46,7 @@ class ProbeStateFile:
             raise Unreadable(
                 f"{self.path} is not a probe record that this release supports.",
                 "RECORD_UNREADABLE",
-                "Use another state_file, or delete this file: clean can find probe objects without it.",
+                "Use another state_file, or delete this file: the clean phase can find probe objects without it.",
             )
 
     @property

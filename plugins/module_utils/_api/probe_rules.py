@@ -98,7 +98,7 @@ def judge_probe_attempt(
         return ProbeVerdict(NOT_PROBED, "a quorum policy requires approval")
     if attempt.succeeded and idle:
         return ProbeVerdict(
-            NOT_PROBED, f"{attempt.words}, but the request changes nothing, so it may not have been written"
+            NOT_PROBED, f"{attempt.words}, but the request changes nothing, so DSM may not have tried to write"
         )
     if attempt.succeeded:
         return _judge_success(allowed, attempt)
@@ -116,7 +116,7 @@ def judge_probe_attempt(
         return ProbeVerdict(NOT_PROBED, f"{attempt.words}, and then reads also failed")
     if allowed:
         return ProbeVerdict(STRICTER, attempt.words)
-    unknown = "" if attempt.status is not None else "; the outcome is unknown, and clean will look for it"
+    unknown = "" if attempt.status is not None else "; the outcome is unknown, so the clean phase will check it"
     return ProbeVerdict(AS_DOCUMENTED, attempt.words + unknown)
 
 

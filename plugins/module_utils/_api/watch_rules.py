@@ -214,7 +214,11 @@ def build_observation(
         return WatchObservation(state, serving, nodes)
     if any(elsewhere):
         return WatchObservation("down", "no node can be reached, but other hosts can", nodes)
-    why = "and neither can the other hosts" if elsewhere else "and there is no reference host to compare with"
+    why = (
+        "and the reference hosts are also unreachable"
+        if elsewhere
+        else "and there is no reference host to compare with"
+    )
     return WatchObservation("unknown", f"no node can be reached {why}: this watcher may be cut off", nodes)
 
 

@@ -110,7 +110,7 @@ def build_accept_offer(reasons: t.Iterable[Reason], accepted: str | t.Iterable[s
 
 def describe_override(acceptance: Offer) -> str:
     """Return the end of a module's message that has soft reasons."""
-    return f" To override: {acceptance.text} (option accept of a module)."
+    return f" To override: {acceptance.text} (in a module, use the accept option)."
 
 
 def list_refusal_offers(reasons: t.Sequence[Reason], accepted: str | t.Iterable[str] | None = ()) -> list[Offer]:

@@ -92,7 +92,7 @@ class PinnedHostKeys:
             remedy += _describe_how_to_pin(shown) if self._is_file else ""
         else:
             has = (
-                "only a different key, listed under its name without the port"
+                "it lists only a different key, under the host name without the port"
                 if self.portless
                 else has or "no matching line"
             )

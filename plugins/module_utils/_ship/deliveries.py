@@ -353,7 +353,7 @@ class DeliveryCollector:
         for delivery in young:
             where = f"{delivery.source.endpoint.label}:{delivery.name}"
             delivery.reasons.clear()
-            delivery.refuse("GROWING", f"{where} is still being written (quiet: {quiet:g} s)")
+            delivery.refuse("GROWING", f"{where} is still being written (it must be unchanged for {quiet:g} s)")
         return done + young
 
     def _list_again(self, source: Source, watched: list[Delivery]) -> tuple[list[Delivery], list[Delivery]]:

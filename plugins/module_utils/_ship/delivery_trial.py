@@ -99,7 +99,7 @@ def try_delivery(scp: Known, login: SshTarget, needed: int, senders: Senders = _
         return DeliveryTry(DELIVERY, place, UNTRIED, _describe_obstacle(error))
     doubtful = old_scp.describe_doubtful_nodes(senders.ssh_versions)
     if doubtful and not password_delivery.accepts_old_scp(target, scp["password"], scp["path"]):
-        why = f"the store delivered a file by SFTP, but the account accepts only SFTP, and {doubtful}. {old_scp.SEE}"
+        why = f"the test delivery by SFTP worked, but the account does not accept scp, and {doubtful}. {old_scp.SEE}"
         return DeliveryTry(DELIVERY, place, UNTRIED, why, doubt=old_scp.DOUBT)
     left = "" if is_removed else f"the account cannot remove the test file {TRIAL_FILE}, which shipping ignores"
     return DeliveryTry(DELIVERY, place, WORKED, left)

@@ -143,10 +143,10 @@ class IntakeRun:
         log = self.store.ledger.chain().summary
         if not left_out:
             return count
-        fate = "older and will be skipped permanently" if skip and count else "waiting"
+        fate = "older backups will be skipped permanently" if skip and count else "backups are waiting"
         why = (
             f"{sum(size.bytes for size in sizes)} bytes plus {headroom:.0%} headroom are needed, but {free + spare} "
-            f"bytes and {inodes} inodes are free; {count} fit, {len(left_out)} backups are {fate}"
+            f"bytes and {inodes} inodes are free. There is room for {count} backups; {len(left_out)} {fate}"
         )
         self.reasons += list_error_reasons(disk.build_store_full_error(self.store.path, OSError(why)))
         if count and not skip:

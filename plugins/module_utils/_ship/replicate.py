@@ -53,8 +53,8 @@ _WATCHED = 48
 _REMEDIES = {
     "BOTH_FAILED": (
         "Run backup_verify on the other store. If the backup is intact there, check the memory of both hosts, "
-        "then rerun. If not, transfer it again while a source still has it; otherwise it is lost. Neither copy "
-        "was changed."
+        "then rerun. If it is damaged there too, transfer it again from a source. If no source still has it, the "
+        "backup is lost. Neither copy was changed."
     ),
     "OTHER_CORRUPT": (
         "Run backup_verify on the other store, then repair the backup there or transfer it again. Nothing was "
@@ -71,9 +71,9 @@ _REMEDIES = {
     ),
     "HELD": "Check the backup with backup_info: it may come from a newer release or another cluster.",
     "OTHER_LEDGER_BROKEN": (
-        "Repair the log on the other store (module ledger, state repaired, events false). That store will recover "
-        "its lost events when it replicates from this one. To replicate backups anyway, override "
-        "OTHER_LEDGER_BROKEN; no events will be copied from the damaged log."
+        "To repair the other store's log, run kmsops.fortanix_dsm.ledger there with state=repaired events=false. "
+        "That store will recover its lost events when it replicates from this one. To replicate backups anyway, "
+        "override OTHER_LEDGER_BROKEN; no events will be copied from the damaged log."
     ),
     "OTHER_LEDGER_ROLLED_BACK": (
         "The log was rolled back or replaced. This store's copy (other.jsonl) contains the missing events. To "

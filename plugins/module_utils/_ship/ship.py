@@ -474,7 +474,7 @@ class Shipment(IntakeRun):
         if add_headroom(largest, self.options["headroom"]) > free_afterwards:
             self.notes.append(
                 f"After this run, {free_afterwards} bytes will be free in {self.store.path}, so the next backup of "
-                f"{largest} bytes will not fit. Delete expired backups (playbook prune_backups) or enlarge the file "
+                f"{largest} bytes will not fit. Delete expired backups with prune_backups, or enlarge the file "
                 "system."
             )
 
@@ -521,8 +521,9 @@ class Shipment(IntakeRun):
         if usual := self.screening.count_usual_files(delivery.source, manifest):
             self.notes.append(
                 f"PARTS_MISSING: {manifest.id} ({delivery.name}) may be incomplete: it has {len(manifest.core)} of the "
-                f"{usual} or more files found in previous backups. Retention will keep the latest of those backups "
-                "until another one arrives. If parts are still being delivered, ship again when all have arrived."
+                f"{usual} or more files found in previous backups. Retention will keep the latest backup with the "
+                "usual number of files until a newer one has as many. If parts are still being delivered, ship again "
+                "when all have arrived."
             )
 
     def _check_unchanged(self, delivery: Delivery) -> None:

@@ -28,7 +28,7 @@ from .store_identity import StoreIdentity, check_store_owner
 #: Kinds of events about copies, which are not replicated.
 OF_COPIES = frozenset(("shipped", "verified", "pruned", "no_room"))
 _REMEDY = (
-    "Check the options other and store, and set cluster_id. To keep a second cluster in this store, set "
+    "Check the 'other' and 'store' options, and set cluster_id. To keep a second cluster in this store, set "
     "new_cluster: true once."
 )
 Clusters = Mapping[str, StoreIdentity]

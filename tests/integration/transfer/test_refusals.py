@@ -87,7 +87,7 @@ def test_a_key_that_is_pinned_without_the_port_is_enough_if_it_is_this_one(site:
     source = site.sshd.login(path=f"{site.source}/*", known_hosts=str(hosts))
     keygen(tmp_path / "other")
     hosts.write_text(f"127.0.0.1 {(tmp_path / 'other.pub').read_text()}")
-    assert "under its name without the port" in refused(site.ship(sources=[source]), "UNKNOWN_HOST")
+    assert "under the host name without the port" in refused(site.ship(sources=[source]), "UNKNOWN_HOST")
     hosts.write_text(f"127.0.0.1 {Path(f'{site.sshd.host_key}.pub').read_text()}")
     assert site.ship(sources=[source]).changed
 

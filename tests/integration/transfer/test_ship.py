@@ -59,7 +59,7 @@ def test_bytes_behind_a_complete_archive_are_told_and_refuse_nothing(site: Site)
     with open(archive, "ab") as file:
         file.write(b"-- the signature of somebody --")
     site.at(archive, 600)
-    told = "signed.tar.gz: other bytes follow the complete gzip data"
+    told = "signed.tar.gz: the gzip data is complete, but extra bytes follow it"
     shipped = site.ship()
     assert not shipped.failed and any(note.startswith(told) for note in shipped.notes), shipped.output
     verified = site.do("backup_verify", run_id="run-1")

@@ -128,14 +128,14 @@ def check_untrusted_certificate(
             "API_CERTIFICATE",
             f"{its} (for {_format_names(found.names)}) is signed by {found.issuer}, which is not trusted here",
             "Check that this is the right host. If it is, set dsm_api_ca to a file containing that CA's certificate "
-            "(ca_path or ca_pem of a module).",
+            "(in a module, set ca_path or ca_pem).",
         )
     if not reasons and code in (_EXPIRED, _NOT_YET_VALID):
         state = "has expired" if code == _EXPIRED else "is not valid yet"
         reasons.add(
             "API_CERTIFICATE",
             f"{its} is valid, but the certificate of its CA, {found.issuer}, {state}; {clock}",
-            "Renew the CA certificate, and set dsm_api_ca to the new certificate (ca_path or ca_pem of a module).",
+            "Renew the CA certificate, and set dsm_api_ca to the new certificate (in a module, set ca_path or ca_pem).",
         )
     return reasons or check_untrusted_certificate(None, of, wanted, code, detail, now)
 

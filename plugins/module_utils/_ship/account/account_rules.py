@@ -29,7 +29,7 @@ _NO_AGEING_DAYS = 10000
 _DAY = 24 * 3600
 _EXAMPLE = "/home/dsmrecovery/recovery"
 _OTHER_PATH = f"give {BACKUP} and {SOURCES} a path with a new parent directory, such as {_EXAMPLE}"
-OTHER_ACCOUNT = f"give {BACKUP} another username, such as dsmrecovery, and {_OTHER_PATH}"
+OTHER_ACCOUNT = f"use another username in {BACKUP} (such as dsmrecovery), and {_OTHER_PATH}"
 
 
 class Destination(t.NamedTuple):

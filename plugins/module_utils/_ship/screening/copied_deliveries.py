@@ -55,7 +55,7 @@ class CopiedGroup(t.NamedTuple):
         first, *others = self.dates
         what = (
             f"CLOCK_SKEW: {first} and neighbouring deliveries have {self.sign}, which suggests a copy or migration. "
-            f"The timestamps do not show when the backups were taken ({len(others) + 1} of them are new)."
+            f"The timestamps do not show when these backups ({len(others) + 1} new) were taken."
         )
         if self.dates[first] is not None:
             return f"{what} The dates in their names are used instead, as UTC."

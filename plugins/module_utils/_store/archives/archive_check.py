@@ -133,7 +133,7 @@ class _BackupFiles:
         elif reading.not_checked and (reading.kind or not self._is_note(path)):
             self._not_checked.add(reading.not_checked)
         if reading.not_checked == archive_reader.OTHER_BYTES:
-            self._remark(f"{posixpath.basename(path)}: other bytes follow the complete {reading.kind} data.")
+            self._remark(f"{posixpath.basename(path)}: the {reading.kind} data is complete, but extra bytes follow it.")
 
     def _gap(self, path: str) -> str:
         """If this is the first remaining part of a split file in any format, describe what is missing; otherwise ""."""

@@ -160,8 +160,12 @@ def parse_manifest(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
         what,
         (files, "EMPTY", "it does not list any files"),
         (len({file.path for file in files}) == len(files), "INCONSISTENT", "a file is listed twice"),
-        (totals == (found.bytes, found.digest), "INCONSISTENT", "bytes or digest do not match the files"),
-        (int(found.id[:8]) == found.sequence, "INCONSISTENT", "id does not match sequence"),
+        (
+            totals == (found.bytes, found.digest),
+            "INCONSISTENT",
+            "its 'bytes' or 'digest' field does not match the files",
+        ),
+        (int(found.id[:8]) == found.sequence, "INCONSISTENT", "its 'id' and 'sequence' fields do not match"),
         (dated == bool(found.snapshot_started), "INCONSISTENT", "snapshot_started contradicts snapshot_source"),
     )
     return found

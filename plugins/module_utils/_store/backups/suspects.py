@@ -79,14 +79,14 @@ def check_against_earlier_backups(
         yield DocumentProblem("OTHER_FORMAT", change)
     smallest = min((shape.size for shape in before), default=0)
     if smallest >= SMALLEST_COMPARED and new.size * ALIKE < smallest:
-        yield DocumentProblem("SHRUNK", f"it has {new.size} bytes, and the backups before it have at least {smallest}")
+        yield DocumentProblem("SHRUNK", f"it has only {new.size} bytes, but earlier backups have at least {smallest}")
     stem, ending = posixpath.splitext(new.name)
     is_strange = ending[1:].isalpha() and ending not in _ARCHIVE_ENDINGS
     endings = {posixpath.splitext(shape.name)[1] for shape in before}
     if is_strange and stem in names:
-        yield DocumentProblem("RENAMED", f"it has the name of an earlier backup with {ending} added, and other content")
+        yield DocumentProblem("RENAMED", f"it has an earlier backup's name with {ending} added, but different content")
     elif is_strange and ending not in endings and posixpath.splitext(stem)[1] in endings:
-        yield DocumentProblem("RENAMED", f"it is named like the backups before it with {ending} added")
+        yield DocumentProblem("RENAMED", f"it is named like earlier backups, but with {ending} added")
 
 
 def _describe_format_change(new: BackupShape, before: t.Sequence[BackupShape]) -> str:
@@ -96,9 +96,9 @@ def _describe_format_change(new: BackupShape, before: t.Sequence[BackupShape]) -
     is_other_archive = bool(unusual) and "" not in usual and len(before) >= HABIT
     if not before or not ("" in unusual or is_other_archive):
         return ""
-    what = "in no known format, as after encryption" if "" in unusual else " and ".join(sorted(unusual))
+    what = "in an unknown format (possibly encrypted)" if "" in unusual else " and ".join(sorted(unusual))
     subject = "it" if unusual == new.forms else "a part of it"
-    return f"{subject} is {what}, and the backups before it are {' or '.join(sorted(usual))}"
+    return f"{subject} is {what}, but earlier backups are {' or '.join(sorted(usual))}"
 
 
 def _describe_header_change(new: BackupShape, before: t.Sequence[BackupShape]) -> str:
@@ -112,7 +112,7 @@ def _describe_header_change(new: BackupShape, before: t.Sequence[BackupShape]) -
     may_have_no_header = len(before) == 1 and not unknown[0].head.isascii()
     if new.begins in counted or have_no_header or may_have_no_header:
         return ""
-    return "it begins with other bytes than all backups before it, as after encryption"
+    return "its first bytes differ from those of all earlier backups, so it may have been encrypted"
 
 
 def is_bloated(size: int, before: t.Sequence[BackupShape]) -> bool:
@@ -126,7 +126,7 @@ def check_backup_count(arrived: int, scheduled: int, by_hand: int, since: str) -
         return []
     return [
         DocumentProblem(
-            "FLOOD", f"{arrived} backups arrived since {since}, and dsm_backup_schedule explains {scheduled}"
+            "FLOOD", f"{arrived} backups arrived since {since}, but dsm_backup_schedule accounts for only {scheduled}"
         )
     ]
 

@@ -288,9 +288,7 @@ class Verification:
         limits = {name: getattr(request, name) for name in ("max_age", "schedule", "grace", "min_ratio")}
         yield from freshness.check_freshness(latest, now=now, **limits)
         if request.provenance and latest and self._provenance(latest[-1]) == "by_source":
-            message = (
-                f"the delivery host is the only evidence that the newest backup {latest[-1].id} belongs to this cluster"
-            )
+            message = f"the newest backup {latest[-1].id} is attributed to this cluster only by its delivery host"
             yield DocumentProblem("PROVENANCE", message)
         parts_by_cluster = bundles.read_bundle_states(self.store) if request.require else {}
         for cluster, parts in parts_by_cluster.items():

@@ -218,7 +218,7 @@ def _keep_last_written(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Seq
     last = max(verified, key=lambda entry: entry.taken.latest, default=None)
     if last is None or not verified[-1].taken.is_before(last.taken.latest - 86400):
         return {}
-    return {last.id: [DocumentProblem("WRITTEN_LAST", "the files in later deliveries are days older")]}
+    return {last.id: [DocumentProblem("WRITTEN_LAST", "it may be the newest: later deliveries have older files")]}
 
 
 def _keep_newest_proved(

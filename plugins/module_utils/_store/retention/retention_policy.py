@@ -315,7 +315,7 @@ def _list_reasons_to_stay(
     if item.part_of and not item.suspect:
         return [DocumentProblem("COPY", f"a fragment of {item.part_of}: it does not count")]
     if item.suspect:
-        return [DocumentProblem("SUSPECT", "it does not count until it is cleared")]
+        return [DocumentProblem("SUSPECT", "it is suspect, so retention does not count it until it is cleared")]
     reasons = [DocumentProblem("FROZEN", f"age-based deletion is suspended: {frozen}")] if frozen else []
     if newer < policy.keep:
         reasons.append(

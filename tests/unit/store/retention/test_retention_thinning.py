@@ -232,4 +232,4 @@ def test_a_run_says_that_the_history_does_not_fit(filler: Filler, monkeypatch: p
     monkeypatch.setattr(ClusterStore, "free", lambda _store: (0, 100))
     done = prune(filler, need=30, **POLICY)
     assert done.removed == filler.ids[1:4]
-    assert "too small for the full history, so 1 " in done.summary
+    assert "too small for the full history, which will lose 1 " in done.summary
