@@ -31,8 +31,8 @@
         __dsm_steps: "{{ __dsm_awx_nodes.json.results | default([]) | kmsops.fortanix_dsm.dsm_awx_steps(__dsm_awx_approvals.results | default([])) }}"
         __dsm_unread: "{{ __dsm_awx_nodes | kmsops.fortanix_dsm._explain_unread_steps if __dsm_workflow_job else [] }}"
         __dsm_no_step: >-
-          STEP_MISSING: This playbook is the last step of an AWX workflow, but was not told which step ended the workflow.
-          Fix: Check the status: ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
+          STEP_MISSING: This playbook reports the outcome of an AWX workflow, but it did not receive an outcome from AWX.
+          Fix: To see the current state of the clusters, run: ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
 
 - name: Show the state of all clusters
   ansible.builtin.import_playbook: cluster_status.yml

@@ -54,7 +54,7 @@ def test_the_cluster_takes_up_one_config_yaml_and_no_old_one(site: Site) -> None
     site.file("dc3-n1", CONFIG).write_text(current.replace("name: acme", "name: acme-2019"))
     refused = site.play("configure_backup")
     assert refused.code != 0 and "CONFIG_DIFFERS" in refused.codes, refused.output
-    assert "one on dc1-n1, dc2-n1; another on dc3-n1 (sections: cluster)" in refused.field("Error")
+    assert "one on dc1-n1, dc2-n1; another on dc3-n1 (differing sections: cluster)" in refused.field("Error")
     assert refused.ran("backup_config") == []
 
     site.file("dc3-n1", CONFIG).write_text(current)

@@ -96,7 +96,7 @@ def test_the_test_of_a_node_finds_a_reset_that_harms_a_copy(site: Site, trait, v
     played = site.play("test_dr_node", dsm_confirm="dr1")
     assert played.code != 0
     assert "APPLIANCE_DIFFERS" in played.codes, played.output
-    assert f"dsm_appliance.{key} (differs)" in played.summary
+    assert f"dsm_appliance.{key} is wrong" in played.summary
 
     site.variables["dsm_appliance"] = {key: setting}
     played = site.play("test_dr_node", dsm_confirm="dr1")

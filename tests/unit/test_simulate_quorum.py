@@ -45,8 +45,10 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> subprocess.CompletedProc
 
 def test_the_playbook_prints_the_report_of_the_manual_page(played: subprocess.CompletedProcess[str]) -> None:
     report = simulate({"paris": 3, "madrid": 2})["report"]
-    assert "reads only        paris" in report
-    assert "\n".join([f"Result:    Simulated {report[0]}", *report[2:]]) in played.stdout
+    assert "reads only        all nodes in 'paris'" in report
+    gap = report.index("")
+    assert " ".join(["Result: Simulated", *report[:gap]]) in " ".join(played.stdout.split())
+    assert "\n".join(report[gap + 1 :]) in played.stdout
     assert f"simulate_quorum -e '{EXAMPLE}'" in MANUAL
 
 

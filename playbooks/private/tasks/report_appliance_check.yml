@@ -13,7 +13,7 @@
       ansible.builtin.fail:
         msg: >-
           NO_APPLIANCE: no host with sdkms-cluster could be inspected. {{ __dsm_appliance_report.unread | join('; ') }}
-          Fix: specify a cluster member and the DR node, and add --become.
+          Fix: rerun with --become, on at least one cluster member and the DR node.
       no_log: false
       when: not __dsm_appliance_report.has_nodes
 

@@ -440,7 +440,8 @@ def describe_withdrawal(withdrawn: Data) -> str:
         )
     if off:
         sentences.append(
-            f"Disabled again until this step succeeds, because old servers are still enabled: {name_servers(off)}."
+            "Because old servers are still enabled, these new servers were disabled again "
+            f"until this step succeeds: {name_servers(off)}."
         )
     return " ".join(sentences)
 

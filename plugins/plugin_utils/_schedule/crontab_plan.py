@@ -128,7 +128,7 @@ class CrontabPlan:
         for key in self._blocks:
             if key not in self._own_keys and self._identity.has_same_name(key):
                 yield (
-                    f"The block {key} contains jobs for a cluster with the same name. "
+                    f"The crontab block {key} contains jobs for a cluster with the same name as this one. "
                     "If it is outdated, delete it with crontab -e."
                 )
 

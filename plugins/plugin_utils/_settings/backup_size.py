@@ -108,11 +108,11 @@ def forecast_store_space(
     """
     if kept is None:
         number = int((free / (1 + HEADROOM)) // size) if size else 0
-        room = f"No backups expire, and {store} has room for {number} more."
+        room = f"Backups are not set to expire, and {store} has room for {number:,} more."
         return [f"Each backup is about {readable(size)}. {room}"], []
     need = free_space.add_headroom(size * kept, HEADROOM)
-    line = f"Each backup is about {readable(size)}. Retention keeps {kept}, which need {readable(need)}; {store} has "
-    line += f"{readable(free + stored)}."
+    line = f"Each backup is about {readable(size)}. "
+    line += f"Retention keeps {kept} backups, which need {readable(need)}; {store} has {readable(free + stored)}."
     if need <= free + stored:
         return [line], []
     fitting = int((free + stored) / (1 + HEADROOM) // size) - history

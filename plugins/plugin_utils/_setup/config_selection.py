@@ -86,7 +86,7 @@ def _check_configs_agree(read: t.Mapping[str, Result], path: str) -> list[Reason
     places = "; another on ".join(", ".join(hosts) for hosts in versions.values())
     return Reasons.of(
         "CONFIG_DIFFERS",
-        f"{path} has different versions: one on {places} (sections: {', '.join(sections)}). "
+        f"{path} has different versions: one on {places} (differing sections: {', '.join(sections)}). "
         "Applying an outdated file would restore outdated settings",
         "replace the outdated files with the file that the cluster was last configured with, or delete them (only one "
         "node needs the file)",

@@ -399,8 +399,9 @@ def _check_jobs(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
         found.add(
             "FIRST_STORE",
             "this host pulls backups itself (kmsops-store-ship.timer), so it is a first store, not a second store",
-            "to repair it from the other store, set dsm_replicate_state to repaired; to make it a second store, "
-            "remove its timers first (ship_backups with an empty dsm_store_timers)",
+            "to repair this store from the other store, set dsm_replicate_state to 'repaired'. "
+            "To make this host a second store, first remove its timers by running ship_backups with "
+            "dsm_store_timers set to an empty list",
         )
     if pulls_backups and not wish["sources"]:
         found.add(

@@ -22,6 +22,7 @@ from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
 from ...module_utils._cluster.parsers import versions
 from ...module_utils._plan.facts.missing_backups import BackupCause
+from ...module_utils._report.formatting import format_count
 from ...module_utils._ship.buckets import bucket_settings
 from ...module_utils._ship.screening.backup_owners import SourceOwnership, build_foreign_sources_reason
 from ...module_utils._store.backups.suspects import IN_DOUBT
@@ -137,12 +138,10 @@ def _check_shipping_without_members(log: EventLog) -> list[Reason]:
     """Return the reasons why the event log cannot show who the members are, so that a run must query them."""
     found = Reasons()
     if not log.newest:
-        what = "the backups' cluster is unknown, because no run that queries the members has shipped to this store yet"
+        what = "the backups' cluster is unknown, because no controller has shipped backups to this store yet"
         found.add("CLUSTER_UNKNOWN", what, "run ship_backups once from a controller")
     if moving := ", ".join(sorted(set(log.joins) - set(log.removals))):
-        what = (
-            f"{moving} joined the cluster and has not left yet, so only a run that queries the members may ship backups"
-        )
+        what = f"{moving} joined the cluster and has not left yet, so backups may only be shipped from a controller"
         found.add("MEMBERSHIP_CHANGING", what, "let prepare_dr_node finish, or run ship_backups from a controller")
     return found
 
@@ -350,8 +349,10 @@ def build_shipment_report(
     returns = _read_results(result)
     backups = returns.get("backups", ())
     new = [backup for backup in backups if not backup["already"]]
-    moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
-    outcome = f"New backups: {len(new)} of {len(backups)} delivered{moved}."
+    moved = f" Transferred {result['bytes']} bytes in {result['seconds']:.1f} s." if result.get("bytes") else ""
+    shipped = len(backups) - len(new)
+    others = f" and {format_count(shipped, 'previously shipped backup')}" if shipped else ""
+    outcome = f"Found {format_count(len(new), 'new backup')}{others}.{moved}"
     notes = [note for note in returns.get("notes", ()) if note.startswith((*_NOTE_CODES, *_WARNING_CODES))]
     fields = SummaryFields(
         result=[outcome],

@@ -33,7 +33,7 @@ from .status import ClusterStatus, Result
 
 HostVariables = t.Mapping[str, t.Mapping[str, t.Any]]
 
-_NO_CAUSE = "none, all copies of the data respond."
+_NO_CAUSE = "none; all database replicas are responding."
 _NOTHING = "nothing to do."
 _STATE_WORDS = {
     status.FULL: "OPERATIONAL",

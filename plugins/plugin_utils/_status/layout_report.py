@@ -19,7 +19,14 @@ WIDTH = 69
 #: Maximum number of names in a list. The others are only counted.
 _NAMES = 3
 
-_RELIES = "These results assume that every node holds all data: nodetool status KEYSPACE must show 100 % for each node."
+_RELIES = (
+    "These results assume that every node holds all data. To check this, run 'nodetool status KEYSPACE'. "
+    "Each node must own 100 %."
+)
+_CHANGES = (
+    "The next table shows the smallest losses that stop writes or all requests, and how a change to one node "
+    "would affect them. A data centre (DC) is critical if losing it is enough to stop writes."
+)
 _WORKS = {quorum.FULL: "reads and writes", quorum.READ_ONLY: "reads only", quorum.DOWN: "nothing"}
 _DONE = {layouts.ADD: "added in", layouts.MOVE: "moved from", layouts.REMOVE: "removed from"}
 
@@ -47,14 +54,13 @@ def simulate_layout(layout: t.Any, labelled: t.Any = True) -> dict[str, t.Any]:
 def format_layout_report(layout: layouts.Layout, labelled: bool) -> list[str]:
     """Return the whole report as lines of text."""
     now = layouts.compute_layout_strength(layout, labelled)
-    sites = ", ".join(f"{name} {count}" for name, count in layout.items())
+    sites = ", ".join(f"{count} in data centre {_quote_datacenter(name)}" for name, count in layout.items())
+    labels = "with data centre labels" if labelled else "without data centre labels"
     paragraphs = [
-        wrap_text(
-            f"{_format_node_count(sum(layout.values()))} {'with' if labelled else 'without'} data centre labels: "
-            f"{sites}"
-        ),
-        format_wrapped_table(("WORKS", "AFTER THE LOSS OF"), _format_loss_rows(layout, labelled, now)),
+        wrap_text(f"{_format_node_count(sum(layout.values()))} {labels}: {sites}."),
+        format_wrapped_table(("WHAT WORKS", "AFTER THE LOSS OF"), _format_loss_rows(layout, labelled, now)),
         _format_fewest_failures(layout, labelled, now),
+        wrap_text(_CHANGES),
         format_wrapped_table(
             ("STOPS WRITES", "STOPS ALL", "CRITICAL", "IF ONE NODE IS"), _format_change_rows(layout, labelled, now)
         ),
@@ -77,25 +83,31 @@ def _format_loss_rows(
     ):
         lost: dict[str, list[str]] = {}
         for loss in sorted(group, key=lambda loss: list(_WORKS).index(loss.state)):  # the best state first
-            lost.setdefault(loss.state, []).append(" + ".join(loss.lost))
+            lost.setdefault(loss.state, []).append(" + ".join(map(_quote_datacenter, loss.lost)))
         if number == len(layout) > 1:
             yield _WORKS[quorum.DOWN], "all data centres"
         elif len(layout) <= layouts.FEW or number in telling:
             uniform = len(lost) == 1 and (quorum.FULL in lost or len(lost[min(lost)]) > 1)
             for state, names in lost.items():
-                yield (
-                    _WORKS[state],
-                    f"any {_format_datacenter_count(number)}" if uniform else format_name_list(names, "or"),
-                )
+                if uniform:
+                    yield _WORKS[state], f"any {_format_datacenter_count(number)}"
+                else:
+                    yield _WORKS[state], f"all nodes in {format_name_list(names, 'or')}"
 
 
 def _format_fewest_failures(layout: layouts.Layout, labelled: bool, now: layouts.LayoutStrength) -> list[str]:
-    where = format_name_list(now.critical, "or") if now.critical else _format_datacenter_count(now.datacenters)
-    lines = wrap_text(f"Writes can stop if you lose {_format_node_count(now.nodes)}, or all of {where}.")
+    where = _format_datacenter_count(now.datacenters)
+    if now.critical:
+        where = "data centre " + format_name_list([_quote_datacenter(name) for name in now.critical], "or")
+    lines = wrap_text(f"Writes can stop if you lose {_format_node_count(now.nodes)}, or all nodes in {where}.")
     if not labelled:
-        return lines + wrap_text("Reads then stop too, because read-only mode requires labels.")
+        return lines + wrap_text("Reads then stop too, because read-only mode requires data centre labels.")
     worst = format_name_list(
-        [f"{quorum.count_tolerated_failures(count) + 1} in {name}" for name, count in layout.items()], "and"
+        [
+            f"{quorum.count_tolerated_failures(count) + 1} in {_quote_datacenter(name)}"
+            for name, count in layout.items()
+        ],
+        "and",
     )
     lines += wrap_text(f"All reads can stop if you lose {_format_node_count(now.everything)} ({worst}).")
     return lines + wrap_text("If writes stop, reads continue wherever more than half of a data centre's nodes are up.")
@@ -108,7 +120,7 @@ def _format_change_rows(
     yield (*_format_strength_cells(now), "(no change)")
     alike: dict[tuple[str, ...], list[str]] = {}
     for kind, source, target, then in layouts.list_layout_changes(layout, labelled):
-        place = f"{source} to {target}" if kind == layouts.MOVE else source or target
+        place = " to ".join(_quote_datacenter(name) for name in (source, target) if name)
         alike.setdefault((kind, *_format_strength_cells(then)), []).append(place)
     for (kind, *cells), places in alike.items():
         yield (*cells, f"{_DONE[kind]} {format_name_list(places, 'or')}")
@@ -116,7 +128,7 @@ def _format_change_rows(
 
 def _format_strength_cells(found: layouts.LayoutStrength) -> tuple[str, ...]:
     return (
-        f"{_format_node_count(found.nodes)}, {found.datacenters} DC",
+        f"{_format_node_count(found.nodes)} or {found.datacenters} DC",
         _format_node_count(found.everything),
         f"{len(found.critical)} DC" if found.critical else "none",
     )
@@ -125,18 +137,22 @@ def _format_strength_cells(found: layouts.LayoutStrength) -> tuple[str, ...]:
 def _format_placement_advice(layout: layouts.Layout, labelled: bool, number: int) -> list[str]:
     """Return the lines that recommend data centres for the next nodes, with and without a new data centre."""
     best, existing = (layouts.choose_best_datacenters(layout, labelled, number, new) for new in (True, False))
-    text = (
-        f"Best location for {'one more node' if number == 1 else f'{number} more nodes'}: {_describe_placement(best)}"
-    )
+    added, pronoun = ("one node", "it") if number == 1 else (f"{number} nodes", "them")
+    text = f"If you add {added}, put {pronoun} {_describe_placement(best)}"
     if best == existing:
         return wrap_text(f"{text}.")
-    return wrap_text(f"{text}. Without a new data centre: {_describe_placement(existing)}.")
+    return wrap_text(f"{text}. If that is not possible, put {pronoun} {_describe_placement(existing)}.")
 
 
 def _describe_placement(found: layouts.NodePlacement) -> str:
-    first, *others = found.places
-    places = f"both in {first}" if [first] == others else " and ".join(found.places)
-    return f"{places} (weaker than now)" if found.weaker else places
+    first, *others = map(_quote_datacenter, found.places)
+    places = f"both in {first}" if [first] == others else "in " + " and ".join([first, *others])
+    return f"{places}, although this would weaken the layout" if found.weaker else places
+
+
+def _quote_datacenter(name: str) -> str:
+    """Quote the name of a data centre, so that it cannot be mistaken for an ordinary word."""
+    return name if name == layouts.NEW else f"'{name}'"
 
 
 def format_wrapped_table(heading: tuple[str, ...], rows: t.Iterable[tuple[str, ...]]) -> list[str]:

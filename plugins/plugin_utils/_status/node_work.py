@@ -89,7 +89,7 @@ def _list_degraded_cluster_work(found: ClusterStatus) -> list[Work]:
         split = build_fault(finding, "repair the network between the data centres", waits=True)
         return [split._replace(cautions=(_KEEP_NODES,)), *items]
     if not items:
-        finding = "All nodes are responding, but some copies of the data are not."
+        finding = "All nodes are responding, but some database replicas are not."
         return [build_fault(finding, "check the database with nodetool status", waits=True)]
     *others, last = items
     return [*others, last._replace(findings=(*last.findings, *_describe_failure_margin(found)))]

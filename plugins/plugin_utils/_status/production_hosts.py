@@ -112,7 +112,10 @@ class _InventoryComparison:
         production = ", ".join(wanted[self._group]) + (_describe_approval(self._record) if self._holds_former() else "")
         regrouping = [
             f"Production is {production}.",
-            "Update the inventory groups once it has three nodes. Until then, most cluster changes will be refused.",
+            (
+                "Update the inventory groups once production has three nodes. "
+                "Until you update them, most cluster changes will be refused."
+            ),
             *lines,
         ]
         if self._holds_former() and self._listed:
@@ -142,7 +145,8 @@ class _InventoryComparison:
             "INVENTORY_OUTDATED",
             f"production is {production}, but {self._group} still lists the former production nodes ({former})",
             f"change the inventory groups to {'; '.join(groups)}. {DISCOVER}. "
-            f"Only if the event log is wrong: {format_command('declare_production', dsm_attested_by=YOUR_NAME)}",
+            "Run this command only if the event log is wrong: "
+            f"{format_command('declare_production', dsm_attested_by=YOUR_NAME)}",
         )
 
     def _sentences(self, production: str, then: str) -> list[str]:

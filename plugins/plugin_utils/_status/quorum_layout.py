@@ -87,7 +87,11 @@ def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, 
         return {}, bool(has_labels), _add_example(reasons)
     unnamed = [repr(name) for name in layout if not isinstance(name, str)]
     if unnamed:
-        reasons.add("NAME_INVALID", f"YAML read a name as {', '.join(unnamed)}", 'put names in quotes, such as "ON"')
+        reasons.add(
+            "NAME_INVALID",
+            f"YAML read a data centre name as {', '.join(unnamed)} instead of as text",
+            "put each name in quotes",
+        )
     names = [name for name in layout if isinstance(name, str)]
     reasons += topology.check_label_syntax(names) + topology.check_label_case(names)
     counts = {str(name): _parse_node_count(value) for name, value in layout.items()}

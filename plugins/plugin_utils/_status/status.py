@@ -287,7 +287,9 @@ def _build_unlisted_status(name: str, seen: _KubeNode, database: _RingEntry) -> 
         name,
         datacenter=seen.label,
         works=UNKNOWN,
-        why="a guest, so it was not checked" if seen.is_guest else "not in the inventory, so it was not checked",
+        why="a temporary member, so it was not checked"
+        if seen.is_guest
+        else "not in the inventory, so it was not checked",
         label=seen.label,
         ring=database.datacenter,
         code=database.code,
@@ -448,7 +450,7 @@ def _judge_response(endpoint: Result) -> tuple[str, str]:
     state = endpoint["state"]
     reading = endpoint.get("reading")
     if state in ("full", "degraded"):
-        return FULL, "healthy" if state == "full" else "healthy, but not all copies of the data respond"
+        return FULL, "healthy" if state == "full" else "healthy, but not all database replicas are responding"
     if state == "read_only" and endpoint["confirmed_by"] == "login":
         return READ_ONLY, "no global quorum; a login works"
     if state == "read_only" or reading == "refused":
@@ -471,7 +473,7 @@ def _apply_local_quorum(node: NodeStatus, nodes: t.Sequence[NodeStatus]) -> Node
     if node.works != LIKELY:
         return node
     if node.label == "":
-        return replace(node, works=UNKNOWN, why="no global quorum; reads need a label")
+        return replace(node, works=UNKNOWN, why="no global quorum; reads need a data centre label")
     fellows = [other for other in nodes if other.place == node.place]
     up = sum(fellow.works in (LIKELY, READ_ONLY) for fellow in fellows)
     if node.place and not quorum.is_majority(up, len(fellows)):

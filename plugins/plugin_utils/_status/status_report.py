@@ -46,7 +46,8 @@ def format_headline(found: ClusterStatus) -> str:
     if found.state == DEGRADED:
         if reading:
             return (
-                f"Reads and writes work in {format_datacenters(writing)}, reads only in {format_datacenters(reading)}."
+                f"Reads and writes work in {format_datacenters(writing)}, "
+                f"but only reads work in {format_datacenters(reading)}."
             )
         at_least = "at least " if any(node.finding.is_unchecked for node in found.nodes) else ""
         return f"Reads and writes work, on {at_least}{len(writing)} of {total} nodes."

@@ -30,7 +30,7 @@ __backup_parts_plan: >-
 __backup_parts_checks:
   - refuse: "{{ not (__backup_parts_config_wanted | bool or __backup_parts_secrets_wanted | bool) }}"
     code: NOTHING_TO_ESCROW
-    message: neither recipients for config.yaml nor a secrets bundle are configured, so there is nothing to store
+    message: there is nothing to store, because config.yaml has no encryption recipients and no secrets bundle is configured
     remedy: >-
       set dsm_escrow_recipients to the certificates of everyone who may decrypt config.yaml, or set dsm_secrets_bundle to an encrypted bundle
   - refuse: "{{ __backup_parts_config_wanted | bool and __backup_parts_member | length == 0 }}"

@@ -117,10 +117,11 @@ def describe_site_files(kit: Kit) -> str:
     """Return how many site files are encrypted, and with which password."""
     key = kit.passwords.key
     whose = "its own password" if key is None or key.is_own else "the inventory's vault password"
-    counts = (
-        f"{len(kit.with_state(ENCRYPTED))} encrypted with {whose}, {len(kit.with_state(AS_IT_IS))} copied unchanged"
+    encrypted, unchanged = len(kit.with_state(ENCRYPTED)), len(kit.with_state(AS_IT_IS))
+    return (
+        f"The kit encrypted {encrypted} of your site's files with {whose}, and copied {unchanged} unchanged. "
+        "START-HERE.html lists these files."
     )
-    return f"Site files: {counts}. START-HERE.html lists them."
 
 
 def list_warnings(

@@ -81,11 +81,12 @@ def program_notes(programs: Sequence[Mapping[str, Any]], missing: Sequence[Mappi
             absent.setdefault(program["host"], []).append(program["name"])
     notes = []
     for host, names in absent.items():
-        listed = ", ".join(dict.fromkeys(names))
+        listed = ", ".join(f"'{name}'" for name in dict.fromkeys(names))
+        noun = "program" if len(set(names)) == 1 else "programs"
         if host == "localhost":
-            notes.append(f"the kit does not include {listed}, which must be installed on the host that runs the kit")
+            notes.append(f"the kit does not include the {noun} {listed}, which you must install where the kit will run")
         else:
-            notes.append(f"the kit runs {listed} on {host}; keep a copy elsewhere, in case {host} is lost")
+            notes.append(f"the kit runs the {noun} {listed} on {host}; keep a copy elsewhere, in case {host} is lost")
     for program in missing:
         notes.append(
             f"{program['name']} was not found on {program['host']}; install it, or correct {program['variable']}"

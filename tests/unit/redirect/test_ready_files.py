@@ -253,7 +253,7 @@ def test_a_failure_leaves_each_backend_with_one_cluster(before, disabled, after,
     assert withdrawn == [{"balancer": "lb1", "backend": "dsm", "name": "new"}] * is_withdrawn
 
 
-@pytest.mark.parametrize(("status", "said"), [("MAINT", "Disabled again"), ("", "TWO CLUSTERS MAY")])
+@pytest.mark.parametrize(("status", "said"), [("MAINT", "Because old servers are still"), ("", "TWO CLUSTERS MAY")])
 def test_a_failure_says_what_became_of_the_new_servers(status: str, said: str) -> None:
     told = haproxy.describe_withdrawal(switching("new", status))
     assert told.startswith(said) and told.count("dsm/new on lb1") == 1

@@ -246,16 +246,14 @@ def test_what_is_new_is_verified_also_where_the_module_refused_something():
 def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
     found = ship_plan.build_shipment_report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
     assert found["lines"] == [
-        "New backups: 2 of 3 delivered, 14 bytes transferred in 1.3 s.",
+        "Found 2 new backups and 1 previously shipped backup. Transferred 14 bytes in 1.3 s.",
         "2 (7 bytes) is stored. dr1 has decrypted it.",
         "3 (7 bytes) is to be stored. dr1 cannot decrypt it.",
     ]
     assert (
         found["golden"] == ["1", "2"] and ship_plan.build_shipment_report({"backups": BACKUPS}, "dr2")["golden"] == []
     )
-    assert ship_plan.build_shipment_report({"backups": [], "bytes": 0}, "")["lines"] == [
-        "New backups: 0 of 0 delivered."
-    ]
+    assert ship_plan.build_shipment_report({"backups": [], "bytes": 0}, "")["lines"] == ["Found 0 new backups."]
 
 
 def test_what_a_former_production_delivers_is_left_where_it_is():

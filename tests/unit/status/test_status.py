@@ -122,14 +122,14 @@ LATE = (
     [
         ("...LL", {}, "", "LL", "no API key"),
         ("...LL", {"nodes": kubernetes(), "ring": ring("p1 p2 p3")}, "", "LL", "no API key"),
-        ("...LL", {"nodes": kubernetes(*SITES)}, BARE, "??", "reads need a label"),
+        ("...LL", {"nodes": kubernetes(*SITES)}, BARE, "??", "reads need a data centre label"),
         ("...EE", {"nodes": kubernetes(*SITES)}, BARE, "XX", "a login fails"),
         (
             "...LL",
             {"nodes": kubernetes("m1")},
             "m1 has no data centre label, which read-only mode needs.",
             "?L",
-            "reads need a label",
+            "reads need a data centre label",
         ),
         (
             "...LL",

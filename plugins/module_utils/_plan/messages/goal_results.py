@@ -41,10 +41,10 @@ def find_goal_recovery(goal: Goal, site: Site) -> Cluster | None:
 def _describe_abort(goal: Goal, site: Site) -> list[str]:
     outcome = "RECOVERY ABORTED." if goal.done else "Nothing to abort."
     if not goal.host:
-        return [f"{outcome} No reachable host has a restored cluster or a rehearsal."]
+        return [f"{outcome} No reachable host holds a restored cluster or a rehearsal cluster."]
     is_empty = goal.host in site.nodes and not site.cluster_on(goal.host)
     state = "is empty" if is_empty else "has no restored cluster"
-    return [f"{outcome} {goal.host} {state}. No reachable host has a rehearsal."]
+    return [f"{outcome} {goal.host} {state}. No reachable host holds a rehearsal cluster."]
 
 
 def _build_failover_result(goal: Goal, cluster: Cluster, site: Site) -> SummaryFields:

@@ -91,8 +91,8 @@ def _check_target_host(given: Result, host: str) -> t.Iterator[Reason]:
         remedy = f"check the target; to continue here, {confirming.text}; for {confirm}, {elsewhere.text}"
         yield Reason("CONFIRM_OTHER_HOST", why, remedy, offers=(confirming, elsewhere))
     if allowed and host not in allowed:
-        why = f"{host} is not listed for this task (listed: {', '.join(allowed)})"
-        remedy = "if this is the right host, add it to this task's inventory group"
+        why = f"this operation is allowed only on {', '.join(allowed)}, not on {host}"
+        remedy = "if this is the right host, add it to the same inventory group as those hosts"
         yield Reason("HOST_NOT_DECLARED", why, remedy)
 
 

@@ -12,7 +12,9 @@ import typing as t
 from ....module_utils._base.settings import appliance, appliance_guesses, appliance_redaction
 from ..._inventory.discovery import format_yaml_scalar
 from . import appliance_findings, dr_node_test_findings, site_findings
-from .appliance_answers import DIFFERS, UNKNOWN, ApplianceAnswers, ApplianceFinding, Data
+from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, ApplianceAnswers, ApplianceFinding, Data
+
+_VERDICTS = {EXPECTED: "is correct", DIFFERS: "is wrong", UNKNOWN: "could not be verified"}
 
 
 def list_findings(content: Data) -> list[ApplianceFinding]:
@@ -113,7 +115,7 @@ def format_findings_summary(content: Data, found: t.Sequence[ApplianceFinding]) 
     differing = [finding for finding in found if finding.verdict == DIFFERS]
     unknown = sum(finding.verdict == UNKNOWN for finding in found)
     hosts = ", ".join(content["hosts"])
-    lines = [f"All assumptions that could be checked on {hosts} are correct. {unknown} could not be verified."]
+    lines = [f"All assumptions that could be checked on {hosts} are correct. Another {unknown} could not be verified."]
     if differing:
         lines = [f"The appliances differ from {len(differing)} of {len(found)} assumptions (checked on {hosts})."]
     lines += map(_describe_finding, differing)
@@ -138,7 +140,7 @@ def has_timed_out(content: Data) -> bool:
 
 def _describe_finding(finding: ApplianceFinding) -> str:
     name = appliance.format_appliance_keys(finding.name) if finding.name in appliance_guesses.KEYS else finding.name
-    return f"{name} ({finding.verdict}): {finding.seen}."
+    return f"The assumption about {name} {_VERDICTS[finding.verdict]}: {finding.seen}."
 
 
 def format_inline_yaml(value: t.Any) -> str:

@@ -184,7 +184,7 @@ def _check_delivery(answers: ApplianceAnswers) -> ApplianceFinding:
     return ApplianceFinding(
         "delivery",
         DIFFERS,
-        f"there is no scp among {', '.join(keys)}: set dsm_backup_source (docs/options/buckets.md)",
+        f"the backup settings ({', '.join(keys)}) do not include scp: set dsm_backup_source (docs/options/buckets.md)",
     )
 
 
