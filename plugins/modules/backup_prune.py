@@ -329,6 +329,9 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
         error.changed = any(run.before.values())
         raise error
     summary = f"{'Would delete' if context.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
+    if not deleted:
+        checked = "1 backup" if len(results["plan"]) == 1 else f"{len(results['plan'])} backups"
+        summary = f"Checked {checked} and {'would delete' if context.check_mode else 'deleted'} none."
     if lost_history:
         summary += (
             f" The store is too small for the full history, which will lose {len(lost_history)} of these backups."

@@ -162,6 +162,6 @@ def test_an_age_that_looks_like_days_keeps_its_meaning_with_a_warning(prepared: 
         played = prepared.play(playbook, dsm_max_age=30)
         assert played.code == 0, played.output
         assert "30d or 30s" in played.field("Warning")
-    assert "Deleted 0 of 13" in played.summary, played.summary
+    assert "Checked 13 backups and deleted none" in played.summary, played.summary
     (command,) = [line.strip() for line in played.summary_lines if "dsm_accept=LARGE_EXPIRY" in line]
     assert "Deleted 9 of 13" in prepared.paste(command).summary

@@ -49,7 +49,7 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
     if not site.store and not situation.production.name:
         when = When.NO_FAILOVER
         cautions.append(
-            f"Cannot tell whether a failover has happened. "
+            "Cannot tell whether a failover has happened. "
             f"The inventory lists {names} as production, but it may be outdated. "
             "If there has been a failover, DO NOT start these hosts."
         )
