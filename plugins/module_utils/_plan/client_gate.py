@@ -33,7 +33,7 @@ SETTINGS = [variable.name for variable in variables.VARIABLES if variable.if_unr
 
 
 class NewerData(t.NamedTuple):
-    """Newer backups whose data clients would lose, although the operator has not chosen to discard it."""
+    """Newer backups whose data would be lost without the operator having chosen to discard it."""
 
     seconds: float  # infinite if it cannot be determined
     newest: Backup
@@ -59,9 +59,10 @@ class UnapprovedLoss(t.NamedTuple):
 def find_unapproved_loss(
     recovery: Cluster, node: Node, given_up_since: float | None, site: Site
 ) -> UnapprovedLoss | None:
-    """Return the data loss that an operator must accept before clients are admitted, or None if the gate is open.
+    """Return the data loss that an operator must accept before clients are admitted, or None if there is none.
 
-    :param given_up_since: the time from which this command's backup choice discards data, or None without a choice
+    :param given_up_since: the time from which this command's backup choice discards data, or None if no backup was
+        chosen
     """
     origin = site.find_origin_backup(recovery)
     lost = [backup for backup in list_newer_backups(recovery, site) if not _is_given_up(backup, given_up_since)]
@@ -141,7 +142,9 @@ def find_excessive_age(backup: Backup, given_up_since: float | None, site: Site)
 
 
 def _find_excessive_age_at_omitted_times(backup: Backup, allowed: float, site: Site) -> DataAge | None:
-    """Check a backup's age at the times that earlier commands specified, so that omitting one cannot open the gate."""
+    """Check a backup's age at the times that earlier commands specified, so that omitting a time on a rerun cannot
+    bypass the check.
+    """
     omitted_times = recall_limits(("before", "disaster_at"), backup, site)
     for time in sorted(omitted_times, reverse=True):
         age = measure_data_age(backup, [time], site)

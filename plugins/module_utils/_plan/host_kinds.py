@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Constants for what a standby host is currently used for. Modules can import them without the planner.
+"""Constants that describe a standby host's current use. Modules can import them without importing the planner.
 
 No side effects.
 """

@@ -110,7 +110,9 @@ def _choose_host_with_quorum(hosts: t.Sequence[str], site: Site) -> str:
 
 
 def choose_preparation_threshold(goal: Goal, planned: Plan, site: Site) -> int:
-    """Return the next goal's ``prepared_after``. A run that takes a backup waits for it, however late it arrives."""
+    """Return the next goal's ``prepared_after`` value, so that a run that takes a backup waits for that backup to
+    arrive.
+    """
     takes_a_backup = any(step.kind is BACK_UP for step in planned.steps)
     return goal.prepared_after or (site.last_number if takes_a_backup else 0)
 

@@ -267,7 +267,7 @@ def _build_status(run: ObservedRun, seen: PlannerInput, summary: PlanDigest) -> 
 
 
 def _build_choice_findings(run: ObservedRun, seen: PlannerInput) -> Data:
-    """Return the private key of a host's state from which readiness reports choices in the inventory."""
+    """Return the private ``inventory_choices`` key of a host's state, which the readiness report uses."""
     if not seen.inventory_choices:
         return {}
     catalogue = seen.reports["backup_info"].get(seen.given.store, {}).get("backups") or ()

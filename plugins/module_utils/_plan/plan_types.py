@@ -85,7 +85,9 @@ class Goal(t.NamedTuple):
         return f"{code}:{cluster[:TYPED_LENGTH]}" in self.accept
 
     def last(self, kind: StepKind, since: tuple[StepKind, ...] = ()) -> Step | None:
-        """Return this run's last completed step of a kind, unless a step of a kind in ``since`` came after it."""
+        """Return this run's last completed step of type ``kind``, or None if a step listed in ``since`` came
+        after it.
+        """
         for step in reversed(self.done):
             if step.kind is kind:
                 return step
@@ -94,7 +96,9 @@ class Goal(t.NamedTuple):
         return None
 
     def did(self, kind: StepKind, since: tuple[StepKind, ...] = ()) -> bool:
-        """Return whether this run has completed a step of a kind, with no step of a kind in ``since`` after it."""
+        """Return whether this run has completed a step of type ``kind`` that was not followed by a step listed in
+        ``since``.
+        """
         return self.last(kind, since) is not None
 
 
@@ -218,7 +222,7 @@ class Plan(t.NamedTuple):
 
 
 def name_origin(recovery: Cluster, site: Site) -> str:
-    """Return the name that a token uses for a restored cluster's data: the backup number or the cluster name."""
+    """Return the name that identifies a restored cluster's data in a token: the backup number or the cluster name."""
     return site.find_origin_backup(recovery).name.partition("-")[0] or recovery.name
 
 

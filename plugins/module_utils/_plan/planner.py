@@ -86,13 +86,19 @@ def predict_site(steps: t.Iterable[Step], site: Site) -> Site:
 
 
 def _ask_gate(goal: Goal, site: Site) -> tuple[Refusal, ...]:
-    """Return the gate's refusals for a redirection. Other rules are skipped, as old production may still be running."""
+    """Return the client gate's refusals for a redirection.
+
+    Other rules are skipped, because the old production cluster may still be running.
+    """
     questions = list(no_backup_is_newer(goal._replace(kind="open"), Step(REDIRECT, goal.host), site))
     return tuple(question for question in questions if not question.is_accepted(goal.accept))
 
 
 def _restores_before_it_stops(goal: Goal, planned: Plan) -> bool:
-    """Return whether a restore is unfinished and all refusals can wait for it. The next plan will repeat them."""
+    """Return whether all refusals can be postponed until an unfinished restore completes.
+
+    The next plan will report them again.
+    """
     is_unfinished = any(step.kind in (RESTORE, CHECK_KEYS) for step in planned.steps)
     return is_unfinished and not goal.only_checks and all(refusal.lets_restore for refusal in planned.refusals)
 
@@ -215,7 +221,10 @@ class _PlanDraft:
 
 
 def _drop_repeated_refusals(refusals: list[Refusal]) -> tuple[Refusal, ...]:
-    """Return the first refusal with each token, at the position of the last. Hard refusals take precedence."""
+    """Remove refusals with duplicate tokens.
+
+    The first refusal is kept, at the position of the last duplicate. Hard refusals take precedence.
+    """
     backwards = {refusal.token: refusal for refusal in reversed(refusals)}
     backwards.update({refusal.token: refusal for refusal in reversed(refusals) if refusal.is_hard})
     return tuple(reversed(backwards.values()))

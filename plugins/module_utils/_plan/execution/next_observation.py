@@ -38,7 +38,7 @@ class NextObservation(t.TypedDict):
 
 
 def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObservation:
-    """Return what to query after the first step: whatever it changes, and whatever the next step needs to observe."""
+    """Return what to query after the first step: anything that it changes or that the next step depends on."""
     next_step_observes = len(steps) > 1 and steps[1].kind.observe_before is not ObservationScope.NOTHING
     about = steps[:2] if next_step_observes else steps[:1]
     clusters = {run.site.production().cluster, *map(run.find_step_cluster, about)} - {""}
@@ -70,7 +70,7 @@ def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObse
 
 
 def _choose_speakers(site: Site, hosts: t.Sequence[str]) -> dict[str, str]:
-    """Map each running member to the first running member of its cluster, which supplies the plan's member list."""
+    """Map each running member to the first running member of its cluster, which reports on its behalf."""
     first_of: dict[str, str] = {}
     found = {}
     for host in hosts:
@@ -158,13 +158,19 @@ def _secrets_are_needed(run: ObservedRun, planned: Plan) -> bool:
 
 
 def choose_canary_address(run: ObservedRun, planned: Plan) -> str:
-    """Return the address to which the ``service`` probe writes. The probe only shows if clients use that cluster."""
+    """Return the address to which the ``service`` probe writes.
+
+    The probe only shows whether clients use that cluster.
+    """
     host = _choose_canary_host(run, planned)
     return run.host()["address"] if host == run.subject() else run.address(host)
 
 
 def _choose_canary_host(run: ObservedRun, planned: Plan) -> str:
-    """Return the goal's host, or the host that a cancellation is about to wipe if it has a different cluster."""
+    """Return the goal's host.
+
+    If a cancellation is about to wipe a host in a different cluster, return that host instead.
+    """
     named = run.subject()
     if run.goal.kind != "abort" or not planned.steps or planned.steps[0].kind is not RESET:
         return named

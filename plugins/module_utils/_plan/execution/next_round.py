@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses the ``carry_out`` task files that a run includes before it plans again. No side effects."""
+"""Chooses the ``carry_out`` task files to include before the run plans again. No side effects."""
 
 from __future__ import annotations
 
@@ -85,7 +85,10 @@ class StepPosition(t.NamedTuple):
 def plan_next_round(
     run: ObservedRun, planned: Plan, chores: PendingChores, after: AfterOptions, last: StepPosition
 ) -> TaskRound:
-    """Return the next round. In order of priority: probes, a refusal, the first step or remaining housekeeping."""
+    """Return the next round of tasks.
+
+    Probes take priority, followed by a refusal, the first step and any remaining housekeeping.
+    """
     if tries := [f"probe/try_{name}" for name in next_observation.list_due_probes(run, planned)]:
         return TaskRound(
             title=("Check the prerequisites for later steps"), files=[*tries, "plan"], then=_NOTHING, after=after.tries

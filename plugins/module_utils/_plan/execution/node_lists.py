@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the nodes that an isolated host's firewall allows, and the nodes passed to task files. No side effects."""
+"""Builds the node lists for task files and for an isolated host's firewall. No side effects."""
 
 from __future__ import annotations
 
@@ -50,7 +50,10 @@ def build_isolation_nodes(run: ObservedRun, host: str) -> StepNodes:
 
 
 def build_redirection_nodes(run: ObservedRun, step: Step) -> StepNodes:
-    """Return the nodes that gain clients and the nodes that lose them (other members, or the former production)."""
+    """Return the source and target nodes of a client redirection.
+
+    The source nodes are either other members of the same cluster or the former production nodes.
+    """
     cluster = run.site.cluster_on(step.host)
     leaving = cluster.members if cluster else NONE
     if run.goal.kind == "open":
@@ -121,13 +124,13 @@ def build_firewall_arguments(run: ObservedRun, host: str) -> FirewallArguments:
 
 
 def _list_growing_recovery(run: ObservedRun) -> list[str]:
-    """Return the restored cluster that an expansion adds its host to, if there is one."""
+    """Return the restored cluster that is being expanded, if any."""
     cluster = run.site.cluster_on(run.goal.peer) if run.goal.peer else find_current_recovery(run.site)
     return [cluster.name] if cluster and run.goal.kind == "expand" else []
 
 
 def list_firewalls_to_renew(run: ObservedRun, planned: Plan) -> list[FirewallArguments]:
-    """Return the firewalls that an earlier run set up for a recovery and that this run must get through.
+    """Return the recovery firewalls from an earlier run that must be renewed to give this run access.
 
     Broken rules are not repaired, because an operator may have removed them to let clients in.
     """

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The facts that tasks need in addition to the plan: addresses, a healthy member and the event log.
+"""Provides the facts that tasks need in addition to the plan: addresses, a healthy member and the event log.
 
 No side effects.
 """
@@ -139,7 +139,7 @@ class ObservedRun:
         )
 
     def judge_rehearsal_host(self) -> t.Literal["", "unreachable", "taken over", "isolated", "connected"]:
-        """Return the state in which a rehearsal would leave its host if it ended now, or "" for other goals."""
+        """Return the state that the rehearsal host would be left in if the run ended now, or "" for other goals."""
         if self.goal.kind != "rehearse":
             return ""
         node = self.site.nodes.get(self.goal.host)

@@ -205,7 +205,7 @@ def _build_derived_config_arguments(run: ObservedRun, step: Step) -> Data:
 
 
 def _build_wipe_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the events for a wipe, and which of the host's data also exists elsewhere."""
+    """Return the events for a wipe, plus details of which data on the host also exists elsewhere."""
     cluster = run.site.cluster_on(step.host)
     return {
         **_build_wipe_events(run, step),
@@ -425,7 +425,10 @@ def _build_approval_arguments(run: ObservedRun, step: Step) -> Data:
 
 
 def _build_redirection_arguments(run: ObservedRun, step: Step) -> Data:
-    """Return the approval events, plus the event that records a move's redirection, which a load balancer hides."""
+    """Return the approval events, plus an event that records a move's redirection.
+
+    The event is needed because a redirection behind a load balancer cannot be observed.
+    """
     move = run.site.move if run.goal.kind == "move" else None
     followed = _build_move_event(run, move._replace(redirected=True)) if move and not move.redirected else {}
     return {
@@ -442,7 +445,10 @@ def _build_redirection_arguments(run: ObservedRun, step: Step) -> Data:
 
 
 def _clients_have_arrived(run: ObservedRun, step: Step) -> bool:
-    """Return whether clients already use the target of a redirection. A load balancer hides that during a move."""
+    """Return whether clients already use the target of a redirection.
+
+    During a move, this is always false if there is a load balancer.
+    """
     if run.goal.kind == "move":
         return not run.site.is_balanced and bool(run.site.service) and run.site.service <= step.nodes
     return run.goal.kind == "open" and is_seen_to_serve(step.host, run.site)
@@ -505,7 +511,10 @@ def _build_missed_restore_event(run: ObservedRun, step: Step) -> Data:
 
 
 def _build_missed_approval_events(run: ObservedRun, step: Step, cluster: Cluster) -> list[Data]:
-    """Return the events for a cluster that has become production. Only its own failover knows who approved it."""
+    """Return the events for a cluster that has become production.
+
+    The approver is known only to the failover that approved the cluster.
+    """
     is_opening = run.goal.kind == "open"
     was_production_before = run.site.store is not None and run.site.store.knows(cluster.name)
     by = run.given.accepted_by if is_opening else ""

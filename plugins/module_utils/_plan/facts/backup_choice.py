@@ -39,7 +39,7 @@ class RestoreObstacle(t.NamedTuple):
 
 
 class SkippedBackup(t.NamedTuple):
-    """A newer backup that was passed over, and the reason."""
+    """A newer backup that was skipped, together with the reason."""
 
     backup: Backup
     code: str
@@ -89,7 +89,7 @@ def should_decrypt(backup: Backup, node: Node) -> bool:
 
 
 def find_restore_obstacle(backup: Backup, node: Node) -> RestoreObstacle | None:
-    """Return why a backup is not expected to decrypt on a node, or None if it is."""
+    """Return the reason why a backup is not expected to decrypt on a node, or None if it is."""
     against = _judge_decryption(backup, node).against
     if not against:
         return None
@@ -216,7 +216,10 @@ def _is_candidate(backup: Backup, node: Node, choice: BackupChoice) -> bool:
 
 
 def _choose_after_failure(candidates: t.Sequence[Backup], second_tries: t.Container[int], node: Node) -> Backup | None:
-    """Return the newest candidate that deserves the second attempt or is certain to decrypt, or else the newest."""
+    """Return the newest candidate that qualifies for a second attempt or is certain to decrypt.
+
+    If there is none, return the newest candidate.
+    """
     for backup in candidates:
         if backup.number in second_tries or surely_decrypts(backup, node):
             return backup
@@ -240,7 +243,9 @@ def _list_allowed_backups(site: Site, choice: BackupChoice) -> list[Backup]:
 
 
 def _list_failures_since_preparation(newest: t.Sequence[Backup], node: Node, choice: BackupChoice) -> list[Backup]:
-    """Return the backups that unexpectedly failed to decrypt on a node, back to its latest golden backup."""
+    """Return the backups that unexpectedly failed to decrypt on a node, searching back as far as its latest golden
+    backup.
+    """
     has_any_failure = bool(choice.tried) or any(backup.failed_on for backup in newest)
     if not has_any_failure:
         return []
@@ -257,7 +262,9 @@ def _list_failures_since_preparation(newest: t.Sequence[Backup], node: Node, cho
 
 
 def _is_failure_unexplained(backup: Backup, node: Node) -> bool:
-    """Return whether neither damage nor a missing master key copy (after a rotation, say) explains a failure."""
+    """Return whether a failure cannot be explained by damage or by a missing master key copy (after a rotation, for
+    example).
+    """
     may_have_key_copy = bool(_list_sealed_releases(backup.may_open_on, node.machine))
     return may_have_key_copy and not backup.is_damaged
 
@@ -426,7 +433,9 @@ def _should_decrypt_if_intact(backup: Backup, node: Node) -> bool:
 
 
 def _select_for_known_release(known: list[Backup], may_open: list[Backup], seen: SeenReleases) -> list[Backup]:
-    """Return the backups that a seal target needs because one with an unknown DSM version may not decrypt there."""
+    """Return the extra backups to keep for a seal target, in case a backup with an unknown DSM version does not
+    decrypt.
+    """
     of_its_release = _select_dependable(backup for backup in may_open if backup.release)
     if not of_its_release:
         return []

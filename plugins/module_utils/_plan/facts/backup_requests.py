@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parses and validates operator input: the requested backup, and times. No side effects."""
+"""Parses and validates the backup requests and times that an operator enters. No side effects."""
 
 from __future__ import annotations
 
@@ -85,7 +85,10 @@ def _asks_for_latest(wanted: str) -> bool:
 
 
 def _select_backups_since(moment: float, oldest_first: t.Sequence[Backup]) -> frozenset[int]:
-    """Return the numbers of the first backup that may contain writes from ``moment`` on, and of all later backups."""
+    """Return the numbers of all backups that may contain writes made at or after ``moment``.
+
+    Every backup that follows the first such backup is included.
+    """
     for position, backup in enumerate(oldest_first):
         is_too_late = backup.taken is not None and not backup.taken.is_before(moment)
         if is_too_late:

@@ -25,7 +25,10 @@ class ClientUse(enum.Enum):
 
 
 def judge_client_use(cluster: Cluster, site: Site) -> ClientUse:
-    """Return whether the service name points to a cluster. Only this run's observations can give YES or NO."""
+    """Return whether the service name points to a cluster.
+
+    The result is UNKNOWN unless this run observed the answer.
+    """
     seen = frozenset() if site.service_is_assumed else site.service
     if seen & cluster.members:
         return ClientUse.YES
@@ -44,7 +47,9 @@ def is_seen_to_serve(host: str, site: Site) -> bool:
 
 
 def explain_client_reach(cluster: Cluster, site: Site) -> str:
-    """Return why clients may have reached a cluster at any time, or "" if it is observed to be still isolated."""
+    """Return the reason why clients may have reached a cluster, or "" if the cluster is confirmed to be
+    still isolated.
+    """
     use = judge_client_use(cluster, site)
     if use is ClientUse.YES:
         return "the service name points to it"

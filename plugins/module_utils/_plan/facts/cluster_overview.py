@@ -47,7 +47,7 @@ class ClusterOverview(t.NamedTuple):
 
 
 class SiteOverview(t.NamedTuple):
-    """The clusters of a site. Hosts have their inventory names."""
+    """The clusters of a site. Hosts are identified by their inventory names."""
 
     production: ClusterOverview
     others: t.Sequence[ClusterOverview]  # of several recoveries, the one to continue comes first
@@ -66,7 +66,10 @@ class SiteOverview(t.NamedTuple):
 def build_site_overview(
     site: Site, hosts: t.Sequence[InventoryHost], reports: ModuleReports, *, log: EventLog, listed: t.Sequence[str]
 ) -> SiteOverview:
-    """Describe the whole site. ``listed``: the hosts that the inventory lists as production."""
+    """Build an overview of the whole site.
+
+    :param listed: the hosts that the inventory lists as production
+    """
     production = site.production()
     known = NodeIdentities(hosts, reports["cluster_info"], log)
     endpoints = list_reported_endpoints(reports)
@@ -135,7 +138,9 @@ def _classify_cluster(cluster: Cluster, site: Site) -> str:
 
 
 def _is_being_called_off(cluster: Cluster, site: Site) -> bool:
-    """Return whether a recovery has yielded to an operational production cluster and has no known clients."""
+    """Return whether a recovery is being cancelled in favour of an operational production cluster and has no known
+    clients.
+    """
     has_given_way = cluster.is_called_off or (cluster.purpose == RECOVERY and was_taken_back(cluster, site))
     return has_given_way and production_works(site) and not service_points_to(cluster.members, site)
 
@@ -206,7 +211,10 @@ def _list_isolated_empty_hosts(site: Site) -> list[ClusterOverview]:
 
 
 def _list_members_without_clients(site: Site, endpoints: t.Sequence[ReportedEndpoint]) -> dict[str, str]:
-    """Return the new members of a restored cluster that clients cannot reach by task file or virtual address."""
+    """Return the new members of a restored cluster that must be added to DNS or the load balancer manually.
+
+    The result is empty if task files or a virtual address take care of this.
+    """
     production = site.production_with_quorum()
     if not production or not production.restored_on or site.redirects_by_tasks:
         return {}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds unreachable hosts among those that run site commands or send requests to DSM. No side effects."""
+"""Checks whether the hosts that run site commands or send requests to DSM are reachable. No side effects."""
 
 from __future__ import annotations
 

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds the disaster time that reports of data loss refer to. No side effects.
+"""Determines the disaster time to use when reporting data loss. No side effects.
 
-The client gate does not use this module: there, a time makes the check more lenient only if the command repeats it.
+The client gate does not use this module, because only a time given in the current command may relax its check.
 """
 
 from __future__ import annotations
@@ -13,7 +13,9 @@ from ..site import Backup, LimitName, NotedLimit, Site
 
 
 def find_reported_disaster_time(restored: Backup, site: Site) -> float | None:
-    """Return the time given in this command, or else the time that an earlier run noted for this recovery."""
+    """Return the disaster time from this command, falling back to the time that an earlier run recorded for this
+    recovery.
+    """
     if site.disaster_at is not None:
         return site.disaster_at
     noted = find_current_disaster_note(site)
@@ -24,7 +26,7 @@ def find_reported_disaster_time(restored: Backup, site: Site) -> float | None:
 
 
 def find_current_disaster_note(site: Site) -> NotedLimit | None:
-    """Return the disaster time noted on a DR node, unless an operator has since aborted that recovery."""
+    """Return the disaster time recorded on a DR node, unless an operator has since aborted that recovery."""
     noted = _find_note("disaster_at", site)
     called_off = _find_note("called_off", site)
     if noted and called_off and called_off.given_at >= noted.given_at:

@@ -34,12 +34,12 @@ class DnsReading(t.NamedTuple):
 
     @property
     def misdirected(self) -> tuple[ServiceAddress, ...]:
-        """The current addresses that belong to nodes which clients must not use."""
+        """The current addresses of nodes that clients must not use."""
         return tuple(entry for entry in self.current if entry.host and not _is_listed(entry, self.wanted))
 
     @property
     def unidentified(self) -> tuple[ServiceAddress, ...]:
-        """The current addresses that are neither wanted nor known to belong to a node."""
+        """The current addresses that are not expected and do not belong to any known node."""
         return tuple(entry for entry in self.current if not entry.host and not _is_listed(entry, self.wanted))
 
     @property
@@ -52,7 +52,7 @@ class DnsReading(t.NamedTuple):
 
     @property
     def to_add(self) -> tuple[ServiceAddress, ...]:
-        """The wanted addresses that are missing from the service name."""
+        """The expected addresses that are missing from the service name."""
         if self.state is DnsState.CORRECT:
             return ()
         return tuple(entry for entry in self.wanted if not _is_listed(entry, self.current))
@@ -109,7 +109,10 @@ def find_service_nodes(site: Site) -> frozenset[str]:
 
 
 def _find_previous_service_nodes(site: Site) -> frozenset[str]:
-    """Return the nodes that may have served clients until now: production in a move, or else its predecessor."""
+    """Return the nodes that may have served clients until now.
+
+    During a move, these are production's members. Otherwise, they are the previous production cluster's members.
+    """
     if site.move:
         return site.production().members
     replaced = site.accepted()[1:]

@@ -50,7 +50,7 @@ def is_said_to_be_restored(goal: Goal, cluster: Cluster) -> bool:
 
 
 def explain_wipe_token(goal: Goal, host: str, site: Site) -> str:
-    """Return why clients may have written to the cluster on a host, so that wiping it requires a token.
+    """Return the reason why clients may have written to the cluster on a host, in which case a wipe requires a token.
 
     Return "" if there is no such reason, if no override could allow the wipe, or if this run has already started it.
     """
@@ -78,7 +78,7 @@ def _can_be_allowed(goal: Goal, host: str, recovery: Cluster, site: Site) -> boo
 
 
 def choose_host_to_name(goal: Goal, host: str, site: Site) -> str:
-    """Return the host that identifies a cluster in messages: the confirmed host if it is in that cluster."""
+    """Return the host name to use for a cluster in messages, preferring the confirmed host if it is in that cluster."""
     return goal.host if site.cluster_on(goal.host) == site.cluster_on(host) else host
 
 

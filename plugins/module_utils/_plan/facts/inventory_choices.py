@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Describes one-off failover choices left in the inventory, where they affect every later failover.
+"""Reports one-off failover choices that were left in the inventory and would affect every later failover.
 
 No side effects.
 """
@@ -79,7 +79,7 @@ class InventoryChoice(t.NamedTuple):
 
 
 class ChoiceFinding(t.NamedTuple):
-    """An inventory choice, as the readiness report describes it for one DR node."""
+    """A readiness finding about an inventory choice, for one DR node."""
 
     name: str
     message: str

@@ -67,7 +67,7 @@ def match_spare_backups(staged: t.Mapping[str, t.Any], wiped: Cluster | None, si
 
 
 def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
-    """Return the warning for a site without SGX that is about to wipe nodes whose cluster may hold unique keys."""
+    """Return a warning if a site without SGX is about to wipe nodes that may hold the only copy of some keys."""
     wiped = {step.host for step in planned.steps if step.kind is RESET}
     hosts: set[str] = set()
     for cluster in site.clusters.values():

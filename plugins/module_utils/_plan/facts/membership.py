@@ -81,7 +81,9 @@ class ProductionHosts:
         return self.select(Membership.MEMBER) + answering + self.select_listed(Membership.SILENT)
 
     def list_former(self) -> list[str]:
-        """Return the listed hosts of a replaced production cluster, if only the running nodes know of its successor."""
+        """Return the inventory hosts of a replaced production cluster, if the event log has no record of its
+        successor.
+        """
         has_a_successor = self._site.production().generation > 1 or self.is_unlisted
         if self.is_recorded or not has_a_successor:
             return []

@@ -33,7 +33,7 @@ class BackupCause(enum.Enum):
 
 
 class BackupObstacle(t.NamedTuple):
-    """A cause, with the details that its message needs."""
+    """The cause of missing backups, with the details needed to report it."""
 
     cause: BackupCause
     #: The DR node on which backups have yet to be enabled
@@ -74,7 +74,7 @@ def find_backup_obstacle(site: Site) -> BackupObstacle:
 
 
 def _list_waiting_deliveries(site: Site) -> tuple[Backup, ...]:
-    """Return production's unshipped deliveries. Those of another cluster do not explain missing backups."""
+    """Return production's unshipped deliveries. Deliveries from other clusters are ignored."""
     production = site.production().cluster
     return tuple(backup for backup in site.unshipped or () if backup.cluster == production)
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns the gate's verdict into a refusal or a warning, with advice on how to lose less data. No side effects.
+"""Turns the client gate's verdict into a refusal or a warning, with advice on reducing the data loss. No side effects.
 
 :mod:`client_gate` decides whether clients may be admitted. Only the advice in this file depends on backup selection.
 """
@@ -39,7 +39,7 @@ def find_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> Unap
 
 
 def read_given_up_time(goal: Goal, recovery: Cluster, site: Site) -> float | None:
-    """Return the time from which this command's backup choice discards data, or None without a choice.
+    """Return the time from which this command's backup choice discards data, or None if no backup was chosen.
 
     A choice that an earlier command recorded on a node does not count.
     """
@@ -52,13 +52,16 @@ def read_given_up_time(goal: Goal, recovery: Cluster, site: Site) -> float | Non
 
 
 def check_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal | None:
-    """Return the gate's refusal, or None if the gate is open."""
+    """Return the client gate's refusal, or None if there is no data loss to confirm."""
     loss = find_data_loss(goal, host, recovery, site)
     return build_loss_refusal(goal, host, recovery, loss, site) if loss else None
 
 
 def build_loss_refusal(goal: Goal, host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> Refusal:
-    """Return the gate's refusal. Its token identifies both ends of the loss, so it cannot override a greater loss."""
+    """Build the client gate's refusal.
+
+    Its token identifies the start and end of the loss, so it cannot be reused for a greater loss.
+    """
     remedy = _choose_loss_remedy(goal, host, recovery, loss, site)
     # Shipping first takes less time than a restore that would have to be repeated.
     is_first_restore = recovery.restore_is_planned and len(goal.choice.tried) == 1
@@ -222,7 +225,7 @@ def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: Unapprov
 
 
 def _list_unreadable_limits(site: Site) -> list[str]:
-    """Return a command-line option template for each gate setting that is unreadable."""
+    """Return a command-line option template for each unreadable client gate setting."""
     return [f"-e {name}=VALUE" for name, _reason in site.unreadable if name in SETTINGS]
 
 
@@ -253,7 +256,7 @@ def _advise_looking_elsewhere(loss: UnapprovedLoss, site: Site) -> Remedy:
 
 
 def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: NewerData, site: Site) -> Remedy:
-    """Return the fix that restores the best of the newer backups that are left to try."""
+    """Return a fix that restores the best of the newer backups that have not been tried yet."""
     production = site.production().cluster
     better = max(reversed(newer.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
     if better in site.in_other_store:
@@ -318,12 +321,12 @@ def _find_empty_host_for(backup: Backup, site: Site) -> str:
 
 
 def _is_simple_to_start_over(recovery: Cluster) -> bool:
-    """Return whether starting over involves neither an operator's backup choice nor possible client writes."""
+    """Return whether the run can start over without discarding an operator's backup choice or any client writes."""
     return recovery.stage is Stage.RESTORED and not recovery.backup_was_chosen and not recovery.was_opened
 
 
 def _describe_conditions(better: Backup, host: str, recovery: Cluster, newer: NewerData, site: Site) -> str:
-    """Return the caveats that an operator must read before choosing a backup by its ID, which bypasses the gate."""
+    """Return the caveats to show before an operator selects a backup by ID, which bypasses the client gate."""
     sentences = []
     if better != newer.newest:
         gap = format_gap(measure_backup_gap(better, newer.newest))

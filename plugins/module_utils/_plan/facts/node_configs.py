@@ -67,7 +67,7 @@ class NodeConfigs(t.NamedTuple):
         return None
 
     def find_address_to_replace(self, source: Outline) -> str:
-        """Return the address to replace when generating the file, or "" if there is an (overridden) objection."""
+        """Return the address to replace when generating the file, or "" if :meth:`objection` reports a problem."""
         return "" if self.objection(source, "") else self.list_virtual_addresses(source)[0]
 
     def differences(self, source: Outline) -> list[str]:

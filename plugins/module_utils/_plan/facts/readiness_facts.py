@@ -4,7 +4,7 @@
 
 """Collects facts on members, DR nodes, stores and backups for the readiness report and the quorum watcher.
 
-No side effects. The store adds its own facts and combines both into a list (``_readiness/protection.py``).
+No side effects. The store combines these facts with its own (``_readiness/protection.py``).
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ class InventoryFacts(t.NamedTuple):
 
 
 class ProductionSurroundings:
-    """The production cluster and the protection that is set up around it.
+    """Describes the production cluster and the DR nodes, stores and watchers that protect it.
 
     :param reports: ``cluster_info`` results, keyed by host
     """
@@ -77,7 +77,7 @@ class ProductionSurroundings:
         return {"cause": obstacle.cause.value, **explain_backup_obstacle(obstacle)._asdict()}
 
     def watched(self) -> Data:
-        """Return the ``endpoints`` that the quorum watcher queries, and those of ``replaced`` production clusters.
+        """Return the quorum watcher's targets: production's ``endpoints`` and the endpoints of ``replaced`` clusters.
 
         The result is empty unless production has a quorum, which is needed to list the members.
         """

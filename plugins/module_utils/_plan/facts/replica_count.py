@@ -66,7 +66,7 @@ class ReplicaLayout(t.NamedTuple):
         return False
 
     def is_empty(self, node: str) -> bool:
-        """Return whether a member holds no data for a keyspace whose replicas it does not share with other nodes."""
+        """Return whether a member is missing the data of a keyspace that it should hold in full."""
         datacenter = self.datacenters.get(node, "")
         for keyspace in self._by_datacenter():
             shares_them = 0 < keyspace.named.get(datacenter, 0) < len(self.nodes(datacenter))

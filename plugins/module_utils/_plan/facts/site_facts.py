@@ -34,7 +34,7 @@ def any_cluster_serves_clients(site: Site) -> bool:
 
 
 def list_writers_without_login(site: Site) -> frozenset[str]:
-    """Return the production members whose API reports working writes, if this run cannot log in to any member.
+    """Return the production members whose API accepts writes, provided that this run cannot log in to any member.
 
     A node that the store can reach is not down; the problem may be the controller's connection.
     """
@@ -112,7 +112,7 @@ def is_recovery_with_data(cluster: Cluster) -> bool:
 
 
 def is_starting_recovery(cluster: Cluster) -> bool:
-    """Return whether a restored cluster has no quorum yet but may soon gain one without intervention."""
+    """Return whether a restored cluster has no quorum yet, but may gain one without intervention."""
     return is_recovery_with_data(cluster) and cluster.state in (STARTING, UNKNOWN)
 
 
@@ -147,27 +147,30 @@ def is_former_production(cluster: Cluster, site: Site) -> bool:
 
 
 def has_last_backup(cluster: Cluster, site: Site, after: int = 0) -> bool:
-    """Return whether the store has a verified last backup of a cluster.
+    """Return whether the store has a verified final backup of a cluster.
 
-    :param after: only a backup with a higher number counts
+    :param after: ignore backups up to and including this number
     """
     own = [backup for backup in site.backups if backup.cluster == cluster.name and backup.number > after]
     return any(backup.is_last and backup.verified for backup in own)
 
 
 def lacks_last_backup(cluster: Cluster, site: Site) -> bool:
-    """Return whether a cluster is a former production cluster whose last backup has not been taken."""
+    """Return whether a cluster is a former production cluster whose final backup has not been taken."""
     return is_former_production(cluster, site) and not has_last_backup(cluster, site)
 
 
 def list_known_members(cluster: Cluster, site: Site) -> frozenset[str]:
-    """Return a cluster's members, including those in the event log, which it cannot list without a quorum."""
+    """Return a cluster's members, including any in the event log.
+
+    A cluster without a quorum cannot list them itself.
+    """
     recorded = [accepted.members for accepted in site.accepted() if accepted.cluster == cluster.name]
     return cluster.members.union(*recorded)
 
 
 def can_serve_again(cluster: Cluster, site: Site, dead: frozenset[str] = NONE) -> bool:
-    """Return whether enough members may still have the data of a cluster to form a majority."""
+    """Return whether enough members may still hold a cluster's data to form a majority."""
     members = list_known_members(cluster, site)
     return is_majority(len(members - dead - site.nodes_without(cluster.name)), len(members))
 

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Selects backups of unknown DSM version to keep, because one may be the last before an upgrade. No side effects."""
+"""Selects which backups of unknown DSM version to keep, as one of them may be the last before an upgrade.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -32,11 +35,14 @@ NOT_SEEN = SeenReleases()
 def select_backups_around_upgrade(
     newest_first: t.Sequence[Backup], may_open: t.Iterable[Backup], last: Backup, seen: SeenReleases
 ) -> list[Backup]:
-    """Return the backups to keep between the last one of a DSM version and the first one of another version.
+    """Return the backups to keep from the period in which DSM may have been upgraded.
+
+    That period runs from the last backup of one DSM version to the first backup of another.
 
     The list is empty while the records show that production still runs that version, so a store that ships on a timer
-    can still prune. If there are many backups, the oldest are kept because they are the most likely to decrypt. So are
-    the last ones before a run noticed the upgrade, which include the newest backup that decrypts.
+    can still prune. If there are many backups, the oldest are kept because they are the most likely to decrypt. The
+    last backups taken before the upgrade was detected are also kept, because they include the newest backup that will
+    decrypt.
 
     :param may_open: the backups that the node may be able to decrypt
     """

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parts shared by several goals. Each returns the next step of one job, or None if the job is done.
+"""Helpers shared by several goals. Each returns the next step of one job, or None if the job is done.
 
 No side effects.
 """
@@ -31,7 +31,10 @@ def plan_config_copy(host: str, site: Site, from_any_host: bool = False) -> Step
 
 
 def plan_missing_recovery_config(host: str, site: Site) -> Step | None:
-    """Return the step that generates a missing recovery file from the host's own config.yaml, without production."""
+    """Return the step that generates a missing recovery file from the host's own config.yaml.
+
+    Production does not need to be reachable.
+    """
     configs = site.nodes[host].configs
     is_missing = bool(configs.address) and not configs.of_recovery
     return Step(DERIVE_CONFIG, host, source=host) if is_missing and configs.of_node else None
@@ -85,7 +88,10 @@ def must_finish_redirection(goal: Goal, site: Site) -> bool:
 
 
 def plan_member_record(production: Cluster, site: Site) -> Step | None:
-    """Return the step that records the current members, if the store is able to. This is optional on the first day."""
+    """Return the step that records the current members, if the store can record them.
+
+    The step is skipped during initial setup.
+    """
     if not site.store or not site.store.accepted or not site.can_record or store_knows_members(site):
         return None
     return Step(RECORD_MEMBERS, cluster=production.name)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Goals that add or replace a cluster member, and the parts that they share with a move. No side effects."""
+"""Goals that add or replace a cluster member, and the helpers that they share with a move. No side effects."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .common import lacks_isolation, plan_lifting_isolation, plan_member_record
 
 
 def expand_cluster(goal: Goal, site: Site) -> Step | None:
-    """The host is a member of the peer's cluster (by default, the restored cluster), or the cluster is big enough.
+    """Goal: the host has joined the peer's cluster (by default, the restored cluster), or the cluster is big enough.
 
     If the cluster is serving clients, they can reach the new member like any other.
     """
@@ -66,7 +66,7 @@ def _has_let_clients_in(cluster: Cluster, site: Site) -> bool:
 
 
 def replace_node(goal: Goal, site: Site) -> Step | None:
-    """The host has replaced a broken node as a production member.
+    """Goal: the host has replaced a broken node as a production member.
 
     This is a move of one node. If the broken node is down, it is removed first, because it would block the join.
     """
@@ -158,8 +158,8 @@ def plan_cluster_growth(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, si
 def plan_database_repair(goal: Goal, cluster: Cluster) -> Step | None:
     """Return a repair step, unless this run has repaired the database since data last moved.
 
-    A completed repair cannot be observed. It covers only the members at the time, because another run may have added a
-    node since.
+    A completed repair cannot be observed. It covers only the nodes that were members at the time; another run may have
+    added a node since.
     """
     removals_move_data = cluster.copies is not None and cluster.copies.are_shared()
     moving_data = (JOIN, RAISE_COPIES, REMOVE) if removals_move_data else (JOIN, RAISE_COPIES)
@@ -170,7 +170,7 @@ def plan_database_repair(goal: Goal, cluster: Cluster) -> Step | None:
 
 
 def plan_lowering_before_removal(node: str, goal: Goal, cluster: Cluster) -> Step | None:
-    """Return the step that lowers the replica count after the database has first refused to remove a node."""
+    """Return the step that lowers the replica count after the first attempt to remove a node has failed."""
     removal = Step(REMOVE, node=node, cluster=cluster.name)
     has_failed_once = goal.done.count(removal) == 1 and goal.did(REMOVE, since=(LOWER_COPIES,))
     copies = cluster.copies
@@ -190,7 +190,7 @@ def plan_lowering_copies(goal: Goal, cluster: Cluster) -> Step | None:
 
 
 def plan_removed_host_wipe(hosts: t.Iterable[str], cluster: Cluster, site: Site) -> Step | None:
-    """Return the step that wipes the next of these hosts that has left the cluster but still has its data."""
+    """Return the step that wipes the next host in ``hosts`` that has left the cluster but still holds its data."""
     for host in hosts:
         node = site.nodes[host]
         if node.cluster == cluster.name and node.name not in cluster.members:

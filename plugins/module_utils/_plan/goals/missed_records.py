@@ -32,7 +32,7 @@ def plan_missed_record(goal: Goal, following: Step | None, site: Site) -> Step |
 
 
 def _plan_approval_record(goal: Goal, site: Site) -> Step | None:
-    """Return the step that records a cluster as production (for the first time or again), as its nodes report."""
+    """Return the step that records a cluster as production if its nodes report an approval that the store missed."""
     production = site.production_with_quorum()
     if not site.store or not production or not production.generation or not site.store.has_missed(production.name):
         return None
@@ -51,7 +51,10 @@ def _is_being_approved(goal: Goal, cluster: Cluster, site: Site) -> bool:
 
 
 def _is_a_successor(goal: Goal, cluster: Cluster, site: Site) -> bool:
-    """Return whether a cluster unknown to the store belongs there, judging by an operator's approval or its backup."""
+    """Return whether a cluster that is unknown to the store succeeds the recorded production cluster.
+
+    The evidence is either an operator's approval or the presence of its source backup in the store.
+    """
     if not is_recovery_with_data(cluster):
         return False
     has_its_backup = site.find_backup_with(cluster.restored) is not None
@@ -60,7 +63,7 @@ def _is_a_successor(goal: Goal, cluster: Cluster, site: Site) -> bool:
 
 
 def _plan_cancellation_record(goal: Goal, site: Site) -> Step | None:
-    """Return the step that records that a restored cluster was wiped while production is operational.
+    """Return the step that records the wipe of a restored cluster, provided that production is operational.
 
     Every host must confirm that the cluster is gone.
     """
@@ -85,6 +88,6 @@ def _plan_restore_record(goal: Goal, following: Step | None, site: Site) -> Step
 
 
 def _choose_cluster_host(cluster: Cluster, site: Site) -> str:
-    """Return the host that restored a cluster or, failing that, a host that runs it."""
+    """Return the host on which a cluster was restored or, failing that, any host that is running it."""
     running = [host for host in site.hosts_with(cluster.name) if site.nodes[host].name in cluster.up]
     return cluster.restored_on or next(iter(running or site.hosts_with(cluster.name)))

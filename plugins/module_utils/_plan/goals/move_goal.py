@@ -27,7 +27,7 @@ from .member_goals import (
 
 
 def move_production(goal: Goal, site: Site) -> Step | None:
-    """Production has exactly these members, clients use them, and the hosts that left are prepared DR nodes.
+    """Goal: the target hosts are production's only members and serve clients, and the old hosts are prepared DR nodes.
 
     The operator approves the move in three stages. At one point, both sites have the same number of members, and losing
     either site stops writes. Stage 2 therefore enters and leaves that state without waiting for a backup.
@@ -56,7 +56,7 @@ def move_production(goal: Goal, site: Site) -> Step | None:
 
 
 class _MoveStages:
-    """The parts of a move. Each method returns its next step, or None if it has nothing to do."""
+    """The stages of a move. Each method returns its next step, or None if it has nothing to do."""
 
     def __init__(self, goal: Goal, production: Cluster, site: Site) -> None:
         self._goal = goal
@@ -104,7 +104,10 @@ class _MoveStages:
         return None
 
     def join_a_minority(self) -> Step | None:
-        """Join new nodes until one more would make the sites equal. If there is only one old node, join them all."""
+        """Join new nodes, stopping one short of the old site's node count.
+
+        If there is only one old node, join them all.
+        """
         hosts = self._new_hosts()
         old = len(self.members.leaving)
         if old > 1 and old > len(self.members.staying):
@@ -129,7 +132,10 @@ class _MoveStages:
 
     # -- stage 3 ------------------------------------------------------------------------------------------------------
     def remove_next_node(self) -> Step:
-        """Remove an old node, after a backup taken since the redirection, a repair and a service check."""
+        """Return the next step towards removing an old node.
+
+        The removal is preceded by a new backup, a database repair and a service check.
+        """
         if self.members.new_site_has_majority and (step := self._secure(needs_new_backup=True)):
             return step
         last_name_first = sorted(self.members.leaving, reverse=True)
@@ -142,7 +148,9 @@ class _MoveStages:
         )
 
     def _worth_as_dr_node(self, name: str) -> tuple[int, int]:
-        """Return how many backups a node has decrypted and how many it may decrypt, so that spare nodes leave first."""
+        """Rank a node by how many backups it has decrypted and may be able to decrypt, so that spare nodes
+        leave first.
+        """
         opened = 0
         may_open = 0
         for target in [node.seal_target for node in self._site.nodes.values() if node.name == name]:
@@ -199,7 +207,7 @@ class _MoveStages:
     def _secure(self, needs_new_backup: bool) -> Step | None:
         """Ensure that the store has a verified backup that every leaving node can decrypt later, as a DR node.
 
-        :param needs_new_backup: whether this run must have taken the backup since its last join and its redirection
+        :param needs_new_backup: require a backup that this run took after its most recent join or redirection
         """
         was_taken = self._goal.did(BACK_UP, since=(JOIN, REDIRECT))
         if was_taken and any(self._fits(delivery, was_taken) for delivery in self._site.unshipped or ()):

@@ -39,7 +39,7 @@ from .restore_sequence import choose_backup_to_restore, plan_backup_verification
 
 
 def fail_over(goal: Goal, site: Site) -> Step | None:
-    """The host has the requested backup (by default, the best one that it can decrypt), and its keys work there.
+    """Goal: the host has restored the requested backup (by default, the best one it can decrypt) and the keys work.
 
     An existing recovery on the host is kept unless the operator starts over or requests another backup. Any other
     cluster on the host must be wiped. The ``a_person_allows_it`` rule determines which approval that needs.
@@ -79,7 +79,7 @@ def _plan_second_verification(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_recovery_wipe(recovery: Cluster, confirmed: str, site: Site) -> Step:
-    """Return the step that wipes a recovery's next host, on which the cluster would otherwise keep running."""
+    """Return the step that wipes a recovery's next host, so that the cluster does not keep running there."""
     return Step(RESET, _sort_confirmed_last(site.hosts_with(recovery.name), confirmed)[0], cluster=recovery.name)
 
 
@@ -89,7 +89,9 @@ def _sort_confirmed_last(hosts: list[str], confirmed: str) -> list[str]:
 
 
 def open_service(goal: Goal, site: Site) -> Step | None:
-    """As ``fail_over``, and clients use the cluster. If an operator approves it, it is production and takes backups.
+    """Goal: ``fail_over`` is complete and clients use the restored cluster.
+
+    If an operator approves the cluster, it also becomes production and takes backups.
 
     If the store is not writable, the records and the first backup are left to a later run.
     """
@@ -118,9 +120,10 @@ def open_service(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_client_note(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
-    """Return the record that clients have arrived behind a load balancer without this run redirecting them.
+    """Return the step that records that a load balancer is already sending clients to the cluster.
 
-    Only a canary value shows where a load balancer sends clients. The status writes none, and relies on this record.
+    Only a canary value shows where a load balancer sends clients. The status does not write a canary value, so it
+    relies on this record.
     """
     if not site.is_balanced or site.service_is_assumed or not cluster.purpose or goal.did(REDIRECT):
         return None
@@ -131,12 +134,12 @@ def _plan_client_note(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
 
 
 def _choose_next_generation(cluster: Cluster | None, site: Site) -> int:
-    """Return a generation above every production cluster's, even if only the recovery knows of the latest one."""
+    """Return the next generation number, allowing for a production cluster that is known only to the recovery."""
     return 1 + max(site.production().generation, cluster.replaces if cluster else 0)
 
 
 def abort_recovery(goal: Goal, site: Site) -> Step | None:
-    """No responding host has the specified host's recovery or a rehearsal, and no empty host is isolated.
+    """Goal: the specified recovery and all rehearsals are wiped from reachable hosts, and no empty host is isolated.
 
     If the recovery was approved, the cluster that it replaced first becomes production again.
     """
@@ -154,7 +157,7 @@ def abort_recovery(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_undoing_approval(recovery: Cluster, site: Site) -> Step | None:
-    """Return the step that reinstates the cluster that an approved recovery replaced, including in the event log."""
+    """Return the step that reinstates the cluster that an approved recovery replaced, and updates the event log."""
     replaced = find_replaced_production(recovery, site)
     if not replaced or not recovery.generation:
         return None
@@ -168,7 +171,7 @@ def _find_running_host(cluster: Cluster, site: Site) -> str:
 
 
 def declare_production(goal: Goal, site: Site) -> Step | None:
-    """The cluster on the host, which clients are using, is recorded as production."""
+    """Goal: the cluster on the host, which clients are using, is recorded as production."""
     cluster = site.cluster_on(goal.host)
     if not cluster or not site.is_production(cluster):
         return Step(ACCEPT, goal.host, generation=_choose_next_generation(cluster, site))
@@ -188,7 +191,7 @@ def declare_production(goal: Goal, site: Site) -> Step | None:
 
 
 def plan_status_check(goal: Goal, site: Site) -> Step | None:
-    """Clients use production. If they cannot, the operator is told which nodes to start."""
+    """Goal: clients use production. If they cannot, the operator is told which nodes to start."""
     if any_cluster_serves_clients(site):
         return None
     return Step(AWAIT_QUORUM, cluster=site.production().cluster)

@@ -50,7 +50,7 @@ GOALS: dict[GoalKind, t.Callable[[Goal, Site], Step | None]] = {
 def choose_next_step(goal: Goal, site: Site) -> Step | None:
     """Return the next step towards a goal.
 
-    Missed events are recorded first. A last backup is attempted before wiping a cluster that may hold client writes.
+    Missed events are recorded first. A final backup is attempted before wiping a cluster that may hold client writes.
     """
     step = GOALS[goal.kind](goal, site)
     if step and step.kind is RESET:
@@ -59,7 +59,7 @@ def choose_next_step(goal: Goal, site: Site) -> Step | None:
 
 
 def _plan_last_backup(goal: Goal, host: str, site: Site) -> Step | None:
-    """Return the step that takes a last backup of a host's cluster, if it is needed, possible and not yet attempted.
+    """Return the step that takes a final backup of a host's cluster, if it is needed, possible and not yet attempted.
 
     A backup from an earlier run is not enough, because clients may have reached the cluster since.
     """

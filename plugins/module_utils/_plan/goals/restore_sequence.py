@@ -17,7 +17,7 @@ from ..steps.store_steps import VERIFY
 
 
 def choose_backup_to_restore(goal: Goal, purpose: Purpose | None, site: Site) -> Backup | None:
-    """Return the backup to restore. If none is expected to decrypt, a recovery is offered one that might."""
+    """Return the backup to restore. If no backup is expected to decrypt, a recovery falls back on one that might."""
     node = site.nodes[goal.host]
     backup = choose_best_backup(site, node, goal.choice, goal.max_tries)
     if backup or purpose == REHEARSAL:
@@ -26,7 +26,10 @@ def choose_backup_to_restore(goal: Goal, purpose: Purpose | None, site: Site) ->
 
 
 def plan_backup_verification(goal: Goal, purpose: Purpose | None, site: Site) -> Step | None:
-    """Return the step that verifies the chosen backup, if needed. Without a backup, return a restore to be refused."""
+    """Return the step that verifies the chosen backup, if needed.
+
+    If there is no usable backup, return a restore step, so that its rules can explain the refusal.
+    """
     backup = choose_backup_to_restore(goal, purpose, site)
     if not backup:
         return Step(RESTORE, goal.host)
@@ -60,7 +63,7 @@ def plan_restore_step(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
 
 
 def _plan_wipe_after_failed_decryption(goal: Goal, cluster: Cluster, site: Site) -> Step:
-    """Return the wipe of a cluster whose backup, according to the operator, did not decrypt.
+    """Return the step that wipes a cluster after the operator has confirmed that its backup did not decrypt.
 
     If the store cannot record that failure, the step names the backup, so that this run does not restore it again.
     """
@@ -72,7 +75,10 @@ def _plan_wipe_after_failed_decryption(goal: Goal, cluster: Cluster, site: Site)
 
 
 def plan_wait_for_start(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
-    """Return the step that waits for a quorum. If only this host is not up yet, the run waits for it once."""
+    """Return the step that waits for a quorum.
+
+    If the cluster has a quorum but this host is not up, the run waits once.
+    """
     host_is_behind = bool(cluster.purpose) and site.nodes[goal.host].name not in cluster.up
     if not cluster.has_quorum or (host_is_behind and not goal.did(AWAIT_START)):
         return Step(AWAIT_START, goal.host, cluster=cluster.name)
@@ -80,7 +86,10 @@ def plan_wait_for_start(goal: Goal, cluster: Cluster, site: Site) -> Step | None
 
 
 def _plan_key_check(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
-    """Return the canary check, unless it has passed. If it cannot pass, an operator may vouch for a recovery."""
+    """Return the canary check step, unless the check has passed.
+
+    If the check cannot pass, an operator may override it for a recovery.
+    """
     cannot_pass = CANARY in site.unset or goal.did(CHECK_KEYS, since=(RESTORE,))
     is_vouched_for = cluster.purpose == RECOVERY and refuse_unproved_keys(goal, goal.host, site).is_accepted(
         goal.accept

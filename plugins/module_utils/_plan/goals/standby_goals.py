@@ -21,7 +21,7 @@ from .store_goals import ship_backups
 
 
 def prepare_dr_node(goal: Goal, site: Site) -> Step | None:
-    """The host is empty, and the store has a golden backup for it (one taken while it was a production member).
+    """Goal: the host is empty, and the store has a golden backup for it (one taken while it was a production member).
 
     Only a golden backup is certain to decrypt on the host. The host therefore joins as a guest, a backup is taken, and
     the host leaves again.
@@ -78,7 +78,7 @@ def _plan_guest_step(goal: Goal, production: Cluster, backup: Backup | None, sit
 
 
 def explain_needed_preparation(goal: Goal, site: Site) -> str:
-    """Return why a host must join production to be able to decrypt future backups, or "" if it need not."""
+    """Return the reason why a host must join production in order to decrypt future backups, or "" if there is none."""
     node = site.nodes[goal.host]
     production = site.production_cluster()
     backup = find_golden_backup(site.backups, node, site.production().cluster)
@@ -100,7 +100,7 @@ def explain_needed_preparation(goal: Goal, site: Site) -> str:
 
 
 def rehearse_restore(goal: Goal, site: Site) -> Step | None:
-    """This run has decrypted the newest backup on the host, and the host is empty again unless the cluster is kept.
+    """Goal: this run has decrypted the newest backup on the host and then wiped it, unless the cluster is to be kept.
 
     Anything left by an earlier run is wiped first, because resuming would measure only part of the recovery time.
     """
@@ -120,7 +120,7 @@ def rehearse_restore(goal: Goal, site: Site) -> Step | None:
 
 
 def try_dr_node(goal: Goal, site: Site) -> Step | None:
-    """This run has created a cluster on the isolated host, and has inspected the host before and after wiping it.
+    """Goal: this run has created a cluster on the isolated host, and has inspected the host before and after a wipe.
 
     This exercises the vendor's commands on the empty DR node before they are used in production. The cluster counts as
     a rehearsal without a restore, so an interrupted test is cleaned up like an interrupted rehearsal.

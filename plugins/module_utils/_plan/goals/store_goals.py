@@ -15,7 +15,7 @@ from ..steps.store_steps import PRUNE, RECORD_MEMBERS, SHIP, TAKE_LAST_BACKUP, V
 
 
 def ship_backups(goal: Goal, site: Site) -> Step | None:
-    """The store has a record of production, holds every delivered backup and has verified them all."""
+    """Goal: the store has a record of production, holds every delivered backup and has verified them all."""
     if site.store and not store_knows_members(site):
         return Step(RECORD_MEMBERS, cluster=site.production().cluster)
     if not site.store or site.unshipped is None or site.unshipped:
@@ -27,7 +27,10 @@ def ship_backups(goal: Goal, site: Site) -> Step | None:
 
 
 def save_former_production(goal: Goal, site: Site) -> Step | None:
-    """At least one former production cluster responds, and this run has stored a last backup of each one that does."""
+    """Goal: this run has stored a final backup of every reachable former production cluster.
+
+    At least one such cluster must be reachable.
+    """
     former = [cluster for cluster in site.clusters.values() if is_former_production(cluster, site)]
     if not former:
         return Step(TAKE_LAST_BACKUP)
@@ -38,7 +41,7 @@ def save_former_production(goal: Goal, site: Site) -> Step | None:
 
 
 def prune_backups(goal: Goal, site: Site) -> Step | None:
-    """The store has no expired backups, except those that belong to unknown clusters or are still needed."""
+    """Goal: the store has no expired backups, apart from any that are still needed or belong to unknown clusters."""
     if not store_knows_members(site):
         return Step(RECORD_MEMBERS, cluster=site.production().cluster)
     kept = list_backups_to_keep(site)

@@ -63,7 +63,7 @@ def list_failover_authors(site: Site, log: EventLog) -> list[str]:
 
 
 def describe_guest(host: str) -> str:
-    """Return the state in which an unfinished preparation leaves a DR node."""
+    """Return the warning for a DR node that is still a production member after an unfinished preparation."""
     return f"{host} is still a member of production and counts towards its quorum."
 
 
@@ -108,7 +108,9 @@ def _describe_clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> s
 
 
 def _describe_unseen_service(checks: t.Sequence[ReportedEndpoint]) -> str:
-    """Return what the API shows about clients if they are not using any cluster that this run has logged in to."""
+    """Describe client access from the API responses alone, for use when clients are not on any cluster that this run
+    logged in to.
+    """
     without_quorum = [check for check in checks if check["state"] == "read_only"]
     if any(check["service"] for check in without_quorum):
         return _NO_WRITES
@@ -131,7 +133,7 @@ def _describe_serving_nodes(nodes: frozenset[str], site: Site, state: str = "") 
 
 
 def _describe_production_status(cluster: Cluster, site: Site, log: EventLog) -> str:
-    """Return a sentence, with a leading space, on whether the cluster is production. It may be empty."""
+    """Return a sentence, with a leading space, that says whether the cluster is production. The result may be empty."""
     if site.is_production(cluster):
         return _describe_approval(cluster.name, site, log)
     if is_former_production(cluster, site):
@@ -140,7 +142,7 @@ def _describe_production_status(cluster: Cluster, site: Site, log: EventLog) -> 
 
 
 def _describe_approval(cluster: str, site: Site, log: EventLog) -> str:
-    """Return a sentence, with a leading space, on who approved the cluster as production, if the store knows."""
+    """Return a sentence, with a leading space, that says who approved the cluster as production, or "" if unknown."""
     record = log.generation(cluster)
     if site.move or record.get("moved_at"):
         # Next to the nodes of a move, this would be mistaken for the approval of the move.

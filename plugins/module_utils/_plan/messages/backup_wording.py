@@ -16,7 +16,7 @@ _SHIP = format_command("ship_backups")
 
 
 class BackupExplanation(t.NamedTuple):
-    """A cause and its fix, each as complete sentences."""
+    """A cause and its fix, both written as complete sentences."""
 
     message: str
     remedy: str

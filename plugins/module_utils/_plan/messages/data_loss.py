@@ -103,7 +103,9 @@ def _describe_maybe_good_backups(newer: t.Sequence[SkippedBackup], choice: Backu
 
 
 def _describe_maybe_newer_backup(chosen: Backup, choice: BackupChoice, site: Site) -> t.Iterator[str]:
-    """Yield a note on a backup that is ranked as older than the selected one, possibly because a clock was wrong."""
+    """Yield a note if a backup that is ranked as older than the selected one may in fact be newer because of a clock
+    error.
+    """
     if choice.is_given or not chosen.taken:
         return
     own = [backup for backup in site.backups if backup.cluster == chosen.cluster]
@@ -136,7 +138,7 @@ def _find_later_foreign_backup(chosen: Backup, choice: BackupChoice, site: Site)
 
 
 def describe_restored_backup(goal: Goal, recovery: Cluster, site: Site) -> t.Iterator[str]:
-    """Yield notes on the backup that an earlier run restored on the host, or a note that the store does not know it."""
+    """Yield notes on the backup that an earlier run restored on the host, or a note that it is not in the store."""
     backup = site.find_backup_with(recovery.restored)
     if backup and not goal.start_over and not goal.choice.tried:
         yield describe_existing_restore(goal.host, recovery, site)
@@ -160,7 +162,7 @@ def describe_existing_restore(host: str, recovery: Cluster, site: Site) -> str:
 
 
 def describe_preparation_interval(site: Site, host: str) -> t.Iterator[str]:
-    """Yield how often a host must be prepared again if it can decrypt only golden backups."""
+    """Yield a note on how often to prepare a host that can decrypt only golden backups."""
     node = site.nodes.get(host)
     failed = find_golden_only_evidence(site, node) if node else None
     if node and failed:

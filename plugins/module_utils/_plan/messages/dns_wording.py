@@ -13,7 +13,7 @@ from ..site import ServiceAddress
 
 
 def describe_dns_mismatch(reading: DnsReading) -> str:
-    """Return where the service name points and where it should point, or "" unless it points to a wrong node."""
+    """Describe where the service name points and where it should point. Return "" unless it points to a wrong node."""
     if reading.state is not DnsState.WRONG:
         return ""
     name = reading.name or "The service name"

@@ -22,7 +22,7 @@ from .loss_wording import describe_age, format_gap
 
 
 def describe_lost_writes(recovery: Cluster, site: Site) -> list[str]:
-    """Return the backup after which all writes are lost, and the restore point if an operator chose one."""
+    """Describe the lost writes by naming the restored backup, and the restore point if an operator chose one."""
     sentences = [f"All writes after {describe_origin_backup(recovery, site)}."]
     if recovery.chosen:
         sentences.append(f"An operator chose the restore point {recovery.chosen}.")
@@ -30,7 +30,10 @@ def describe_lost_writes(recovery: Cluster, site: Site) -> list[str]:
 
 
 def describe_backup_age(goal: Goal, recovery: Cluster, site: Site) -> list[str]:
-    """Return the backup's age at the disaster or the chosen restore point. If neither is known, return its age now."""
+    """Describe the backup's age at the time of the disaster or the chosen restore point.
+
+    If neither is known, use its current age.
+    """
     origin = site.find_origin_backup(recovery)
     site = site._replace(disaster_at=find_reported_disaster_time(origin, site))
     age = measure_data_age(origin, list_named_times(read_given_up_time(goal, recovery, site), site), site)

@@ -48,7 +48,10 @@ def _describe_abort(goal: Goal, site: Site) -> list[str]:
 
 
 def _build_failover_result(goal: Goal, cluster: Cluster, site: Site) -> SummaryFields:
-    """Return the outcome once clients are redirected. The plan's warning explains an incomplete failover."""
+    """Return the outcome of a failover that has redirected clients.
+
+    If the failover is incomplete, the plan's warning gives the reason.
+    """
     fields = SummaryFields(warning=warn_of_replaced_hosts(cluster, site))
     if cluster.makes_backups:
         fields = fields._replace(backups=["Enabled."])

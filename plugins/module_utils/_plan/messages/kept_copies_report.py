@@ -42,7 +42,7 @@ def _describe_kept_copy(host: str, copy: Result) -> str:
 def list_expired_copies(
     reports: t.Mapping[str, NodeReport], hosts: t.Container[str], today: str, site: Site
 ) -> list[dict[str, str]]:
-    """Return the ``host`` and ``path`` of each copy on these hosts that is no longer needed and has expired.
+    """Return the ``host`` and ``path`` of each expired copy on these hosts that is no longer needed.
 
     Both the host's clock and the controller's clock must show that the copy has expired.
 

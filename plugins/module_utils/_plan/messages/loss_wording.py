@@ -43,7 +43,9 @@ def describe_loss(host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site
 
 
 def _explain_disaster_time(restored: Backup, age: DataAge, site: Site) -> list[str]:
-    """Explain a disaster time that does not come from this command, or why the given time is ignored."""
+    """Explain where the disaster time came from if this command did not specify it, or why the given time
+    is ignored.
+    """
     if site.disaster_at is None:
         earlier = recall_limits(("disaster_at",), restored, site)
         times = dict.fromkeys(map(format_utc_time, earlier))
@@ -77,7 +79,7 @@ def describe_choice(chosen: str, person: str, time: str) -> str:
 
 
 def describe_age(backup: Backup, age: DataAge, site: Site) -> str:
-    """Return a predicate that gives a backup's age and the target, such as "is 3 hours old (target: 2 hours)"."""
+    """Return a phrase that gives a backup's age and the target, such as "is 3 hours old (target: 2 hours)"."""
     if math.isinf(age.seconds):
         return "is of unknown age, because its timestamp is missing or a clock is wrong"
     if age.until is None:

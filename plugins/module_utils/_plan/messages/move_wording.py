@@ -62,7 +62,9 @@ def format_run_result(goal: Goal, site: Site, planned: Plan) -> list[str]:
 
 
 def build_run_result(goal: Goal, site: Site, planned: Plan) -> SummaryFields:
-    """Return the result of a run that changes production's members, or that handles a former cluster's final backup."""
+    """Return the result of a run that changes production's members, or saves or restores a former cluster's final
+    backup.
+    """
     if goal.kind == "move":
         return _build_move_preview(goal, site, planned) if planned.steps else _build_move_result(goal, site, planned)
     if goal.kind == "fail_over":
@@ -122,7 +124,7 @@ def _build_move_result(goal: Goal, site: Site, planned: Plan) -> SummaryFields:
 
 
 def _choose_stage_variables(goal: Goal) -> dict[str, str]:
-    """Return the variables of the last stage that this run is allowed to carry out."""
+    """Return the variables for the last stage that this run is allowed to carry out."""
     if not goal.redirect_clients:
         return _JOIN
     return _LEAVE if goal.accepted_by_person else _REDIRECT

@@ -33,7 +33,7 @@ def describe_silent_hosts(site: Site) -> list[str]:
 
 
 def _describe_missing_store(site: Site) -> str:
-    """Return a warning about unseen backups. The summary lists unreachable hosts itself, so that is not repeated."""
+    """Return a warning that the store may hold newer backups. The summary reports unreachable hosts separately."""
     if site.store_access is None:
         return "The backup store may hold newer backups that this run cannot see."
     return f"The store {site.store_absence}. It may hold newer backups."
@@ -107,7 +107,10 @@ def list_join_notes(steps: t.Iterable[Step]) -> list[str]:
 
 
 def _describe_missing_last_backup(reset: Step, site: Site) -> list[str]:
-    """Return a note if a former production cluster has no final backup. The refusal reports an outdated one."""
+    """Return a note if a former production cluster has no final backup.
+
+    An outdated final backup is reported by the refusal instead.
+    """
     former = site.cluster_on(reset.host)
     if former and has_last_backup(former, site):
         return []

@@ -133,7 +133,7 @@ def _format_state_during_step(goal: Goal, planned: Plan, site: Site) -> list[str
 
 
 class _FailoverLoss:
-    """Divides the facts about a failover's data loss between the summary's fields, so that each appears once."""
+    """Distributes the details of a failover's data loss across the summary's fields, so that each appears only once."""
 
     def __init__(self, run: ObservedRun, planned: Plan) -> None:
         self._run = run
@@ -145,7 +145,7 @@ class _FailoverLoss:
         self._recovery: Cluster | None = cluster if cluster and cluster.restored else None
 
     def describe_in_full(self) -> str:
-        """Return every fact in one text, for the approvers and the report of an AWX workflow."""
+        """Return the full description of the data loss, for an AWX workflow's approvers and report."""
         if not self._recovery:
             return ""
         sentences = [
@@ -162,7 +162,7 @@ class _FailoverLoss:
         return failover_loss.describe_accepted_loss(self._goal, self._recovery, self._site, self._run.given.accepted_by)
 
     def list_entries(self) -> list[str]:
-        """Return the Data loss field. A refusal reports the loss itself."""
+        """Return the Data loss field. It is empty if the plan is refused, because the refusal reports the loss."""
         if not self._recovery or self._planned.refusals:
             return []
         sentences = failover_loss.describe_lost_writes(self._recovery, self._site)
@@ -182,7 +182,7 @@ class _FailoverLoss:
         return [describe_existing_restore(self._goal.host, self._recovery, self._site)]
 
     def list_restore_notes(self) -> list[str]:
-        """Return the notes on the selected backup that no warning, refusal or field repeats."""
+        """Return the notes on the selected backup, omitting any that already appear in a warning, refusal or field."""
         planned = self._planned
         notes = planned.restore_notes
         if self._recovery and self._run.given.check_mode and not planned.refusals:
@@ -194,7 +194,10 @@ class _FailoverLoss:
         return [note for note in notes if note.rstrip(".") not in reported]
 
     def _has_meaningful_age(self, recovery: Cluster) -> bool:
-        """Return whether the backup's age measures the loss. Once a failover is over, its current age does not."""
+        """Return whether the backup's age indicates the data loss.
+
+        Its current age is irrelevant once the failover is over.
+        """
         is_over = recovery.stage is Stage.ACCEPTED and not self._goal.done and not self._planned.steps
         origin = self._site.find_origin_backup(recovery)
         return not is_over or find_reported_disaster_time(origin, self._site) is not None
@@ -204,7 +207,7 @@ class _FailoverLoss:
 
 
 def _list_unneeded_acceptances(goal: Goal, planned: Plan, site: Site) -> list[str]:
-    """Return the overrides of a finished restore that the command to redirect clients does not need."""
+    """Return the overrides that were given for the restore but are not needed to redirect clients."""
     if not goal.traits.is_failover or planned.steps or planned.refusals:
         return []
 

@@ -275,7 +275,9 @@ class Remedy(t.NamedTuple):
     repair: str = ""
 
     def adapt_to_access(self, site: Site) -> Remedy:
-        """If the hosts are running but inaccessible, replace "start them" with the fix for the access problem."""
+        """Replace the advice to start hosts with the fix for their access problem, if they are running but
+        inaccessible.
+        """
         if self.action in _FOR_A_SILENT_STORE and site.store is None and site.store_access:
             return self._replace(repair=site.store_access.remedy)
         hosts = self.hosts.split(",")

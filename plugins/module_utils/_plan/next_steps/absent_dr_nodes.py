@@ -11,7 +11,7 @@ from .work import Action, ManualStep
 
 
 def list_absent_dr_nodes(situation: Situation) -> list[str]:
-    """Return the hosts outside production that have a golden backup but have not responded, newest backup first."""
+    """Return the hosts outside production that have a golden backup but are unreachable, newest backup first."""
     if not situation.has_node_groups:
         return []
     site = situation.site
@@ -26,7 +26,7 @@ def list_absent_dr_nodes(situation: Situation) -> list[str]:
 
 
 def list_steps_to_reach(host: str, situation: Situation) -> tuple[ManualStep, ...]:
-    """Return the manual steps after which a failover can use a host as its DR node."""
+    """Return the manual steps that are required before a failover can use a host as its DR node."""
     steps = []
     if host not in situation.groups.dr_nodes:
         steps.append(ManualStep(Action.ADD_TO_GROUP, (host,), "dsm_dr_nodes"))

@@ -2,9 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans the command of a way before it is offered, assuming that its manual steps have been done. No side effects.
+"""Checks a suggested command with the planner before offering it, assuming that its manual steps are complete.
 
-Only hard refusals block a way. A refusal that can be overridden remains a question for the run itself.
+No side effects.
+
+Only hard refusals block a suggestion. Refusals that can be overridden are reported when the command is run.
 """
 
 from __future__ import annotations
@@ -32,7 +34,7 @@ _ONLY_FOR_THE_RUN = frozenset(
 
 
 def plan_way(way: Way, situation: Situation) -> Way:
-    """Return a way with the prerequisites of its command, and with the refusals that no override would lift."""
+    """Add the command's prerequisites to ``way``, along with any refusals that cannot be overridden."""
     if not way.command:
         return way
     playbook = way.command.playbook
@@ -51,14 +53,17 @@ def plan_way(way: Way, situation: Situation) -> Way:
 
 
 def _starts_open_recovery(way: Way, situation: Situation) -> bool:
-    """Return whether a way starts a host that, according to the event log, holds an unapproved restored cluster."""
+    """Return whether ``way`` starts a host that holds an unapproved restored cluster, according to the event log."""
     recovery = situation.site.store.recovery if situation.site.store else None
     started = [host for step in way.first if step.action is Action.START for host in step.hosts]
     return recovery is not None and not recovery.members.isdisjoint(map(situation.name_node, started))
 
 
 def list_inventory_steps(situation: Situation) -> list[ManualStep]:
-    """Return the steps that end a failover or a move. No run can see a load balancer's nodes, so they are combined."""
+    """Return the DNS and inventory updates that complete a failover or a move.
+
+    They are listed together because a run cannot check which nodes a load balancer uses.
+    """
     update = ManualStep(Action.UPDATE_INVENTORY)
     # A DR node that is being prepared must not receive clients.
     missing = {host: own for host, own in situation.overview.without_clients.items() if situation.is_member(host)}
@@ -68,7 +73,7 @@ def list_inventory_steps(situation: Situation) -> list[ManualStep]:
 
 
 def _add_expected_installations(way: Way, situation: Situation) -> Way:
-    """Return a way with the upgrade of the former production hosts that it starts and then joins to production."""
+    """Add a DSM upgrade step to ``way`` if it starts and rejoins former production hosts that run another version."""
     production = situation.site.production_with_quorum()
     if not production or not way.command or way.command.playbook not in ("prepare_dr_node", "fail_back"):
         return way
@@ -85,7 +90,10 @@ def _add_expected_installations(way: Way, situation: Situation) -> Way:
 
 
 def _find_last_release(host: str, situation: Situation) -> str:
-    """Return a host's DSM version, or "" if it is unknown. For an unreachable host, its cluster's backups tell."""
+    """Return a host's DSM version, or "" if it is unknown.
+
+    If the host is unreachable, the version is taken from its cluster's backups.
+    """
     if host in situation.site.nodes:
         return situation.site.nodes[host].release
     former = situation.find_former_production(host)
@@ -98,7 +106,10 @@ def _add_first_steps(way: Way, steps: list[ManualStep]) -> Way:
 
 
 def _list_hard_refusals(way: Way, situation: Situation) -> list[Refusal]:
-    """Return why a command would fail. A playbook with several goals succeeds if it can work on any of them."""
+    """Return the hard refusals that would stop the command.
+
+    A playbook with several goals succeeds if it can make progress on any of them.
+    """
     site = situation.site
     groups = situation.groups
     for step in way.first:
@@ -120,7 +131,7 @@ def _list_installations(refusals: list[Refusal]) -> list[ManualStep]:
 
 
 def _predict_site(step: ManualStep, site: Site, situation: Situation) -> Site:
-    """Return the site as a run would observe it after a manual step."""
+    """Predict the state of the site after a manual step."""
     nodes = frozenset(map(situation.name_node, step.hosts))
     if step.action in (Action.POWER_OFF, Action.KEEP_OFF):
         stopped = predict_power_loss(site, nodes)
@@ -142,7 +153,10 @@ def _predict_groups(step: ManualStep, groups: Groups) -> Groups:
 
 
 def _apply_goal_settings(goal: Goal, site: Site) -> Site:
-    """Return the site without problems in redirection commands if the goal is a move, which may use other commands."""
+    """Return the site, ignoring problems with the redirection commands if the goal is a move.
+
+    A move may use different commands.
+    """
     if goal.kind != "move":
         return site
     nodes = {}

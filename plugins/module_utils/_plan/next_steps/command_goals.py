@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Translates a printed command into the goals that its playbook gives the planner. No side effects."""
+"""Translates a suggested command into the planner goals of its playbook. No side effects."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the commands and manual steps that several kinds of open work share. No side effects."""
+"""Builds the commands and manual steps that are shared by several kinds of work item. No side effects."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ NEW_HOST = "NEW-HOST"
 
 
 def build_command(playbook: str, **variables: str) -> AnsibleCommand:
-    """Return a command without its empty variables."""
+    """Build a playbook command, omitting any empty variables."""
     return AnsibleCommand(playbook, {name: value for name, value in variables.items() if value})
 
 
@@ -37,7 +37,7 @@ def build_condition(when: When, cluster: ClusterOverview) -> Condition:
 
 
 def identify_host(host: str, situation: Situation) -> dict[str, str]:
-    """Return the variables that select a host. Playbooks find only a DR node through ``dsm_confirm`` alone."""
+    """Return the variables that select a host. ``dsm_confirm`` alone is sufficient only for a DR node."""
     if host in situation.groups.dr_nodes:
         return {"dsm_confirm": host}
     return {"dsm_dr_host": host, "dsm_confirm": host}
@@ -88,7 +88,10 @@ def _add_addresses(entries: t.Iterable[ServiceAddress], situation: Situation) ->
 
 
 def build_going_back_way(condition: Condition, situation: Situation, loss: str) -> Way:
-    """Return the way that records the cluster on the condition's hosts as production. Clients must already use it."""
+    """Return the steps that record the cluster on ``condition.hosts`` as production.
+
+    Clients must already be using that cluster.
+    """
     members = _add_absent_members(condition.hosts, situation)
     is_listed = set(situation.groups.nodes) == set(members)
     return Way(
@@ -101,7 +104,7 @@ def build_going_back_way(condition: Condition, situation: Situation, loss: str) 
 
 
 def _add_absent_members(hosts: tuple[str, ...], situation: Situation) -> tuple[str, ...]:
-    """Return a cluster's responding hosts, followed by its members that are down, which belong in ``dsm_nodes`` too."""
+    """Return a cluster's reachable hosts, followed by any members that are down. Both belong in ``dsm_nodes``."""
     site = situation.site
     cluster = next(filter(None, map(site.cluster_on, hosts)), None)
     if not cluster:

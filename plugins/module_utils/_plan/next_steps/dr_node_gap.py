@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the ways to a prepared DR node for a production cluster that has none. No side effects."""
+"""Suggests how to prepare a DR node for a production cluster that has none. No side effects."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
 
 def find_missing_dr_node(situation: Situation) -> Work | None:
-    """Return the work item for a site on which no reachable DR node will decrypt the next backup."""
+    """Return a work item if no reachable DR node will be able to decrypt the next backup."""
     site = situation.site
     dr_nodes = _list_dr_nodes(situation)
     is_observed = all(host in site.nodes or host in site.silent for host in dr_nodes)
@@ -44,7 +44,10 @@ def find_missing_dr_node(situation: Situation) -> Work | None:
 
 
 def _list_dr_nodes(situation: Situation) -> list[str]:
-    """Return the DR nodes outside production. Hosts that left in a move count before the inventory is updated."""
+    """Return the DR nodes that are not production members.
+
+    Hosts that left production in a move are included even if the inventory has not been updated yet.
+    """
     hosts = list(situation.groups.dr_nodes)
     if situation.is_inventory_outdated and situation.has_moved:
         hosts += filter(situation.is_empty, situation.groups.nodes)
@@ -60,7 +63,10 @@ def _can_decrypt_backups(host: str, situation: Situation) -> bool:
 
 
 def _explain_needed_preparation(host: str, situation: Situation) -> str:
-    """Return why ``prepare_dr_node`` has to run on a host, or "". The playbook also verifies the golden backup."""
+    """Return the reason why ``prepare_dr_node`` must be run on a host, or "".
+
+    An unverified golden backup is one such reason, because the playbook also verifies it.
+    """
     site = situation.site
     if reason := explain_needed_preparation(Goal("prepare", host), site):
         return reason
@@ -72,7 +78,10 @@ def _explain_needed_preparation(host: str, situation: Situation) -> str:
 
 
 def _list_preparation_ways(hosts: list[str], situation: Situation) -> list[Way]:
-    """Return the preparation of the DR node that needs the fewest manual steps, after its test on the first day."""
+    """Return the steps to prepare whichever DR node needs the least manual work.
+
+    During initial setup, a test of the node is suggested first.
+    """
     planned = {host: plan_way(_build_preparation_way(host, situation), situation) for host in hosts}
     host = min(hosts, key=lambda name: (bool(planned[name].blocked), len(planned[name].first)))
     is_new = situation.site.production().generation <= 1 and not situation.log.find_last_join(host)
@@ -97,7 +106,7 @@ def _build_preparation_way(host: str, situation: Situation) -> Way:
 
 
 def _list_new_node_ways(unreachable: list[str], situation: Situation) -> list[Way]:
-    """Return the ways if no DR node responds: start one, use the home site, or add a host."""
+    """Return the options for a site with no reachable DR node: start one, use the home site or add a host."""
     ways = [_build_returning_way(host, situation) for host in unreachable]
     home = [host for host in situation.home_hosts if not situation.is_member(host)]
     if save := _build_saving_way(home, situation):
@@ -118,7 +127,7 @@ def _list_new_node_ways(unreachable: list[str], situation: Situation) -> list[Wa
 
 
 def _build_returning_way(host: str, situation: Situation) -> Way:
-    """Return the way that uses a host if it can be started. A listed DR node may still be prepared."""
+    """Return the steps to bring an unavailable host back as a DR node. A listed DR node may only need to be started."""
     condition = Condition(When.MAY_RETURN, (host,))
     if host in situation.site.inaccessible:
         return Way(condition, first=(ManualStep(Action.REPAIR, (host,), situation.site.inaccessible[host].remedy),))
@@ -128,7 +137,7 @@ def _build_returning_way(host: str, situation: Situation) -> Way:
 
 
 def _build_saving_way(home: list[str], situation: Situation) -> Way | None:
-    """Return the way that saves the keys of the powered-off home site, before any of its hosts is wiped."""
+    """Return the steps to save the keys on the powered-off home site before any of its hosts is wiped."""
     site = situation.site
     unreachable = tuple(filter(situation.is_unreachable, home))
     former = situation.find_former_production(unreachable[0]) if unreachable else None

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds faults in the inventory that hide part of production, so that all other advice would be a guess.
+"""Detects inventory errors that hide part of production and would make any other advice unreliable.
 
 No side effects.
 """
@@ -17,7 +17,7 @@ from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
 
 def find_inventory_fault(situation: Situation, has_other_clusters: bool) -> Work | None:
-    """Return the work item that has to be resolved before production's state can be judged."""
+    """Return a work item for any inventory error that must be fixed before production can be assessed."""
     if not situation.has_node_groups:
         return None
     return (
@@ -34,7 +34,7 @@ def _build_work(hosts: tuple[str, ...], finding: str, ways: list[Way], situation
 
 
 def _find_confused_host(situation: Situation, has_other_clusters: bool) -> Work | None:
-    """Return the work item for a host that has a member's name, but another node's address."""
+    """Return a work item if a host has a member's name but another node's address."""
     confused = [host for host, node in situation.site.nodes.items() if node.confused_with]
     if not confused or not situation.production.works:
         return None
@@ -68,7 +68,7 @@ def _find_unlisted_members(situation: Situation, has_other_clusters: bool) -> Wo
 
 
 def _find_unlisted_move_hosts(situation: Situation) -> Work | None:
-    """Return the work item for hosts that have yet to join production, or to be wiped after leaving it."""
+    """Return a work item if the inventory is missing hosts that a move still has to join or wipe."""
     move = situation.site.move
     if not move:
         return None
@@ -81,7 +81,7 @@ def _find_unlisted_move_hosts(situation: Situation) -> Work | None:
 
 
 def _find_unidentified_production(situation: Situation, has_other_clusters: bool) -> Work | None:
-    """Return the work item for a site on which neither the records nor the service name identify production."""
+    """Return a work item if production cannot be identified from either the records or the service name."""
     site = situation.site
     if not situation.production_hosts and not has_other_clusters:
         finding = "Cannot tell which hosts are production: dsm_nodes is empty, and no record lists them."

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Adds the inventory edits without which a playbook would refuse a printed command. No side effects.
+"""Adds the inventory changes that are required before a suggested command can run. No side effects.
 
 The status also queries recorded nodes by address, so it can see hosts that the other playbooks cannot use.
 """
@@ -23,12 +23,12 @@ _HOST_VARIABLES = ("dsm_dr_host", "dsm_confirm")
 
 
 def depends_on_groups(work: Work) -> bool:
-    """Return whether an item's ways would be wrong after ``discover`` has rewritten the groups."""
+    """Return whether a work item's commands would be invalid once ``discover`` has rewritten the inventory groups."""
     return any(way.command.playbook in _DEPEND_ON_GROUPS for way in work.ways if way.command)
 
 
 def add_inventory_needs(way: Way, situation: Situation) -> Way:
-    """Return a way that first adds the hosts which its command needs to the inventory."""
+    """Prepend steps to ``way`` that add any hosts required by its command to the inventory."""
     edits_groups = any(step.action in (Action.ADD_TO_GROUP, Action.ADD_HOST) for step in way.first)
     if not way.command or not situation.has_node_groups or edits_groups:
         return way
@@ -56,7 +56,7 @@ def list_steps_to_standby(dr_node: str, hosts: t.Sequence[str], situation: Situa
 
 
 def _list_steps_for_recovery(host: str, cluster: Cluster | None, situation: Situation) -> list[ManualStep]:
-    """Return the steps that let a playbook run on a host, and on the other hosts of its cluster."""
+    """Return the inventory changes that a playbook needs in order to run on a host and the rest of its cluster."""
     groups = situation.groups
     if host in groups.nodes:
         return []

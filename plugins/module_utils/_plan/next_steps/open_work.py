@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists all open work on a site, sorted by harm. Every summary takes its next steps from this list. No side effects."""
+"""Lists all outstanding work on a site, most harmful first.
+
+Every summary takes its next steps from this list. No side effects.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,7 @@ def list_open_work(
 
 
 def list_work_for_summary(situation: Situation) -> list[Work]:
-    """Return the open work. An error becomes an item itself, because advice must never stop a run."""
+    """Return the outstanding work. An exception is reported as a work item, so that it cannot stop the run."""
     try:
         return _list_planned_work(situation)
     except Exception as error:
@@ -43,7 +46,7 @@ def list_work_for_summary(situation: Situation) -> list[Work]:
 
 
 def _list_planned_work(situation: Situation) -> list[Work]:
-    """Return the open work, with each command planned in advance."""
+    """Return the outstanding work, after checking each suggested command with the planner."""
     if situation.overview.is_doubtful:
         return [_build_doubt_work(situation)]
     items = _list_other_cluster_work(situation)
@@ -57,7 +60,7 @@ def _list_planned_work(situation: Situation) -> list[Work]:
 
 
 def _build_doubt_work(situation: Situation) -> Work:
-    """Return the only item for a site on which production may merely be the last cluster that responds."""
+    """Return a work item for a site where it is unclear whether the only reachable cluster is production."""
     listed = tuple(situation.groups.nodes)
     finding = (
         f"Cannot tell which cluster is production: the inventory lists {join_hosts(listed)}, but only the cluster on "
@@ -82,7 +85,10 @@ def _drop_missing(*items: Work | None) -> list[Work]:
 
 
 def _list_other_clusters(situation: Situation) -> list[ClusterOverview]:
-    """Return the clusters beside production: first those that clients use, then those that could take writes."""
+    """Return the non-production clusters.
+
+    Clusters that clients are using come first, followed by other operational clusters.
+    """
     move = situation.site.move
     found = []
     for other in situation.overview.others:
@@ -98,7 +104,10 @@ def _is_use_unknown(situation: Situation) -> bool:
 
 
 def _is_production_disputed(situation: Situation) -> bool:
-    """Return whether clients use another cluster, or may do so. All other work then waits for that decision."""
+    """Return whether clients are, or may be, using another cluster.
+
+    If so, the operator must choose a cluster before doing any other work.
+    """
     for other in _list_other_clusters(situation):
         may_have_clients = other.works and not other.is_isolated and other.kind in (REPLACED, RECOVERY)
         if other.led or (may_have_clients and _is_use_unknown(situation)):
@@ -129,7 +138,7 @@ def _list_other_cluster_work(situation: Situation) -> list[Work]:
 
 
 def _list_outage_work(of_other_clusters: t.Sequence[Work], situation: Situation) -> list[Work]:
-    """Return the work for a production cluster that is not operational."""
+    """Return the work items for a production cluster that is not operational."""
     if any(work.forbids_start for work in of_other_clusters) or not situation.production_hosts:
         return []
     production = situation.site.production_cluster()
@@ -149,7 +158,7 @@ def _list_outage_work(of_other_clusters: t.Sequence[Work], situation: Situation)
 
 
 def _list_production_work(situation: Situation) -> list[Work]:
-    """Return the work for an operational production cluster."""
+    """Return the work items for an operational production cluster."""
     failover = None if situation.site.move else unfinished_runs.find_unfinished_failover(situation)
     misdirected = outages.find_misdirected_clients(situation)
     if misdirected and (misdirected.forbids_start or not failover or _points_to_empty_hosts(situation)):
@@ -188,7 +197,7 @@ def _list_production_work(situation: Situation) -> list[Work]:
 
 
 def _add_end_of_failover(misdirected: Work, failover: Work | None) -> Work:
-    """Return the item for misdirected clients, with the command that then finishes an unfinished failover."""
+    """Extend the work item for misdirected clients with the command that completes an unfinished failover."""
     if not failover or len(misdirected.ways) != 1:
         return misdirected
     (redirect,) = misdirected.ways
@@ -204,7 +213,7 @@ def _points_to_empty_hosts(situation: Situation) -> bool:
 
 
 def _list_membership_work(situation: Situation) -> list[Work]:
-    """Return the work on production's members. An unfinished change comes before any new change."""
+    """Return the work items for production's members. An unfinished membership change takes priority over a new one."""
     change = unfinished_runs.find_unfinished_replacement(situation) or unfinished_runs.find_emptied_member(situation)
     handled = set(map(situation.name_node, change.hosts)) if change else set()
     move = situation.site.move

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the work for a production cluster that clients cannot use, or that has lost members. No side effects."""
+"""Lists the work items for a production cluster that is unavailable to clients or has lost members. No side effects."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
 
 
 def build_untrusted_api_work(situation: Situation, problem: str) -> Work:
-    """Return the work item for a production cluster that may well be operational, but cannot be verified."""
+    """Return the work item for a production cluster whose state is unknown because its certificate is not trusted."""
     finding = f"Cannot tell whether production is operational, because its certificate is not trusted: {problem}."
     trust = ManualStep(Action.REPAIR, detail=Remedy(RemedyAction.TRUST_CERTIFICATE).text)
     return Work(Kind.OUTAGE, Harm.NO_SERVICE, situation.production_hosts, (finding,), (Way(first=(trust,)),))
@@ -77,7 +77,7 @@ def _build_repair_way(hosts: tuple[str, ...]) -> Way:
 
 
 def list_failover_ways(situation: Situation) -> list[Way]:
-    """Return a failover to the DR node that would lose the least data.
+    """Suggest a failover to the DR node that would lose the least data.
 
     If no responding host can decrypt a backup, a prepared node outside ``dsm_dr_nodes`` is offered too.
     """
@@ -112,12 +112,15 @@ def _build_best_failover_way(candidates: list[str], situation: Situation) -> Way
 
 
 def _list_unlisted_standby_hosts(situation: Situation) -> list[str]:
-    """Return the empty hosts outside production. After a move, they are DR nodes before the inventory says so."""
+    """Return the empty hosts outside production.
+
+    After a move, these hosts act as DR nodes even if the inventory has not been updated yet.
+    """
     return [host for host in situation.site.nodes if situation.is_empty(host) and not situation.is_member(host)]
 
 
 def build_previewed_failover_way(host: str, situation: Situation) -> Way:
-    """Return a new failover to a host, planned in advance."""
+    """Return the steps for a new failover to a host, after checking them with the planner."""
     way = build_failover_way(ClusterOverview(kind=BEGUN, hosts={host: ""}), situation)
     if situation.is_unreachable(host):
         way = way._replace(first=(*list_steps_to_reach(host, situation), *way.first))
@@ -126,7 +129,7 @@ def build_previewed_failover_way(host: str, situation: Situation) -> Way:
 
 
 def _rank_backup(host: str, situation: Situation) -> int:
-    """Return a number that is higher for a host that can decrypt a newer backup, or -1 if it can decrypt none."""
+    """Rank a host by the newest backup that it can decrypt. Higher is newer; -1 means that it cannot decrypt any."""
     site = situation.site
     backup = choose_best_backup(site, site.nodes[host]) if host in site.nodes else None
     oldest_first = list_backups_newest_first(site)[::-1]
@@ -134,7 +137,7 @@ def _rank_backup(host: str, situation: Situation) -> int:
 
 
 def find_missing_login(situation: Situation) -> Work | None:
-    """Return the work item for an operational production cluster of which only the API is reachable."""
+    """Return a work item if production is operational but can be reached only through its API."""
     if situation.site.production_cluster():
         return None
     hosts = situation.production_hosts
@@ -144,7 +147,7 @@ def find_missing_login(situation: Situation) -> Work | None:
 
 
 def find_misdirected_clients(situation: Situation) -> Work | None:
-    """Return the work item for a service name that points away from production, but to no cluster of this site."""
+    """Return a work item if the service name points neither to production nor to another known cluster."""
     site = situation.site
     refusals = [refusal for refusal in build_plan(Goal("status"), site).refusals if refusal.code == "CLIENTS_ELSEWHERE"]
     if not refusals:
@@ -176,7 +179,7 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
 def find_down_members(situation: Situation, handled: frozenset[str]) -> Work | None:
     """Return the work item for members that are down while production has a quorum.
 
-    :param handled: nodes that another item removes or rejoins
+    :param handled: nodes that are already being removed or rejoined by another work item
     """
     site = situation.site
     production = site.production_with_quorum()
@@ -196,7 +199,7 @@ def find_down_members(situation: Situation, handled: frozenset[str]) -> Work | N
 
 
 def build_replacement_way(lost: tuple[str, ...], situation: Situation) -> Way:
-    """Return the replacement of the first lost member."""
+    """Return the steps to replace the first lost member."""
     broken = lost[0]
     also_dead = [host for host in lost if host != broken]
     way = Way(Condition(When.BEYOND_REPAIR, lost), purpose=f"replace {broken}")
@@ -214,7 +217,10 @@ def build_replacement_way(lost: tuple[str, ...], situation: Situation) -> Way:
 
 
 def _list_replacement_hosts(situation: Situation) -> list[str]:
-    """Return the empty hosts that may join production. Standby hosts qualify only while it runs in their region."""
+    """Return the empty hosts that may join production.
+
+    Standby hosts qualify only while production runs in their region.
+    """
     candidates = list(situation.overview.unjoined)
     if situation.production.kind == RECOVERED and not situation.has_moved:
         candidates += [*situation.groups.spare_nodes, *situation.groups.dr_nodes]

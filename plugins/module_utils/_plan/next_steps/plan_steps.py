@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Ends the summary of a planned run with the site's open work. No side effects."""
+"""Appends the site's outstanding work to the summary of a planned run. No side effects."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _INDEPENDENT_WORK = {"expand": Kind.UNFINISHED_FAILOVER, "open": Kind.TOO_FEW_NO
 
 
 def add_open_work(digest: PlanDigest, goal: Goal, planned: Plan, situation: Situation) -> PlanDigest:
-    """Return a plan's summary with its next steps."""
+    """Add the next steps to a plan's summary."""
     site = situation.site
     if _previews_needed_failover(goal, planned, site):
         return digest._replace(following=_list_steps_after_preview(goal, situation))
@@ -53,7 +53,7 @@ def add_open_work(digest: PlanDigest, goal: Goal, planned: Plan, situation: Situ
 
 
 def _allow_requested_start(fields: SummaryFields, selected: t.Sequence[Work], goal: Goal, site: Site) -> SummaryFields:
-    """Return a run's fields with a warning about the replaced hosts that agrees with a step that starts them."""
+    """Adjust the warning about the replaced hosts if one of the next steps tells the operator to start them."""
     cluster = site.cluster_on(goal.host)
     ways = [way for work in selected for way in work.ways]
     will_start = any(step.action is Action.START_APART for way in ways for step in way.first)
@@ -69,7 +69,7 @@ def _previews_needed_failover(goal: Goal, planned: Plan, site: Site) -> bool:
 
 
 def _list_steps_after_preview(goal: Goal, situation: Situation) -> list[str]:
-    """Return the failover that was just previewed. The summary adds this run's own options to its command."""
+    """Return the steps for the failover that was just previewed. The summary adds this run's options to the command."""
     cluster = situation.site.cluster_on(goal.host)
     is_restored = cluster is not None and bool(cluster.restored)
     way = build_failover_way(ClusterOverview(kind=BEGUN, hosts={goal.host: ""}), situation, is_restored)
@@ -77,14 +77,20 @@ def _list_steps_after_preview(goal: Goal, situation: Situation) -> list[str]:
 
 
 def _has_independent_work(goal: Goal, site: Site) -> bool:
-    """Return whether clients may be using a restored cluster that needs both more nodes and the failover's end."""
+    """Return whether the site may have work that can proceed even if this run fails.
+
+    A restored cluster that is serving clients can be expanded and have its failover completed in either order.
+    """
     cluster = site.cluster_on(goal.host)
     finishes_failover = goal.kind == "open" and not goal.start_over
     return goal.kind == "expand" or (finishes_failover and cluster is not None and serves_clients(cluster, site))
 
 
 def _ends_with_open_work(goal: Goal, planned: Plan, site: Site) -> bool:
-    """Return whether a reached goal is followed by the site's open work. Some results have their own next step."""
+    """Return whether to list the site's outstanding work once the goal is reached.
+
+    Some results provide their own next step instead.
+    """
     if goal.kind in ("abort", "declare", "save_former"):
         return True
     if goal.kind == "move":
@@ -101,7 +107,7 @@ def _ends_with_open_work(goal: Goal, planned: Plan, site: Site) -> bool:
 
 
 def _is_covered_by_run(work: Work, goal: Goal, planned: Plan) -> bool:
-    """Return whether an item would contradict the run, or repeat the run's own warning."""
+    """Return whether a work item would contradict the run or repeat its warning."""
     if goal.traits.is_failover and work.kind is Kind.OUTAGE:
         return True
     has_warned = goal.kind == "open" and bool(planned.warning)
@@ -109,7 +115,7 @@ def _is_covered_by_run(work: Work, goal: Goal, planned: Plan) -> bool:
 
 
 def _list_new_warnings(selected: t.Sequence[Work], planned: Plan) -> list[str]:
-    """Return the findings that the run's result, its Clients field and its warning do not already report."""
+    """Return the findings that are not already covered by the run's result, Clients field or warning."""
     warnings: list[str] = []
     for work in selected:
         is_reported = work.harm is Harm.NO_SERVICE or (work.harm is Harm.TWO_CLUSTERS and bool(planned.warning))

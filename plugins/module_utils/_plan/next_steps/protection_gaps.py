@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists what an operational production cluster lacks: backups, three nodes, and a current inventory.
+"""Checks that an operational production cluster has backups, three nodes and an up-to-date inventory.
 
 No side effects.
 """
@@ -90,7 +90,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
 
 
 def _find_unreadable_deliveries(situation: Situation) -> Work | None:
-    """Return the work item for a backup store that has tried in vain to read any delivery directory."""
+    """Return a work item if the backup store could not read any of the delivery directories."""
     site = situation.site
     if site.unshipped is not None or not site.delivery_problems:
         return None
@@ -117,14 +117,14 @@ def find_too_few_nodes(situation: Situation) -> Work | None:
 
 
 def _list_unfinished_joins(production: Cluster, site: Site) -> frozenset[str]:
-    """Return the nodes whose join ``expand_cluster`` has yet to finish or to record."""
+    """Return the nodes whose joins have not yet been completed or recorded by ``expand_cluster``."""
     joining = frozenset(node.name for node in site.nodes.values() if node.is_joining)
     is_recordable = site.store is not None and site.can_record and site.store.knows(production.name)
     return joining | production.unrecorded if is_recordable else joining
 
 
 def _list_expansion_ways(situation: Situation) -> list[Way]:
-    """Return the ways in which a restored cluster can grow."""
+    """Return the options for expanding a restored cluster."""
     site = situation.site
     expand = Way(command=build_command("expand_cluster"), purpose="add nodes")
     production = site.production_with_quorum()
@@ -144,7 +144,7 @@ def _list_expansion_ways(situation: Situation) -> list[Way]:
 
 
 def _build_joining_way(situation: Situation) -> Way:
-    """Return the join of an empty host that ``dsm_nodes`` lists."""
+    """Return the steps to join an empty host from ``dsm_nodes`` to production."""
     if unjoined := situation.overview.unjoined:
         return Way(command=build_replace_command(unjoined[0], unjoined[0]), purpose=f"join {unjoined[0]} to production")
     add = ManualStep(Action.ADD_HOST, (NEW_HOST,), "dsm_nodes")
@@ -152,7 +152,10 @@ def _build_joining_way(situation: Situation) -> Way:
 
 
 def find_outdated_inventory(situation: Situation) -> Work | None:
-    """Return the work item for the end of a failover or a move. ``prepare_dr_node`` is refused until it is done."""
+    """Return a work item if the inventory needs updating after a failover or a move.
+
+    ``prepare_dr_node`` refuses to run until the inventory has been updated.
+    """
     is_complete = len(situation.production_hosts) >= ENOUGH
     is_confirmed_by_store = not situation.overview.former
     if not situation.is_inventory_outdated or not is_complete or not is_confirmed_by_store:

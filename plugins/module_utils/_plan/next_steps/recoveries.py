@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the work for restored clusters that have not become production. No side effects.
+"""Lists the work items for restored clusters that have not become production. No side effects.
 
-An abandoned recovery is only ever wiped. An operational production cluster is stopped only if the operator says so.
+The only action offered for an abandoned recovery is to wipe it. An operational production cluster is stopped only at
+the operator's request.
 """
 
 from __future__ import annotations
@@ -31,7 +32,7 @@ from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
 
 def build_failover_way(target: ClusterOverview, situation: Situation, is_restored: bool = False) -> Way:
-    """Return the next part of a failover, if production stays down."""
+    """Return the next stage of a failover, to be run if production stays down."""
     condition = _build_outage_condition(situation)
     survivors = join_hosts(situation.name_hosts(list_read_only_survivors(situation.site)))
     if survivors and not is_restored:
@@ -67,7 +68,7 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
 
 
 def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situation) -> Work:
-    """Return the work item with the way that continues a begun failover, or that makes room for a new one."""
+    """Add the steps to resume an unfinished failover, or to clear it so that a new one can start."""
     cautions = []
     if begun.led and begun.works:
         cautions.append(
@@ -91,7 +92,7 @@ def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situa
 
 
 def _list_ways_to_prepared_nodes(begun: ClusterOverview, situation: Situation) -> list[Way]:
-    """Return the ways to reach the absent DR nodes, if no backup is expected to decrypt on the recovery's hosts."""
+    """Return the steps to reach unavailable DR nodes if the recovery's hosts are not expected to decrypt any backup."""
     site = situation.site
     if any(choose_best_backup(site, site.nodes[host]) for host in begun.hosts if host in site.nodes):
         return []
@@ -100,14 +101,14 @@ def _list_ways_to_prepared_nodes(begun: ClusterOverview, situation: Situation) -
 
 
 def _build_clearing_way(begun: ClusterOverview, situation: Situation) -> Way:
-    """Return the way that wipes a recovery without data, because it would block the next failover."""
+    """Return the steps to wipe a recovery that holds no data and would block the next failover."""
     purpose = f"wipe the unfinished recovery on {begun.names}, which blocks a new failover"
     wipe = Way(build_condition(When.NO_RUN_ACTIVE, begun), (), build_abort_command(begun, situation), purpose)
     return _leave_cluster_if_needed(wipe, begun, situation)
 
 
 def _leave_cluster_if_needed(way: Way, begun: ClusterOverview, situation: Situation) -> Way:
-    """Return a way that first points the service name back, if the name points to the host of the recovery."""
+    """Prepend a DNS change to ``way`` if the service name must first be moved away from the recovery host."""
     site = situation.site
     is_in_dns = not site.is_balanced and not site.service.isdisjoint(map(situation.name_node, begun.hosts))
     others = [host for host in situation.production_hosts if host not in begun.hosts]
@@ -137,7 +138,7 @@ def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview) 
 
 
 def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work:
-    """Return the work item for a recovery that was cancelled, or that another cluster has overtaken."""
+    """Return the work item for a recovery that was cancelled or has been superseded by another cluster."""
     production = join_hosts(situation.production_hosts)
     finding = f"A failover was cancelled, but {leftover.names} still holds the restored cluster."
     if leftover.kind == ABANDONED:
@@ -159,7 +160,7 @@ def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work
 def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_unknown: bool) -> Work:
     """Return the work item for a restored cluster that is waiting for approval.
 
-    :param is_use_unknown: whether nothing shows which cluster clients are using
+    :param is_use_unknown: true if the run cannot tell which cluster clients are using
     """
     if not situation.production.works:
         return _build_work_during_outage(restored, situation, is_use_unknown)
@@ -187,7 +188,10 @@ def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_
 
 
 def _build_wiping_way(restored: ClusterOverview, situation: Situation) -> Way:
-    """Return the way that keeps production. It gives up data if clients can have reached the restored cluster."""
+    """Return the steps to keep production and wipe the restored cluster.
+
+    They include a data loss warning if clients may have reached the restored cluster.
+    """
     wipe = Way(
         command=build_abort_command(restored, situation), purpose=f"cancel the failover and wipe {restored.names}"
     )
@@ -238,7 +242,7 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
 
 
 def _list_ways_while_used(restored: ClusterOverview, wipe: Way, situation: Situation) -> list[Way]:
-    """Return the ways if both clusters are operational, and the service name points to the restored cluster."""
+    """Return the options when both clusters are operational and the service name points to the restored cluster."""
     production = situation.production
     go_back = wipe._replace(first=(build_dns_step(situation.production_hosts, situation),))
     first = [build_power_off_step(production)]
@@ -255,7 +259,10 @@ def _list_ways_while_used(restored: ClusterOverview, wipe: Way, situation: Situa
 
 
 def _list_ways_beside_production(restored: ClusterOverview, wipe: Way, situation: Situation) -> list[Way]:
-    """Return the ways if production is operational. An operator who chose the backup probably intends to use it."""
+    """Return the options when production is operational.
+
+    If an operator chose the backup, switching to the restored cluster is listed first.
+    """
     switch = Way(
         Condition(When.UNUSABLE, situation.production_hosts),
         _list_fencing_steps(situation),
@@ -283,7 +290,7 @@ def _can_production_return(situation: Situation) -> bool:
 
 
 def _build_outage_condition(situation: Situation) -> Condition:
-    """Return the condition that production stays down. It names the unreachable members, if there are any."""
+    """Return the "production stays down" condition, listing any unreachable members."""
     remaining = _list_remaining_members(situation)
     unreachable = tuple(filter(situation.is_unreachable, remaining))
     wiped = tuple(filter(situation.is_empty, situation.production_hosts))

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the work for a former production cluster whose hosts are running. No side effects.
+"""Lists the work items for a former production cluster whose hosts are running. No side effects.
 
-A cluster is powered off only after the service name has left it, and never as the only or the first way.
+Powering off a cluster that the service name still points to is never suggested. Alternatives that save or keep the
+cluster are listed before powering it off.
 """
 
 from __future__ import annotations
@@ -34,7 +35,11 @@ CLIENTS_UNKNOWN = (
 
 
 def describe_replaced_cluster(replaced: str, replaced_works: bool, production: str, production_works: bool) -> str:
-    """Return the alarm about a former production cluster. ``replaced`` and ``production`` name each cluster's hosts."""
+    """Return the warning about a former production cluster.
+
+    :param replaced: the hosts of the former production cluster
+    :param production: the hosts of the current production cluster
+    """
     if replaced_works and production_works:
         return (
             f"TWO CLUSTERS RUN: production ({production}) and the cluster that it replaced ({replaced}). "
@@ -51,7 +56,7 @@ def describe_replaced_cluster(replaced: str, replaced_works: bool, production: s
 def build_replaced_cluster_work(old: ClusterOverview, situation: Situation, is_use_unknown: bool) -> Work:
     """Return the work item for a former production cluster.
 
-    :param is_use_unknown: whether nothing shows which cluster clients are using
+    :param is_use_unknown: true if the run cannot tell which cluster clients are using
     """
     production = situation.production
     alarm = describe_replaced_cluster(old.names, old.works, join_hosts(situation.production_hosts), production.works)
@@ -83,7 +88,7 @@ def _describe_production_loss(situation: Situation) -> str:
 
 
 def _list_ways_while_used(old: ClusterOverview, situation: Situation) -> list[Way]:
-    """Return the ways if the service name points to the old cluster."""
+    """Return the options when the service name points to the old cluster."""
     production = situation.production
     if not old.works or (production.led and production.works):
         return [_build_keeping_production_way(None, old, situation)]
@@ -107,7 +112,7 @@ def _list_ways_while_unknown(old: ClusterOverview, situation: Situation) -> list
 
 
 def _build_keeping_old_way(condition: Condition, situation: Situation) -> Way:
-    """Return the way that keeps the old cluster, which clients are using."""
+    """Return the steps to keep the old cluster, which clients are using."""
     production = situation.production
     loss = _describe_production_loss(situation)
     if not _is_failover_reversible(situation) or not production.works:
@@ -117,7 +122,7 @@ def _build_keeping_old_way(condition: Condition, situation: Situation) -> Way:
 
 
 def _build_keeping_production_way(condition: Condition | None, old: ClusterOverview, situation: Situation) -> Way:
-    """Return the way that moves clients from the old cluster to production."""
+    """Return the steps to move clients from the old cluster to production."""
     production = situation.production
     hosts = situation.production_hosts
     point_dns = build_dns_step(hosts, situation)
@@ -139,12 +144,15 @@ def _build_keeping_production_way(condition: Condition | None, old: ClusterOverv
 
 
 def _build_redirection_way(condition: Condition | None, steps: tuple[ManualStep, ...], loss: str) -> Way:
-    """Return a way that only redirects clients. The other cluster keeps running, so the operator must check again."""
+    """Return steps that only redirect clients.
+
+    The other cluster keeps running, so the operator must then check the status again.
+    """
     return Way(condition, steps, build_command("cluster_status"), "check the status for the remaining steps", loss)
 
 
 def _list_ways_during_outage(old: ClusterOverview, situation: Situation) -> list[Way]:
-    """Return the ways if only the old cluster is operational, and the service name points elsewhere."""
+    """Return the options when only the old cluster is operational and the service name points elsewhere."""
     condition = build_condition(When.KEEP_CLUSTER, old)
     go_back = build_going_back_way(condition, situation, _describe_production_loss(situation))
     go_back = go_back._replace(first=(build_dns_step(old.hosts, situation), *go_back.first))
@@ -166,7 +174,10 @@ def _list_ways_before_saving(old: ClusterOverview, situation: Situation) -> list
 
 
 def _list_saving_ways(condition: Condition | None, old: ClusterOverview, situation: Situation) -> list[Way]:
-    """Return the way that saves the old cluster. If that is blocked, powering it off keeps its data for later."""
+    """Return the steps to save the old cluster's keys.
+
+    If saving is blocked, also suggest powering off the cluster to preserve its data.
+    """
     save = Way(condition, command=build_command("save_former_production"), purpose=f"save the keys on {old.names}")
     if plan_way(save, situation).can_run:
         return [save]
@@ -174,7 +185,7 @@ def _list_saving_ways(condition: Condition | None, old: ClusterOverview, situati
 
 
 def _list_ways_to_majority(old: ClusterOverview, situation: Situation) -> list[Way]:
-    """Return the way that saves an old cluster once its other hosts are running, if they could form a majority."""
+    """Return the steps to start an old cluster's other hosts and save its keys, if it can regain a majority."""
     site = situation.site
     cluster = site.clusters.get(old.name)
     if not cluster or not can_serve_again(cluster, site) or not site.production_with_quorum():
@@ -195,7 +206,7 @@ def _list_ways_after_saving(old: ClusterOverview, situation: Situation) -> list[
 
 
 def _retire(old: ClusterOverview, situation: Situation) -> Way:
-    """Return the way that powers the old hosts off, unless one of them is about to become the only DR node."""
+    """Return the steps to power off the old hosts, or to prepare one of them if it is needed as the only DR node."""
     gap = find_missing_dr_node(situation)
     if gap and not set(gap.hosts).isdisjoint(old.hosts):
         prepare = plan_way(gap.ways[-1], situation)

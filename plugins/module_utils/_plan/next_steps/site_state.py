@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the private result ``state`` of a status plan: production's hosts and the site's open work.
+"""Builds the private ``state`` result of a status plan: production's hosts and the site's outstanding work.
 
 No side effects.
 """
@@ -20,7 +20,7 @@ from .work_results import serialise_work
 
 
 class SiteState(t.TypedDict):
-    """What the status, the readiness report and the outlook of a job need to know about the site."""
+    """The site information used by the status, the readiness report and a job's outlook."""
 
     #: False if production may only be the last cluster that responds. The records then count instead.
     is_certain: bool
@@ -38,7 +38,10 @@ class SiteState(t.TypedDict):
 
 
 def build_site_state(situation: Situation, standing: SummaryFields, kept_copies: t.Sequence[str]) -> SiteState:
-    """Return the state of a site. ``kept_copies``: sentences about the copies of wiped databases."""
+    """Return the state of a site.
+
+    :param kept_copies: sentences that describe the retained copies of wiped databases
+    """
     overview = situation.overview
     return SiteState(
         is_certain=not overview.is_doubtful,
@@ -85,7 +88,7 @@ def _list_inventory_warnings(situation: Situation) -> list[str]:
 
 
 def _describe_listed_strangers(situation: Situation) -> list[str]:
-    """Return a sentence for each host that the inventory lists as production, but the cluster does not."""
+    """Return a note for each host that is listed in ``dsm_nodes`` but is not a cluster member."""
     overview = situation.overview
     if overview.replacement:
         return []

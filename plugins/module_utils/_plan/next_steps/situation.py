@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Bundles the facts from which open work is listed, and answers the questions that several lists share.
+"""Collects the facts needed to list outstanding work, and provides common queries on them.
 
 No side effects.
 """
@@ -46,12 +46,12 @@ class Situation:
 
     @property
     def production_hosts(self) -> tuple[str, ...]:
-        """Production's members. If neither its nodes nor the records identify them, the inventory does."""
+        """Production's members. Falls back to the inventory if neither the nodes nor the records identify them."""
         return tuple(self.production.hosts or self.name_hosts(self.site.production().members) or self.groups.nodes)
 
     @property
     def has_node_groups(self) -> bool:
-        """Whether the inventory is meant to list the site's nodes. A timer's inventory lists none."""
+        """Whether the inventory lists the site's nodes. The inventory used by a timer does not."""
         return bool(self.groups.nodes or self.groups.dr_nodes)
 
     @property
@@ -72,7 +72,10 @@ class Situation:
         return bool(self.log.generation(self.production.name).get("moved_at"))
 
     def find_former_production(self, host: str) -> ProductionGeneration | None:
-        """Return the former production cluster whose data a host holds or, if it is unreachable, may hold."""
+        """Return the former production cluster whose data is on a host.
+
+        For an unreachable host, the records are used.
+        """
         node = self.name_node(host)
         for former in self.site.accepted()[1:]:
             if node in former.members - self.site.nodes_without(former.cluster):
@@ -95,7 +98,7 @@ class Situation:
         return next((listed.address for listed in self._hosts if listed.name == host), "")
 
     def is_unreachable(self, host: str) -> bool:
-        """Return whether a host shows no sign of life. A host that rejects the login is running."""
+        """Return whether a host is not responding at all. A host that rejects the login counts as reachable."""
         is_running = host in self.site.nodes or host in self.site.inaccessible
         return not is_running and self.name_node(host) not in self.site.api_responds
 
@@ -108,7 +111,7 @@ class Situation:
         return self.name_node(host) in self.site.production().members
 
     def choose_working_host(self, cluster: ClusterOverview) -> str:
-        """Return the host by which a command should identify a cluster: preferably a DR node whose DSM is running."""
+        """Choose the host that identifies a cluster in a command, preferring a DR node on which DSM is running."""
 
         def rank(host: str) -> tuple[bool, bool, bool]:
             observed = self.site.cluster_on(host)

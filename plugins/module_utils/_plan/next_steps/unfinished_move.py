@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the next stage of a failback or a planned move that has begun. No side effects."""
+"""Determines the next stage of an unfinished failback or planned move. No side effects."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
 
 class _Stage(t.NamedTuple):
-    """A stage of a move, and what its command allows."""
+    """A stage of a move and the actions that its command permits."""
 
     purpose: str
     redirects_clients: bool = False
@@ -29,7 +29,7 @@ class _Stage(t.NamedTuple):
 
 
 def find_unfinished_move(situation: Situation) -> Work | None:
-    """Return the work item for a recorded move. Its stages need a quorum."""
+    """Return the work item for a recorded move. Return None if there is no move or production has no quorum."""
     site = situation.site
     move = site.move
     if not move or not site.production_with_quorum():
@@ -56,7 +56,7 @@ def _list_unreachable_hosts(situation: Situation) -> tuple[str, ...]:
 
 
 def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
-    """Return the earliest stage that has work left, without the dead hosts."""
+    """Return the steps for the earliest unfinished stage, excluding the dead hosts."""
     site = situation.site
     move = site.move
     if not move:
@@ -93,7 +93,10 @@ def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
 
 
 def _build_ending_way(dead: frozenset[str], situation: Situation) -> Way:
-    """Return a move to the surviving members, which ends a move whose destination has lost too many hosts."""
+    """Return the steps to end a move whose destination has lost too many hosts.
+
+    Production stays on the surviving members.
+    """
     production = situation.site.production_with_quorum()
     # A member that was once declared dead, but is running, stays in production.
     dead = dead.difference(situation.name_hosts(production.up) if production else ())

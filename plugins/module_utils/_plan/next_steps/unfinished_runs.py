@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the work that an interrupted run has left on production or on a standby host. No side effects."""
+"""Lists the work left by an interrupted run on production or on a standby host. No side effects."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
 
 def find_unfinished_failover(situation: Situation) -> Work | None:
-    """Return the work item for a restored cluster that has become production, but lacks the failover's last steps."""
+    """Return a work item if a restored cluster has become production but the failover has not finished."""
     site = situation.site
     production = site.production_with_quorum()
     if not production or not production.purpose or not situation.production.hosts:
@@ -117,7 +117,7 @@ def find_unfinished_replacement(situation: Situation) -> Work | None:
 
 
 def find_emptied_member(situation: Situation) -> Work | None:
-    """Return the work item for a member that was reinstalled, or whose hardware was exchanged."""
+    """Return the work item for a member that was reinstalled, or whose hardware was replaced."""
     production = situation.site.production_with_quorum()
     if not production:
         return None
@@ -171,7 +171,7 @@ def find_removed_member(situation: Situation) -> Work | None:
 
 
 def list_rehearsal_work(situation: Situation) -> list[Work]:
-    """Return an item for each running rehearsal, and for the first host that holds an interrupted one."""
+    """Return a work item for each running rehearsal, and one for the first host with an interrupted rehearsal."""
     site = situation.site
     found = []
     leftovers = []
@@ -193,7 +193,10 @@ def list_rehearsal_work(situation: Situation) -> list[Work]:
 
 
 def find_isolated_host(situation: Situation) -> Work | None:
-    """Return the work item for an empty, isolated host. A failover's first step leaves one, as does a final wipe."""
+    """Return the work item for an empty, isolated host.
+
+    A run leaves a host in this state if it stops after the first step of a failover or after a final wipe.
+    """
     site = situation.site
     isolated = [host for host in situation.overview.isolated if not site.find_running_rehearsal(host.names)]
     dr_nodes = [host for host in isolated if host.names in situation.groups.dr_nodes]

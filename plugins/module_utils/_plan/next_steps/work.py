@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Defines open work: what is wrong with a site, how harmful it is, and the ways to resolve it. No side effects.
+"""Defines work items, which describe a problem with a site, its severity and the ways to resolve it. No side effects.
 
 The texts in these types are for display only. Decisions are based on the enumerations, the hosts and the command.
 """
@@ -55,7 +55,7 @@ class Kind(enum.IntEnum):
 
 
 class When(enum.Enum):
-    """A condition that only the operator can judge."""
+    """A condition that only the operator can evaluate."""
 
     MAY_RETURN = enum.auto()  # the hosts can be started or repaired
     NO_FAILOVER = enum.auto()  # the same, and no failover has replaced their cluster
@@ -81,7 +81,7 @@ class Condition(t.NamedTuple):
 
 
 class Action(enum.Enum):
-    """Something that no playbook can do for the operator."""
+    """An action that the operator must perform manually."""
 
     START = enum.auto()
     START_APART = enum.auto()  # start the hosts where no client can reach them
@@ -140,12 +140,15 @@ class Way(t.NamedTuple):
 
     @property
     def can_run(self) -> bool:
-        """Whether it has a command that is expected to work with the existing machines."""
+        """Whether there is a command that is expected to work on the existing machines."""
         return self.command is not None and not self.blocked and not self.needs_hardware
 
 
 class Work(t.NamedTuple):
-    """An item of open work. The operator takes the first way that is not blocked and whose condition holds."""
+    """An item of outstanding work.
+
+    The operator follows the first entry in ``ways`` that is not blocked and whose condition holds.
+    """
 
     kind: Kind
     harm: Harm
@@ -159,12 +162,15 @@ class Work(t.NamedTuple):
     forbids_start: bool = False
 
     def without_inventory_steps(self) -> Work:
-        """Return the item as it is once the inventory has been updated."""
+        """Return a copy of the item without the inventory update steps."""
         return self._replace(ways=tuple(way.without_inventory_steps() for way in self.ways))
 
     @property
     def has_command(self) -> bool:
-        """Whether one of its commands can run now. It is false if the last way, which is the fallback, is blocked."""
+        """Whether one of the item's commands can run now.
+
+        Always false if the fallback (the last entry in ``ways``) is blocked.
+        """
         return any(way.can_run for way in self.ways) and not self.ways[-1].blocked
 
     @property
@@ -184,15 +190,15 @@ class Groups(t.NamedTuple):
 
 
 def sort_by_harm(items: t.Iterable[Work]) -> list[Work]:
-    """Return work items in the only order in which summaries print them."""
+    """Sort work items by harm and then by kind. All summaries use this order."""
     return sorted(items, key=lambda work: (work.harm, work.kind))
 
 
 def select_next_work(items: t.Sequence[Work]) -> list[Work]:
     """Return the items whose steps a summary prints.
 
-    These are all emergencies, and otherwise the items up to the first command that can run. A blocked item therefore
-    never hides another item.
+    All emergencies are included. Other items are included up to the first one with a runnable command. A blocked item
+    therefore never hides another item.
     """
     selected = []
     has_command = False

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Converts open work to and from plain data, so that it can pass through module results and facts. No side effects."""
+"""Converts work items to and from plain data, so that they can be passed in module results and facts.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ def _serialise(value: t.Any) -> t.Any:
 
 
 def parse_work(items: t.Iterable[Data]) -> list[Work]:
-    """Return the work items that :func:`serialise_work` has converted."""
+    """Rebuild work items from the output of :func:`serialise_work`."""
     return [
         Work(
             Kind[item["kind"]],

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns open work into the entries of a summary. All wording for conditions and steps is defined here.
+"""Formats work items as summary entries. All wording for conditions and steps is defined here.
 
 No side effects.
 """
@@ -53,7 +53,10 @@ _AFTER_PREVIEW = (Action.KEEP_OFF, Action.POWER_OFF)
 
 
 def format_next_steps(items: t.Iterable[Work]) -> list[str]:
-    """Return the entries of ``Next``: one for each step of a single way, or one for each of several alternatives."""
+    """Return the entries for the ``Next`` field.
+
+    Each unconditional step and each conditional alternative gets its own entry.
+    """
     entries: list[str] = []
     has_updated_inventory = False
     for work in items:
@@ -65,7 +68,10 @@ def format_next_steps(items: t.Iterable[Work]) -> list[str]:
 
 
 def format_way(way: Way, is_alternative: bool = False) -> list[str]:
-    """Return the entries for one way. A conditional way is a single entry, so that its condition covers all steps."""
+    """Return the summary entries for ``way``.
+
+    Conditional steps are combined into one entry, so that the condition covers all of them.
+    """
     clauses = _list_clauses(way)
     opening = _format_condition(way.condition) if way.condition else ""
     if is_alternative and not opening:
@@ -81,13 +87,16 @@ def format_way(way: Way, is_alternative: bool = False) -> list[str]:
 
 
 def format_ansible_command(command: AnsibleCommand) -> str:
-    """Return a command line. Hosts supply some of its values, so values that Ansible would evaluate are dropped."""
+    """Format a command line.
+
+    Some values come from remote hosts, so any value that Ansible would evaluate is dropped.
+    """
     options = ["--check"] if command.check else []
     return format_command(command.playbook, *options, **drop_unsafe_variables(command.variables))
 
 
 def _list_clauses(way: Way) -> list[str]:
-    """Return the instructions of a way, in order."""
+    """Return the instructions for ``way``, in order."""
     steps = [step for step in way.first if not way.preview or step.action not in _AFTER_PREVIEW]
     clauses = [*map(_format_step, steps), *map(_format_blocker, way.blocked)]
     if way.preview:
@@ -126,7 +135,7 @@ def _format_blocker(blocker: Blocker) -> str:
 
 
 def _format_sentence(clause: str) -> str:
-    """Return a clause with a capital letter, and with a full stop unless it ends in a command or a list."""
+    """Capitalise a clause and add a full stop, unless it ends in a command or a list."""
     sentence = clause[:1].upper() + clause[1:]
     last_line = sentence.rpartition("\n")[2]
     ends_in_command = any(found.end() == len(last_line) for found in COMMAND.finditer(last_line))

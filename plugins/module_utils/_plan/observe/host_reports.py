@@ -150,7 +150,7 @@ def read_access_problems(reports: ModuleReports) -> dict[str, AccessProblem]:
 
 
 def read_store_problem(reports: ModuleReports, store: str) -> AccessProblem | None:
-    """Return why the store did not report, or None if it did report or its host is unreachable."""
+    """Return the reason why the store did not report, or None if it did report or its host is unreachable."""
     if store in reports.get("silent", {}):
         return read_access_problems(reports).get(store)
     missing = reports.get("missing_store", {}).get(store)

@@ -21,7 +21,7 @@ from .host_reports import NodeReport, ReportedIdentity, Result, read_cluster_vie
 
 
 class NodeIdentities:
-    """Every node mentioned in this run.
+    """An index of every node mentioned in this run.
 
     :param reports: ``cluster_info`` results, keyed by inventory host name
     """
@@ -116,7 +116,10 @@ class NodeIdentities:
         )
 
     def seal_target_as_member(self, node: str, release: str) -> SealTarget:
-        """Return a node's machine and DSM version as a member. If it has left, its machine may since have changed."""
+        """Return the machine and DSM version that a node had as a member.
+
+        If the node has left, its hardware may have been replaced since.
+        """
         left = self._log.find_last_removal(node)
         has_left = bool(left.get("out")) or (bool(left) and self.name(node) not in self._members)
         machine = str(left.get("platform_id") or f"former {node}") if has_left else ""
@@ -133,6 +136,9 @@ def _find_shared_addresses(reports: t.Iterable[NodeReport]) -> frozenset[str]:
 
 
 def read_reported_release(report: NodeReport) -> str:
-    """Return the DSM version that a host reports. On a non-member, the API is ignored: it may be another node's."""
+    """Return the DSM version that a host reports.
+
+    The API is ignored on non-members, because another node may be answering.
+    """
     by_api = read_cluster_view(report).get("version") if report.get("membership") == "member" else ""
     return str(report.get("release") or by_api or "")

@@ -21,7 +21,10 @@ from .node_identities import NodeIdentities
 
 
 def find_common_mismatches(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
-    """Return the mismatches that all members report. One that only some report is a fault, not a wrong setting."""
+    """Return the mismatches that all members report.
+
+    A mismatch on only some members indicates a fault rather than a wrong setting.
+    """
     found = [report.get("misfits") or () for report in members if report.get("cluster")]
     common = [Reason.from_dict(fields) for fields in next(iter(found), ())]
     for of_member in found:
@@ -38,7 +41,7 @@ def check_creation_config(
 ) -> tuple[Reason, ...]:
     """Return the problems with the configuration file from which a host would create a cluster.
 
-    :param endpoints: as returned by ``health_info``, including the service name's endpoints
+    :param endpoints: the endpoints from ``health_info``, including those of the service name
     """
     config = reports[host.name].get("create_config")
     if not config:
@@ -97,7 +100,10 @@ def read_recovery_address(report: Result) -> str:
 
 
 def find_recovery_address_owner(addresses: t.Iterable[tuple[str, str]], report: Result) -> str:
-    """Return the host among these (host, address) pairs that uses the reporting host's recovery address, or ""."""
+    """Return the host that uses the reporting host's recovery address, or "".
+
+    ``addresses`` contains (host, address) pairs.
+    """
     wanted = names.parse_address(read_recovery_address(report))
     return next((host for host, address in addresses if wanted and names.parse_address(address) == wanted), "")
 

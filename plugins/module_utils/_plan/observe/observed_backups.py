@@ -102,7 +102,7 @@ def read_stored_backups(
 def _mark_divergent(backups: t.Sequence[Backup], log: EventLog) -> t.Iterator[Backup]:
     """Mark the backups that a cluster made after it was replaced as production.
 
-    They may contain client writes, and stay marked until a last backup of that cluster has been saved.
+    They may contain client writes, and stay marked until a final backup of that cluster has been saved.
     """
     replaced_at = parse_zoned_time(str(log.generation(log.production).get("accepted_at") or ""))
     settled = {log.production, *(backup.cluster for backup in backups if backup.is_last)}
@@ -157,7 +157,10 @@ def _read_unshipped_delivery(entry: Result) -> Backup:
 
 
 def read_delivery_problems(result: Result) -> tuple[Reason, ...]:
-    """Return why the store cannot read the delivery host. The absence of a finished backup is not a problem."""
+    """Return the reasons why the store cannot read the delivery host.
+
+    The absence of a finished backup is not an error.
+    """
     if not result.get("failed"):
         return ()
     reasons = read_failure_reasons(
@@ -321,7 +324,7 @@ def _read_certainty(pair: Result, release: str) -> str:
 
 
 def _list_attempt_targets(entry: Result, records: t.Iterable[AttemptRecord], known: NodeIdentities) -> Targets:
-    """Return the targets in the event log records of successful or failed attempts to decrypt a backup."""
+    """Return the seal targets on which decryption of a backup was attempted, according to ``records``."""
     return frozenset(_read_seal_target(record, entry, known) for record in records if record["backup"] in entry["ids"])
 
 

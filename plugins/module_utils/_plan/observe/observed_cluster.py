@@ -66,7 +66,7 @@ NO_RUN = RunIdentity()
 
 
 class ObservationSources(t.NamedTuple):
-    """What a run knows in addition to the reports from one cluster's hosts."""
+    """The information available to a run in addition to the reports from one cluster's hosts."""
 
     reports: t.Mapping[str, NodeReport]  # from all hosts
     known: NodeIdentities
@@ -100,7 +100,7 @@ class _RestoreProgress(t.NamedTuple):
 class ObservedCluster:
     """The observations of one cluster.
 
-    :param reports: from the hosts that have the cluster's state on disk
+    :param reports: the reports from the hosts that have the cluster's state on disk
     """
 
     def __init__(self, name: str, reports: t.Mapping[str, NodeReport], sources: ObservationSources) -> None:
@@ -235,7 +235,7 @@ class ObservedCluster:
         return next(filter(None, releases), "")
 
     def _certificate_problem(self) -> str:
-        """Return why a member's certificate cannot be verified, or ""."""
+        """Return the reason why a member's certificate cannot be verified, or ""."""
         for report in self._of_members.values():
             answer = _read_health_check(report, "quorum")
             if answer.get("failure") == "tls":
@@ -243,7 +243,10 @@ class ObservedCluster:
         return ""
 
     def _kubectl_problem(self) -> Reason | None:
-        """Return why kubectl fails on members that accept writes. Without a quorum, the failure is only a symptom."""
+        """Return the reason why kubectl fails on members that accept writes.
+
+        Failures are ignored if there is no quorum, because they are then only a symptom.
+        """
         writing = {endpoint["name"] for endpoint in self._sources.endpoints if endpoint["state"] in WRITES}
         listed = self._known.names(self._view.get("nodes") or []) if self._view else self._responding
         failures = {}
@@ -301,7 +304,7 @@ class ObservedCluster:
         return count_key_rotations(self._name, BackupTime.at(math.inf), self._log, rotated)
 
     def _purpose(self) -> Purpose | None:
-        """Return why this collection created the cluster, according to its nodes or the event log."""
+        """Return the purpose for which this collection created the cluster, according to its nodes or the event log."""
         noted = self._marker.get("purpose")
         is_rehearsal = noted == "drill" if noted else self._log.is_drill(self._name)
         if is_rehearsal is None:
@@ -331,7 +334,7 @@ class ObservedCluster:
         return self._sources.contents.get(backup, backup)
 
     def _origin(self, backup_id: str) -> Backup:
-        """Return what a backup's ID reveals about it. The backup may not be in this store."""
+        """Return the details that can be derived from a backup's ID. The backup does not have to be in this store."""
         if not BACKUP_ID.match(backup_id):
             return UNKNOWN_ORIGIN
         taken = backup_time.read_record_time(backup_id, self._log.backups.get(backup_id) or {})
@@ -367,7 +370,10 @@ class ObservedCluster:
         return any(report.get("schedule") for report in self._reports.values())
 
     def _backup_config_problem(self) -> str:
-        """Return why no host's config.yaml delivers backups, or "" if one does or no host has the file."""
+        """Return the error code that explains why backups are not enabled in any host's config.yaml.
+
+        Return "" if they are enabled, or if no host has the file.
+        """
         schedules = [schedule for report in self._reports.values() if (schedule := report.get("schedule"))]
         configured = [schedule for schedule in schedules if schedule["configured"]]
         if not schedules or any(schedule["applied"] for schedule in configured):

@@ -23,7 +23,7 @@ WRITES = frozenset(("full", "degraded"))
 class ObservedServiceName:
     """A run's observations of the service name.
 
-    :param endpoints: as returned by ``health_info`` on all queried hosts
+    :param endpoints: the endpoints that ``health_info`` reported on all queried hosts
     :param canaries: ``canary`` results, keyed by target address or name
     """
 
@@ -38,7 +38,7 @@ class ObservedServiceName:
         self._spellings |= {str(endpoint["name"]) for endpoint in self._of_service}
 
     def added_to(self, site: Site, redirected: frozenset[str]) -> Site:
-        """Return the site with the responding nodes and the nodes that clients use filled in.
+        """Return a copy of the site that records which nodes are responding and which ones clients use.
 
         :param redirected: the clusters whose nodes have recorded a client redirection
         """
@@ -85,7 +85,10 @@ class ObservedServiceName:
         return tuple(sorted(found, key=lambda entry: (entry.host, entry.address)))
 
     def _assumed(self, site: Site, redirected: frozenset[str]) -> frozenset[str]:
-        """Return the recorded service nodes, unless they are operational and the load balancer reports having none."""
+        """Return the service nodes according to the records.
+
+        The result is empty if those nodes are operational but the load balancer reports that it has no nodes.
+        """
         recorded = _find_recorded_service_nodes(site, redirected)
         would_serve = any(cluster.has_quorum and recorded & cluster.up for cluster in site.clusters.values())
         return NONE if self._has_no_node() and would_serve else recorded
@@ -108,7 +111,8 @@ class ObservedServiceName:
         return was_read and any(result["wrote"] for result in self._canaries.values())
 
     def _writers(self) -> tuple[frozenset[str], bool]:
-        """Return the nodes whose new canary value clients read, and whether clients read another cluster's value.
+        """Return the nodes whose new canary value was read as a client, and whether another cluster's value was read
+        instead.
 
         Production and a cluster restored from its backup have the same keys. Only a new value shows which one responds.
         """
@@ -137,7 +141,8 @@ def find_nodes_silent_to_store(
 ) -> frozenset[str]:
     """Return the nodes whose API port responds to other hosts but not to the store.
 
-    The store may be unable to reach any API, so another node must respond to it, even if only to refuse the connection.
+    The store may be unable to reach any API at all, so the result is empty unless at least one node responds to it. A
+    refused connection counts as a response.
     """
 
     def answering(endpoints: t.Sequence[ReportedEndpoint]) -> frozenset[str]:

@@ -80,7 +80,7 @@ def build_site_from_store(folded: FoldedLog, backups: t.Iterable[Result], times:
     """Return the site according to the store alone, without querying any host.
 
     :param folded: the state of the store's event log
-    :param backups: as returned by ``backup_info``
+    :param backups: the ``backups`` result of ``backup_info``
     """
     reports = ModuleReports(
         cluster_info={},
@@ -298,12 +298,15 @@ class _SiteBuilder:
 
     # -- the canary ---------------------------------------------------------------------------------------------------
     def _canary_since(self) -> str:
-        """Return when the canary was first included in backups. Check mode reports the next value's number."""
+        """Return the time when the canary was first included in backups.
+
+        In check mode, the module reports the sequence number of the next value.
+        """
         tried = next((result for result in self._canaries.values() if result["checked"]), {})
         return NEVER if tried.get("sequence") == 1 else str(tried.get("created_at") or "")
 
     def _canary_problems(self, site: Site) -> tuple[Reason, ...]:
-        """Return why the canary could not be written or checked, in production or in a recovery."""
+        """Return the reasons why the canary could not be written or checked, in production or in a recovery."""
         # A former production cluster or an unrelated cluster has different API keys.
         with_other_keys: set[str] = set()
         for cluster in site.clusters.values():
@@ -322,7 +325,7 @@ class _SiteBuilder:
 
 
 def _read_noted_limits(reports: t.Iterable[NodeReport]) -> tuple[NotedLimit, ...]:
-    """Return the latest limit of each name recorded on any node, because the operator may switch DR nodes."""
+    """Return the most recent value of each limit across all nodes, because the operator may switch DR nodes."""
     notes = [report.get("limits") or {} for report in reports]
     limits = [NotedLimit(name, *note[name]) for note in notes for name in t.get_args(LimitName) if name in note]
     last_by_name = {limit.name: limit for limit in sorted(limits, key=lambda limit: limit.given_at)}
@@ -330,7 +333,7 @@ def _read_noted_limits(reports: t.Iterable[NodeReport]) -> tuple[NotedLimit, ...
 
 
 def _list_inventory_limits(times: TimeSettings) -> list[NotedLimit]:
-    """Return a disaster time from the inventory as a limit, which can make the gate stricter but never more lenient."""
+    """Return the inventory's disaster time as a limit. It can make the client gate stricter, but never more lenient."""
     disaster_at = _parse_timestamp(times.inventory_disaster_at)
     now = _parse_timestamp(times.now)
     if disaster_at is None or now is None:

@@ -36,7 +36,8 @@ def list_reasons_to_keep(
     """Return the reasons to keep backups, keyed by backup ID.
 
     The planner is consulted twice: on the store as a recovery would see it, and on the records alone, in case its
-    inferences from one backup to the next are wrong. An operator can release a backup that only the first result keeps.
+    inferences from one backup to the next are wrong. An operator can release a backup only if the second check does not
+    need it.
 
     :param entries: oldest first; among identical backups, the best copy comes last
     :param production: the production cluster as observed by this run
@@ -61,9 +62,9 @@ def _read_seen_releases(state: EventLogState, production: t.Mapping[str, t.Any])
 
 
 def build_site_for_recovery(entries: t.Sequence[BackupEntry], state: EventLogState, rotated_at: str) -> Site:
-    """Return the site as a recovery would see it if only the store responded.
+    """Return the site as a recovery would see it if only the store were reachable.
 
-    ``entries``: as for :func:`list_reasons_to_keep`.
+    :param entries: see :func:`list_reasons_to_keep`
     """
     log = EventLog(state.as_dict())
     # Identical backups count as one, with the age of the first copy.
@@ -93,7 +94,7 @@ def build_site_from_manifests(entries: t.Sequence[BackupEntry]) -> Site:
 
 @functools.lru_cache(maxsize=256)
 def _read_recorded_targets(pairs: tuple[tuple[str, str], ...]) -> tuple[Targets, Targets]:
-    """Return the targets that can certainly decrypt a backup and those that may, from (node, certainty) pairs."""
+    """Split (node, certainty) pairs into the targets that can certainly decrypt a backup and the targets that might."""
     sure = frozenset(SealTarget(node) for node, kind in pairs if kind in ("proved", "golden"))
     may = frozenset(SealTarget(node) for node, kind in pairs if kind == "presumed")
     return sure, may

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Rules that must hold before any step is planned: the hosts respond, and the request makes sense. No side effects."""
+"""Rules that must hold before any step is planned: the hosts are reachable and the request is valid.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -147,13 +150,16 @@ def list_recovery_hosts(site: Site, stages: t.Container[Stage] = (Stage.RESTORED
 
 
 def _list_taken_back_hosts(site: Site) -> list[str]:
-    """Return the hosts that still hold an approved recovery, although its predecessor is production again."""
+    """Return the hosts that still hold an approved recovery whose predecessor has become production again."""
     taken_back = {cluster.name for cluster in site.clusters.values() if was_taken_back(cluster, site)}
     return [host for host, node in site.nodes.items() if node.cluster in taken_back]
 
 
 def _can_give_way(goal: Goal, accepted: Cluster, site: Site) -> bool:
-    """Return whether an approved recovery can be undone: it is not seen in use, and its predecessor has a quorum."""
+    """Return whether an approved recovery can be undone.
+
+    It must not be seen serving clients, and its predecessor must have a quorum.
+    """
     is_used = bool(site.service & accepted.members) and not site.service_is_assumed
     return not is_used and is_given_up(goal, accepted, site) and find_replaced_production(accepted, site) is not None
 
@@ -177,7 +183,8 @@ def _refuse_cancelling_approved(host: str, accepted: Cluster, site: Site) -> Ref
 def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """No other recovery may have become an operational production cluster since this host was restored.
 
-    Two operators may have started failovers at the same time. Any other refusal of the later one is then irrelevant.
+    Two operators may have started failovers at the same time. Any other refusals for the slower failover are then
+    irrelevant.
     """
     recovery = site.cluster_on(goal.host)
     production = site.production_with_quorum()

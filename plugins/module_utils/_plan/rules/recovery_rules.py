@@ -132,7 +132,7 @@ def backup_should_decrypt(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
 
 def _explain_no_usable_backup(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]:
-    """Return why none of the allowed backups is expected to decrypt on the host, and the fix."""
+    """Return the reason why none of the allowed backups is expected to decrypt on the host, together with the fix."""
     host = step.host
     node = site.nodes[host]
     named = site.find_backup_with(goal.choice.content)
@@ -216,7 +216,7 @@ def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def old_data_gets_no_new_date(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A cluster that is missing newer data must not be rebuilt from its own backup without confirmation.
 
-    That backup has a recent date, so the gate would mistake its old data for new data.
+    That backup has a recent date, so the client gate would mistake its old data for new data.
     """
     recovery = site.cluster_on(step.host)
     if not recovery or not goal.traits.is_failover:

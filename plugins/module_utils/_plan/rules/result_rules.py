@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Rules that must hold before a run reports success, although no step can bring them about. No side effects.
+"""Rules that must hold before a run reports success, but that no step can enforce. No side effects.
 
 Each goal verifies all its other results itself: it keeps planning a step until the site shows that step's effect.
 """

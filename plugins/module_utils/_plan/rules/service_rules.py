@@ -80,7 +80,9 @@ def _advise_before_switching_off(goal: Goal, host: str, site: Site) -> str:
 
 
 def _list_rival_nodes(cluster: Cluster, site: Site) -> frozenset[str]:
-    """Return the nodes outside a cluster that serve clients, or that records or the inventory list as production."""
+    """Return the nodes outside a cluster that are serving clients or are listed as production in the records or
+    inventory.
+    """
     nodes = set(site.listed_as_production)
     for accepted in site.accepted():
         if accepted.cluster != cluster.name:
@@ -202,7 +204,7 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The gate must be open. Once clients write, any data that exists only in a newer backup is lost."""
+    """Any data loss must pass the client gate. Once clients write, data that exists only in a newer backup is lost."""
     recovery = site.cluster_on(step.host)
     if not recovery or not _gets_clients(goal, recovery, site):
         return

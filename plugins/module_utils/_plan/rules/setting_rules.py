@@ -21,14 +21,17 @@ from ..site import Site
 
 
 def goal_can_read_settings(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """Every setting that defines the goal is readable."""
+    """Every setting that defines the goal must be readable."""
     for name, reason in site.unreadable:
         if goal.kind in variables.BY_NAME[name].if_unreadable.stops_goals:
             yield _refuse_setting(name, reason)
 
 
 def step_can_read_settings(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Every setting that guards the step or affects its result is readable on its host. This applies to all steps."""
+    """Every setting that guards the step or affects its result must be readable on its host.
+
+    This rule applies to all steps.
+    """
     node = site.nodes.get(step.host)
     if node is None:
         return

@@ -193,7 +193,10 @@ def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 
 
 def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The canary must be usable. It is the only proof that keys decrypt, and of which cluster clients are reaching."""
+    """The canary must be usable.
+
+    It is the only way to prove that keys decrypt and to tell which cluster clients reach.
+    """
     yield from check_command_hosts([CANARY], site)
     if closed := _check_closed_vault(CANARY, site):
         yield closed
@@ -247,7 +250,7 @@ def guest_could_be_removed(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
 
 
 def own_cluster_will_be_understood(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Production's pods and ring must be readable, or ``test_dr_node`` would wait in vain for its own cluster."""
+    """Production's pods and ring must be readable, or ``test_dr_node`` would never detect its own cluster."""
     if goal.kind == "test_node":
         yield from _refuse_mismatches(site.production_cluster(), DELAY)
 

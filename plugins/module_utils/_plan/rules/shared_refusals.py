@@ -76,7 +76,7 @@ def advise_on_unusable_store(site: Site) -> Remedy:
 
 
 def advise_enabling_last_backup(site: Site) -> Remedy:
-    """Return the fix that lets a former production cluster with a quorum take its final backup."""
+    """Return the fix for a former production cluster that has a quorum but cannot take its final backup."""
     if site.store is None:
         return advise_on_unusable_store(site)
     if site.store.problem:

@@ -99,7 +99,7 @@ def _may_be_restored_by_hand(goal: Goal, cluster: Cluster) -> bool:
 
 
 def _is_unchecked(host: str, cluster: Cluster, site: Site) -> bool:
-    """Return whether the canary could show which cluster clients use, if only DSM were running on this host."""
+    """Return whether the canary check for client use is blocked only because DSM is down on this host."""
     if host not in site.nodes:
         return False
     is_down = site.nodes[host].name in cluster.members - cluster.up
@@ -108,7 +108,7 @@ def _is_unchecked(host: str, cluster: Cluster, site: Site) -> bool:
 
 
 def _clients_may_have_left(cluster: Cluster, site: Site) -> bool:
-    """Return whether the records that place clients on a cluster may be out of date."""
+    """Return whether clients may have left a cluster that the records say they use."""
     if not site.service_is_assumed:
         return False
     if not site.service_answers:
@@ -154,7 +154,7 @@ def _is_disposable(goal: Goal, cluster: Cluster, node: Node, site: Site) -> bool
 
 
 def _may_end_recovery(goal: Goal) -> bool:
-    """Return whether a goal may wipe a recovery. Only a failover and ``abort_recovery`` may."""
+    """Return whether a goal may wipe a recovery. Only a failover and ``abort_recovery`` are allowed to do so."""
     return goal.traits.is_failover or goal.kind == "abort"
 
 
@@ -231,7 +231,7 @@ def _check_recovery_wipe(goal: Goal, host: str, recovery: Cluster, site: Site) -
 
 
 def _refuse_wipe_by_other_goal(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal:
-    """Return the refusal for a goal that needs the host, but may not end the recovery on it."""
+    """Return the refusal for a goal that needs the host but is not allowed to end the recovery on it."""
     cancel = RemedyAction.ABORT_ON_SPARE if goal.kind == "expand" else RemedyAction.ABORT
     remedy = Remedy(cancel, host)
     # An operator who chose a backup may know that production's data is corrupt.
@@ -356,7 +356,7 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
 
 def _advise_saving_former(goal: Goal, former: Cluster, site: Site) -> Remedy:
-    """Return the fix that gives a former production cluster a final backup.
+    """Return the fix that takes a final backup of a former production cluster.
 
     A failover cannot take this backup itself, because it requires that cluster's other nodes to be powered off.
     """
