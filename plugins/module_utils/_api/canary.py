@@ -39,7 +39,7 @@ class CanaryKeys:
         self.created_at: str | None = None
 
     def find_keys(self, proving: bool = False) -> None:
-        """Reads the marker, and finds the keys by name or, for ``proving``, by the ids that the marker has."""
+        """Read the marker and look up the keys by name or, if ``proving`` is set, by the IDs in the marker."""
         named = {kind: self._info(self._name(kind)) for kind in canary_rules.KEYS}
         self.marker = self._newest([named["cipher"] or {}]) or self._newest(self._marked())
         created = re.fullmatch(
@@ -55,11 +55,11 @@ class CanaryKeys:
 
     @property
     def missing(self) -> list[str]:
-        """Kinds of keys that do not exist."""
+        """The kinds of key that do not exist yet."""
         return [kind for kind, kid in self.ids.items() if kid is None]
 
     def create_missing(self, group_id: str | None, run_id: str | None) -> None:
-        """Creates the keys that do not exist."""
+        """Create any missing keys."""
         for kind in self.missing:
             request: dict[str, Any] = {**canary_rules.KEYS[kind][1], **self._name(kind)}
             request["description"] = f"kmsops recovery canary {run_id or ''}".strip()
@@ -68,7 +68,7 @@ class CanaryKeys:
             self.ids[kind] = str(self._api.call("POST", "/crypto/v1/keys", request)["kid"])
 
     def write(self) -> None:
-        """Creates the next known answers, and saves them in the cluster with one request."""
+        """Generate the next known answers and save them to the cluster in a single request."""
         sequence = self.marker.sequence + 1 if self.marker else 1
         written_at = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
         plain = canary_rules.build_canary_plaintext(self.name, sequence, written_at)
@@ -175,7 +175,7 @@ class CanaryKeys:
         return found
 
     def _marked(self) -> list[dict[str, Any]]:
-        """Return the keys with a marker of this canary, even if they were renamed."""
+        """Return the keys that carry this canary's marker, even if they have been renamed."""
         field = canary_rules.PREFIX + "name"
         query = urllib.parse.urlencode({f"custom_metadata.{field}": self.name})
         found = self._api.call("GET", f"/crypto/v1/keys?{query}") or []

@@ -21,7 +21,7 @@ HOW = (
 
 
 def parse_app_id(api_key: str) -> str:
-    """Return the ID of the app from its API key, or an empty string for a key in another format."""
+    """Extract the app ID from an API key. Return an empty string if the key's format is not recognised."""
     try:
         name, colon, _secret = base64.b64decode(api_key, validate=True).decode("ascii").partition(":")
     except ValueError:
@@ -30,7 +30,7 @@ def parse_app_id(api_key: str) -> str:
 
 
 def list_missing_permissions(app: t.Any) -> list[str]:
-    """Return the permissions that an app lacks in its default group; none if the API does not show permissions."""
+    """Return the permissions that an app lacks in its default group. Empty if the API does not report permissions."""
     groups = app.get("groups") if isinstance(app, t.Mapping) else None
     given = groups.get(app.get("default_group")) if isinstance(groups, t.Mapping) else None
     if not isinstance(given, list) or not given:

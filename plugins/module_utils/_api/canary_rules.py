@@ -59,13 +59,13 @@ class CanaryMarker(NamedTuple):
         return {PREFIX + "schema": SCHEMA, **texts}
 
     def merge_into_metadata(self, metadata: Mapping[str, str] | None) -> dict[str, str]:
-        """Return ``custom_metadata`` with this marker instead of an older one. Other entries are kept."""
+        """Return ``custom_metadata`` with this marker replacing any older marker. Other entries are kept."""
         others = {key: value for key, value in (metadata or {}).items() if not key.startswith(PREFIX)}
         return {**others, **self.as_metadata()}
 
     @property
     def made_with(self) -> dict[str, str]:
-        """Ids of the keys that created the known answers by kind, as far as they are known."""
+        """The IDs of the keys that produced the known answers, where known, keyed by kind."""
         return dict(zip(KEYS, self.keys.split()))
 
     @property

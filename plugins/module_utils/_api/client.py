@@ -30,12 +30,12 @@ from . import health
 
 
 def build_api_spec() -> dict[str, Any]:
-    """Return the options of the doc fragment ``api``."""
+    """Return the options of the ``api`` doc fragment."""
     return {"ca_path": {"type": "path"}, "ca_pem": {"type": "str"}, "timeout": {"type": "float", "default": 10.0}}
 
 
 def build_api_login_spec() -> dict[str, Any]:
-    """Return the options of the doc fragments ``api`` and ``api.login``, and those for the login of a user."""
+    """Return the options of the ``api`` and ``api.login`` doc fragments, plus the user login options."""
     endpoint = {
         "address": {"type": "str", "required": True},
         "port": {"type": "int", "default": 443},
@@ -62,10 +62,10 @@ _HEADERS = {"Accept": "application/json", "Cache-Control": "no-cache", "Connecti
 class ApiError(DsmError):
     """A request to the API failed, or the response was not as documented.
 
-    ``kind`` is ``refused``, ``timeout``, ``unresolved``, ``no_route``, ``reset`` or ``tls`` without an HTTP response,
-    else ``status``, ``body`` or ``second_factor``. ``status`` is the HTTP status or ``None``. If a certificate is not
-    trusted, ``kind`` is ``tls``, and each problem is a reason with code ``API_CERTIFICATE``. ``connected``: whether the
-    TCP connection was established.
+    If there was no HTTP response, ``kind`` is ``refused``, ``timeout``, ``unresolved``, ``no_route``, ``reset`` or
+    ``tls``. Otherwise, it is ``status``, ``body`` or ``second_factor``. ``status`` is the HTTP status or ``None``. If a
+    certificate is not trusted, ``kind`` is ``tls``, and each problem is a reason with code ``API_CERTIFICATE``.
+    ``connected`` indicates whether the TCP connection was established.
     """
 
     def __init__(
@@ -114,7 +114,7 @@ class ApiResponse(NamedTuple):
         return 200 <= self.status <= 299
 
     def fields(self) -> dict[str, Any]:
-        """Return the JSON object of a 2xx response, else an empty one."""
+        """Return the JSON object from a 2xx response, or an empty dictionary."""
         try:
             found = json.loads(self.body) if self.succeeded else None
         except ValueError:
@@ -123,7 +123,7 @@ class ApiResponse(NamedTuple):
 
 
 class ApiEndpoint(NamedTuple):
-    """The ``address`` and ``port`` to connect to, and the name that the certificate must have (``host``)."""
+    """The ``address`` and ``port`` to connect to, and the name (``host``) that the certificate must match."""
 
     address: str
     port: int = 443
@@ -154,7 +154,7 @@ class _Connection(http.client.HTTPSConnection):
 
 
 class ApiClient:
-    """Client for one endpoint. :meth:`log_in` opens a session. ``timeout`` is for one response, in seconds."""
+    """A client for one endpoint. :meth:`log_in` opens a session. ``timeout`` is in seconds per response."""
 
     def __init__(
         self, endpoint: ApiEndpoint, ca_path: str | None = None, timeout: float = 10.0, ca_pem: str | None = None
@@ -169,7 +169,7 @@ class ApiClient:
     def request(
         self, method: str, path: str, body: Any = None, headers: Mapping[str, str] | None = None
     ) -> ApiResponse:
-        """Sends one request and returns the response with any status. Raises :class:`ApiError` if there is none."""
+        """Send a request and return the response, whatever its status. Raise :class:`ApiError` if there is none."""
         connection = _Connection(self.endpoint, self._context, self._timeout)
         asked = f"{method} {path.partition('?')[0]}"
         sent = {**_HEADERS, **(headers or {})}
@@ -214,9 +214,9 @@ class ApiClient:
         )
 
     def call(self, method: str, path: str, body: Any = None, allow: tuple[int, ...] = ()) -> Any:
-        """Sends one request. Returns the JSON of a 2xx response; ``None`` if it is empty or its status is in ``allow``.
+        """Send a request and return the JSON of a 2xx response, or None if it is empty or its status is in ``allow``.
 
-        Any other status raises :class:`ApiError`, without the text of the response, which may contain secrets.
+        Any other status raises :class:`ApiError`. The error omits the response body, which may contain secrets.
         """
         response = self.request(method, path, body)
         asked = f"{method} {path.partition('?')[0]} on {self.endpoint.label}"
@@ -242,7 +242,7 @@ class ApiClient:
         password: str | None = None,
         account_id: str | None = None,
     ) -> None:
-        """Opens a session for an app or a local user. If it raises :class:`ApiError`, no session is left open."""
+        """Open a session for an app or a local user. If :class:`ApiError` is raised, no session is left open."""
         basic = (api_key or "").strip() or base64.b64encode(f"{user}:{password}".encode()).decode()
         if not (basic.isascii() and basic.isprintable()):
             message = "The API key contains a line break or another invalid character"
@@ -276,13 +276,13 @@ class ApiClient:
             raise
 
     def _refuses_everybody(self, status: int) -> str:
-        """Return evidence that a login refusal came from a firewall although it looks like a DSM refusal, or ""."""
+        """Return any evidence that a login was refused by a firewall rather than by DSM, or an empty string."""
         if status in (401, 403) and self.ask_health("plain").status == status:
             return "the health check, which requires no credentials, was refused with the same status"
         return ""
 
     def select_account(self, account_id: str) -> None:
-        """Selects an account, and waits until it is in use. Until then, responses may be about another account."""
+        """Select an account and wait for it to take effect. Until then, responses may refer to another account."""
         self.call("POST", "/sys/v1/session/select_account", {"acct_id": account_id})
         deadline = time.monotonic() + self._timeout
         while True:
@@ -299,7 +299,7 @@ class ApiClient:
             time.sleep(0.2)
 
     def log_out(self) -> None:
-        """Ends the session. Errors are ignored, because the session also expires by itself."""
+        """End the session. Errors are ignored, because the session will expire anyway."""
         if self._bearer:
             with contextlib.suppress(ApiError):
                 self.request("POST", "/sys/v1/session/terminate")
@@ -320,7 +320,7 @@ class ApiClient:
         return health.classify_endpoint(answers, reading == "answered"), answers, reading
 
     def _read(self, api_key: str | None) -> str:
-        """Logs in, or asks for the version. Returns ``answered``, ``late``, ``refused``, ``blocked``, ``failed``."""
+        """Log in or request the version. Return ``answered``, ``late``, ``refused``, ``blocked`` or ``failed``."""
         try:
             if api_key:
                 self.log_in(api_key)
@@ -336,9 +336,9 @@ class ApiClient:
         return "answered"
 
     def run_health_checks(self) -> dict[str, health.HealthAnswer]:
-        """Return the answers to the three health checks *plain*, *quorum* and *all*, which are sent at once.
+        """Run the *plain*, *quorum* and *all* health checks in parallel and return their results.
 
-        If one succeeds, another node may have responded to it. So *plain* is then repeated several times.
+        A successful response may have come from another node, so in that case *plain* is repeated several times.
         """
         with ThreadPoolExecutor(max_workers=len(health.QUESTIONS)) as pool:
             answers = dict(zip(health.QUESTIONS, pool.map(self.ask_health, health.QUESTIONS)))
@@ -347,12 +347,12 @@ class ApiClient:
         return answers
 
     def repeat_health_check(self, name: str) -> health.HealthAnswer:
-        """Repeats a health check with new connections, which a load balancer may forward to different nodes."""
+        """Repeat a health check on new connections, which a load balancer may forward to different nodes."""
         with ThreadPoolExecutor(max_workers=3) as pool:
             return health.merge_health_answers(list(pool.map(self.ask_health, [name] * 3)))
 
     def ask_health(self, name: str) -> health.HealthAnswer:
-        """Return the answer to one of the three health checks."""
+        """Run one of the three health checks and return its result."""
         started = time.monotonic()
         try:
             found = self.request("GET", "/sys/v1/health" + health.QUESTIONS[name])
@@ -371,7 +371,7 @@ class ApiClient:
 
 
 def _build_tls_context(ca_path: str | None, ca_pem: str | None) -> ssl.SSLContext:
-    """Return a TLS context that trusts these CAs, else those of the system, with the same rules in every Python."""
+    """Return a TLS context that trusts the given CAs or the system CAs, and behaves alike in all Python versions."""
     try:
         trusted = pem.normalise_certificates(ca_pem) if ca_pem else ""
         if ca_path:
@@ -433,9 +433,9 @@ _OWN_RESPONSE = ("CF-Mitigated", "X-Amzn-Waf-Action", "X-Amzn-ErrorType", "X-Squ
 
 
 def _find_interception_sign(answer: http.client.HTTPResponse, body: bytes) -> str:
-    """Return evidence that a response did not come from the API, which sends only JSON or plain text, or "".
+    """Return any evidence that a response did not come from the API, or an empty string.
 
-    A 5xx status is not such evidence, because it means that the service is down.
+    The API sends only JSON or plain text. A 5xx status does not count, because it means that the service is down.
     """
     if answer.status >= 500:
         return ""

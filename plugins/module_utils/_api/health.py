@@ -34,8 +34,9 @@ _ODD = "odd"
 class HealthAnswer(NamedTuple):
     """The result of a health check: the HTTP status, or ``None`` with the kind of ``failure`` and its reasons.
 
-    ``connected``: the TCP connection was established. ``between``: the cache or proxy that responded instead of the
-    node. ``unsteady``: the same check also had another result, as when one of several nodes behind the address fails.
+    ``connected`` means that the TCP connection was established. ``between`` identifies any cache or proxy that
+    responded instead of the node. ``unsteady`` means that repeated checks gave different results, for example because
+    one of several nodes behind the address is failing.
     """
 
     status: int | None
@@ -53,12 +54,12 @@ class HealthAnswer(NamedTuple):
 
     @property
     def why(self) -> str | None:
-        """The reasons as one text."""
+        """The reasons, joined into a single string."""
         return "; ".join(reason.message for reason in self.reasons) or None
 
     @property
     def remedy(self) -> str | None:
-        """What to do next."""
+        """The suggested fix."""
         return " ".join(dict.fromkeys(reason.remedy for reason in self.reasons)) or None
 
     def as_dict(self) -> dict[str, Any]:
@@ -75,7 +76,7 @@ class HealthAnswer(NamedTuple):
 
 
 class EndpointVerdict(NamedTuple):
-    """The state of one endpoint and why."""
+    """An endpoint's state and the reason for it."""
 
     state: str
     reason: str
@@ -93,7 +94,7 @@ def merge_health_answers(answers: Sequence[HealthAnswer]) -> HealthAnswer:
 
 
 def drop_proxy_marks(answers: Mapping[str, HealthAnswer]) -> dict[str, HealthAnswer]:
-    """Remove proxy marks from the answers, because a proxy is normal for the service name. Cache marks are kept."""
+    """Clear proxy indicators from the results, since the service name often uses a proxy. Cache indicators are kept."""
     return {
         name: answer._replace(between=None) if str(answer.between).startswith(PROXY) else answer
         for name, answer in answers.items()
@@ -108,8 +109,8 @@ def suggests_read_only_mode(answers: Mapping[str, HealthAnswer]) -> bool:
 def classify_endpoint(answers: Mapping[str, HealthAnswer], second_reading: bool | None = None) -> EndpointVerdict:
     """Return the state of one endpoint from the results of ``plain``, ``quorum`` and ``all``.
 
-    ``second_reading``: whether a later read request (login, else version) worked while the quorum check failed again;
-    ``None`` if it was not tried. Only ``True`` proves read-only mode.
+    ``second_reading`` indicates whether a later read request (login or version) succeeded while the quorum check was
+    still failing. It is ``None`` if no such request was made. Only ``True`` proves read-only mode.
     """
     doubt = _check_responder(answers)
     if doubt:
@@ -143,7 +144,7 @@ def classify_endpoint(answers: Mapping[str, HealthAnswer], second_reading: bool 
 
 
 def _check_responder(answers: Mapping[str, HealthAnswer]) -> str:
-    """Return why something other than the service may have responded, or "" if there is no such sign."""
+    """Return any evidence that something other than the service responded, or an empty string."""
     distrusted = [answer.why for answer in answers.values() if answer.failure in NOT_VERIFIED]
     if distrusted:
         why = distrusted[0] or "the certificate could not be verified"
@@ -162,7 +163,7 @@ def _check_responder(answers: Mapping[str, HealthAnswer]) -> str:
 
 
 def summarise_endpoints(endpoints: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
-    """Return one state for all ``endpoints``. Two clusters that serve requests at the same time are a split brain."""
+    """Return the overall state of the ``endpoints``. Two clusters serving requests at once count as a split brain."""
     known = list(endpoints)
     states = [endpoint["state"] for endpoint in known]
     clusters = sorted(

@@ -52,7 +52,7 @@ class ProbeRunner:
 
     # -- prepare ---------------------------------------------------------------------------------------------------
     def prepare(self, check: bool) -> ProbePhaseResult:
-        """Creates the probe objects, and tries each row once."""
+        """Create the probe objects and try each operation once."""
         self._access.require(THERE, "Nothing was prepared.")
         self._access.log_in()
         before = self._names()
@@ -76,7 +76,7 @@ class ProbeRunner:
         return ProbePhaseResult(True, self._prepared_rows(), before, self._names())
 
     def _plan(self) -> list[dict[str, Any]]:
-        """Return the rows for check mode."""
+        """Return the result rows for check mode."""
         return [self._row(row, ProbeVerdict(NOT_PROBED, self._why_not(row) or "would be tried")) for row in ROWS]
 
     def _prepared_rows(self) -> list[dict[str, Any]]:
@@ -84,7 +84,7 @@ class ProbeRunner:
         return [self._row(row, ProbeVerdict(NOT_PROBED if reason else READY, reason)) for row, reason in reasons]
 
     def _calibrate(self, row: ProbeRow) -> str:
-        """Tries a row while writes work. Returns why it cannot be probed later, or an empty text."""
+        """Try an operation on a writable cluster. Return the reason why it cannot be probed later, if any."""
         if row.id in ("M1", *self._access.logins):
             return ""
         reason = self._why_not(row) or self._missing(row)
@@ -99,7 +99,7 @@ class ProbeRunner:
 
     # -- probe -----------------------------------------------------------------------------------------------------
     def probe(self, check: bool) -> ProbePhaseResult:
-        """Tries each row in read-only mode."""
+        """Try each operation in read-only mode."""
         self._access.require(LOST, "Nothing was probed.")
         self._access.log_in(probing=True)
         before = self._names()
@@ -151,7 +151,7 @@ class ProbeRunner:
         return result
 
     def _too_risky(self, row: ProbeRow) -> str:
-        """Return why a forbidden write could do more harm than the probe can undo, or an empty text."""
+        """Return the reason why a forbidden write might be impossible to undo, or an empty string."""
         if row.lonely and self._lax:
             return "another write had succeeded"
         needs_calibration = row.opt_in or row.makes == "member"
@@ -161,7 +161,7 @@ class ProbeRunner:
         return ""
 
     def _succeeded(self, row: ProbeRow, answer: dict[str, Any]) -> bool:
-        """Undoes a write that should have failed, and returns whether that worked. Stops writes without ``go_on``."""
+        """Undo a write that should have failed, and return whether it was undone. Stop writing unless ``go_on``."""
         self._lax = True
         undone = self._take_back(row, answer)
         if not undone:
@@ -188,7 +188,7 @@ class ProbeRunner:
 
     # -- clean -----------------------------------------------------------------------------------------------------
     def clean(self, check: bool) -> ProbePhaseResult:
-        """Deletes every probe object that the sessions can see, of this run and of others."""
+        """Delete all probe objects visible to the sessions, including objects from other runs."""
         self._access.require(THERE, "Nothing was deleted.")
         self._access.log_in()
         unseen = {OBJECTS[purpose].who for purpose in self._record.objects} - set(self._access.sessions)
@@ -227,11 +227,11 @@ class ProbeRunner:
 
     # -- attempts --------------------------------------------------------------------------------------------------
     def _who(self, row: ProbeRow) -> str:
-        """Return the role that tries a row, or an empty text if none of its roles has a session."""
+        """Return the role to use for an operation, or an empty string if none of its roles has a session."""
         return next((who for who in row.who if who in self._access.sessions), "")
 
     def _why_not(self, row: ProbeRow) -> str:
-        """Return why a row is not tried, or an empty text."""
+        """Return the reason for skipping an operation, or an empty string."""
         if row.never:
             return row.never
         if row.opt_in and row.id not in self._params["opt_in"]:
@@ -244,7 +244,7 @@ class ProbeRunner:
         return ""
 
     def _missing(self, row: ProbeRow) -> str:
-        """Return which fact the request of a row lacks, and why, or an empty text."""
+        """Describe the missing placeholder value that an operation's request needs, or return an empty string."""
         try:
             probe_rules.fill_in_facts(row.request, self._objects.facts())
         except probe_rules.MissingFactError as missing:
@@ -254,7 +254,7 @@ class ProbeRunner:
         return self._stranger(row) if row.makes == "member" else ""
 
     def _stranger(self, row: ProbeRow) -> str:
-        """Return why a user must not be invited.
+        """Return the reason why a user must not be invited, if any.
 
         Undoing an invitation to an existing member would remove that member.
         """
@@ -269,7 +269,7 @@ class ProbeRunner:
         return ""
 
     def _try(self, row: ProbeRow) -> tuple[ProbeAttempt, dict[str, Any]]:
-        """Send the request of a row once, and return the attempt and the JSON object of the response."""
+        """Send an operation's request once, and return the attempt and the response's JSON object."""
         facts = self._objects.facts()
         if row.request is None:
             raise ValueError(f"row {row.id} has no request")
@@ -285,7 +285,7 @@ class ProbeRunner:
         return attempt, answer
 
     def _take_back(self, row: ProbeRow, answer: dict[str, Any]) -> bool:
-        """Undoes a write with one attempt. Returns whether that worked; if not, ``clean`` looks for the object."""
+        """Try once to undo a write, and return whether it worked. If not, ``clean`` will look for the object."""
         who = self._who(row)
         request = row.undo
         facts = self._objects.facts()

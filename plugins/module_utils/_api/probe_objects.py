@@ -51,26 +51,26 @@ class ProbeStateFile:
 
     @property
     def run(self) -> str | None:
-        """Id of the run, which is part of the names of its objects."""
+        """The run ID, which is included in the names of the run's objects."""
         return self.data.get("run")
 
     @property
     def objects(self) -> dict[str, dict[str, str]]:
-        """Probe objects by purpose."""
+        """The probe objects, keyed by purpose."""
         return dict(self.data.get("objects") or {})
 
     @property
     def ready(self) -> dict[str, str]:
-        """Result of each row that was tried while writes worked: an empty text if it succeeded, else the reason."""
+        """The result of each operation on the writable cluster: an empty string, or the reason why it failed."""
         return dict(self.data.get("ready") or {})
 
     def write(self, **changes: Any) -> None:
-        """Changes the record, and saves it."""
+        """Update and save the record."""
         self.data = {"schema": SCHEMA, "objects": {}, "ready": {}, **self.data, **changes}
         atomic_write.write_json(self.path, self.data)
 
     def forget(self) -> None:
-        """Deletes the file."""
+        """Delete the file."""
         atomic_write.delete_file(self.path)
         self.data = {}
 
@@ -89,14 +89,14 @@ class ProbeObjects:
         self.refused: dict[str, str] = {}
 
     def facts(self) -> dict[str, str]:
-        """Return all facts for a request, with a new name, a new description and new random bytes."""
+        """Return all placeholder values for a request, with a fresh name, description and random bytes."""
         found = {**self._access.facts, **probe_rules.build_unique_names(self.run, secrets.token_hex(4))}
         for purpose, made in self.made.items():
             found.update({purpose: made["id"], f"{purpose}_name": made["name"]})
         return {**found, "random": base64.b64encode(secrets.token_bytes(32)).decode()}
 
     def make(self, purpose: str) -> None:
-        """Create one object if its credential is available. On failure, record the reason for the rows that need it."""
+        """Create an object if its credential is available. On failure, record the reason for dependent operations."""
         wanted = OBJECTS[purpose]
         if wanted.who not in self._access.sessions:
             return
@@ -117,7 +117,7 @@ class ProbeObjects:
             self.made[purpose] = {"id": str(answer[kind.id]), "name": facts["new"], "kind": wanted.kind}
 
     def forget_missing(self) -> list[str]:
-        """Reads every object, and forgets those that are missing or not probe objects. Returns their purposes."""
+        """Forget objects that are missing or do not belong to a probe, and return their purposes."""
         gone = [purpose for purpose, made in self.made.items() if not self._is_there(OBJECTS[purpose].who, made)]
         for purpose in gone:
             del self.made[purpose]
@@ -138,7 +138,7 @@ class ProbeObjects:
 
 
 def list_probe_objects(access: ProbeSessions, run: str | None, invited: str | None) -> list[LeftoverObject]:
-    """Return the probe objects of all runs that the sessions can see, in the order in which they can be deleted."""
+    """Return the visible probe objects from all runs, in a valid order for deletion."""
     found: dict[str, LeftoverObject] = {}
     for kind, known in KINDS.items():
         for who in (USER, APP) if kind == "key" else (USER,):
@@ -159,7 +159,7 @@ def _is_invited(user: Mapping[str, Any], invited: str | None) -> bool:
 
 
 def find_probe_settings(access: ProbeSessions) -> dict[str, dict[str, list[str]]]:
-    """Finds probe entries in the settings of accounts. Returns the request body that removes them, by role."""
+    """Find probe entries in the account settings. Return the request bodies that remove them, keyed by role."""
     found = {}
     for who, path in ACCOUNTS.items():
         if who in access.sessions:
@@ -169,7 +169,7 @@ def find_probe_settings(access: ProbeSessions) -> dict[str, dict[str, list[str]]
 
 
 def delete_probe_objects(access: ProbeSessions, found: list[LeftoverObject]) -> list[Reason]:
-    """Deletes probe objects. Returns why some could not be deleted."""
+    """Delete probe objects, and return the reasons for any failures."""
     reasons = []
     for leftover in found:
         try:
@@ -181,7 +181,7 @@ def delete_probe_objects(access: ProbeSessions, found: list[LeftoverObject]) -> 
 
 
 def delete_probe_settings(access: ProbeSessions, found: Mapping[str, Mapping[str, list[str]]]) -> list[Reason]:
-    """Removes the entries that :func:`find_probe_settings` found. Returns why some could not be removed."""
+    """Remove the entries found by :func:`find_probe_settings`, and return the reasons for any failures."""
     reasons = []
     for who, body in found.items():
         account = access.facts["account" if who == USER else "system_account"]

@@ -27,7 +27,7 @@ ACCOUNTS = {USER: "/sys/v1/accounts/{account}", SYSTEM: "/sys/v1/accounts/{syste
 
 
 class ObjectKind(NamedTuple):
-    """A kind of object: the field with its id, the path to create and list objects, and the path of one object."""
+    """A kind of object, with its ID field, its collection path and the path of a single object."""
 
     id: str
     all: str
@@ -62,14 +62,19 @@ class PreparedObject(NamedTuple):
 
 
 class ProbeRow(NamedTuple):
-    """One operation of the article.
+    """An operation listed in the vendor's article.
 
-    ``who``: roles that may try it; the first one with a session does. ``proof``: fields of a correct response with
-    their values (``None``: any, and it becomes a fact), ``[]`` for a list, ``None`` for an empty response, or a text in
-    a page. ``makes``: kind of the object that a success creates. ``undo``: reverts any other change. ``spends``: the
-    probe object that a success uses up. ``harm``: order of the forbidden rows. ``opt_in``: off by default. ``lonely``:
-    never tried after another write has succeeded. ``idle``: the request changes nothing, so only its refusal proves
-    something. ``never``: why a row is not tried.
+    :param who: the roles that may attempt it; the first role with a session is used
+    :param proof: the expected response fields and values (``None`` accepts and saves any value), ``[]`` for a list,
+        ``None`` for an empty response, or a string to find in a page
+    :param makes: the kind of object created on success
+    :param undo: the request that reverts any other change
+    :param spends: the probe object consumed on success
+    :param harm: the sort order for forbidden operations
+    :param opt_in: whether it is disabled by default
+    :param lonely: whether to skip it once another write has succeeded
+    :param idle: whether the request changes nothing, so that only a refusal is conclusive
+    :param never: the reason why it is never attempted
     """
 
     id: str
@@ -88,7 +93,7 @@ class ProbeRow(NamedTuple):
 
     @property
     def allowed(self) -> bool:
-        """Whether the article says that it works in read-only mode."""
+        """Whether the operation is documented to work in read-only mode."""
         return not self.id.startswith("F")
 
 
@@ -192,14 +197,14 @@ def _build_view_row(row: str, operation: str, who: tuple[str, ...], path: str, p
 
 
 def _build_key_use_row(row: str, operation: str, path: str, body: Mapping[str, Any], proof: Any) -> ProbeRow:
-    """Return the row for an operation of an app with a key."""
+    """Return the row for a key operation performed by an app."""
     return ProbeRow(row, operation, (APP,), ProbeRequest("POST", f"/crypto/v1/{path}", body), proof)
 
 
 def _build_create_row(
     row: str, operation: str, kind: str, body: Mapping[str, Any], path: str = "", harm: int = 2, lonely: bool = False
 ) -> ProbeRow:
-    """Return the row that creates an object: a key as the app, anything else as the user. Its id is the proof."""
+    """Return the row that creates an object, with its ID as proof. The app creates keys; the user creates the rest."""
     who = APP if kind == "key" else USER
     request = ProbeRequest("POST", path or KINDS[kind].all, body)
     return ProbeRow(row, operation, (who,), request, {KINDS[kind].id: None}, makes=kind, harm=harm, lonely=lonely)
@@ -220,7 +225,7 @@ def _build_switch_row(row: str, operation: str, purpose: str, enabled: bool) -> 
 
 
 def _build_empty_policy_row(row: str, operation: str, field: str) -> ProbeRow:
-    """Return the row that sets an empty quorum policy for a group without one. Removing a real one needs approval."""
+    """Return the row that sets an empty quorum policy on a group with none. Removing a real policy needs approval."""
     request = _build_edit_request("empty_group", {field: {}})
     return ProbeRow(row, operation, (USER,), request, {"group_id": "{empty_group}"}, harm=1, idle=True)
 

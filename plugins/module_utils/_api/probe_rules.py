@@ -37,10 +37,10 @@ _WORD = re.compile(r"\{([a-z_]+)\}")
 
 
 class ProbeAttempt(NamedTuple):
-    """The response to the request of a row: its HTTP ``status``, or the kind of ``failure`` if there is none.
+    """The response to a probe request: its HTTP ``status``, or the kind of ``failure`` if there is no status.
 
-    ``proved``: the response has the content of a success. ``readable``: it has the format that DSM uses for this
-    request. ``guarded``: a quorum policy requires approval.
+    ``proved`` means that the content indicates success, ``readable`` that the response has DSM's format for this
+    request, and ``guarded`` that a quorum policy requires approval.
     """
 
     status: int | None = None
@@ -64,7 +64,7 @@ _FAILURES = {"timeout": "timed out", "reset": "the connection was interrupted", 
 
 
 class ProbeVerdict(NamedTuple):
-    """One of :data:`RESULTS`, and why."""
+    """One of :data:`RESULTS`, with the reason for it."""
 
     result: str
     reason: str = ""
@@ -84,10 +84,10 @@ def judge_probe_attempt(
 ) -> ProbeVerdict:
     """Return the verdict on an attempt in read-only mode.
 
-    :param allowed: whether the article says that the operation works
-    :param calibrated: whether the same request worked while writes worked
+    :param allowed: whether the operation is documented to work in read-only mode
+    :param calibrated: whether the same request succeeded while the cluster was writable
     :param quorums: the global quorum before and after the attempt
-    :param reads: whether a read request worked right after it
+    :param reads: whether a read request succeeded immediately afterwards
     :param idle: whether the request changes nothing
     """
     if THERE in quorums:
@@ -135,7 +135,7 @@ def _judge_success(allowed: bool, attempt: ProbeAttempt) -> ProbeVerdict:
 
 
 def check_calibration_attempt(attempt: ProbeAttempt) -> str:
-    """Evaluate an attempt on a writable cluster. Return why the row cannot be probed later, or an empty string."""
+    """Evaluate an attempt on a writable cluster. Return the reason why it cannot be probed later, if any."""
     if attempt.proved:
         return ""
     if attempt.guarded:
@@ -147,11 +147,11 @@ def check_calibration_attempt(attempt: ProbeAttempt) -> str:
 
 # -- requests and answers ----------------------------------------------------------------------------------------------
 class MissingFactError(KeyError):
-    """A fact that a request needs is not known."""
+    """A placeholder value required by a request is unknown."""
 
 
 def fill_in_facts(value: Any, facts: Mapping[str, str]) -> Any:
-    """Return ``value`` with facts in place of its ``{words}``. Raises :class:`MissingFactError`."""
+    """Replace the placeholders in ``value`` with ``facts``. Raises :class:`MissingFactError`."""
     if isinstance(value, str):
 
         def fact(match: re.Match[str]) -> str:
@@ -168,14 +168,14 @@ def fill_in_facts(value: Any, facts: Mapping[str, str]) -> Any:
 
 
 def build_unique_names(run: str, nonce: str) -> dict[str, str]:
-    """Return the id of the run, with a new name and a new description for one attempt."""
+    """Return the run ID, with a new name and description for one attempt."""
     return {"run": run, "new": f"{PREFIX}-{run}-{nonce}", "mark": f"kmsops probe {run} {nonce}"}
 
 
 def parse_probe_response(
     row: ProbeRow, facts: Mapping[str, str], status: int, body: bytes
 ) -> tuple[ProbeAttempt, dict[str, Any]]:
-    """Parses the response to the request of a row. Also returns its JSON object, or an empty one."""
+    """Parse the response to a probe request. Also return its JSON object, or an empty dictionary."""
     if not 200 <= status <= 299:
         return ProbeAttempt(status, guarded=status == 403 and b"requires approval" in body), {}
     if isinstance(row.proof, str):
@@ -212,7 +212,7 @@ def is_probe_object(item: Mapping[str, Any], run: str | None) -> bool:
 
 
 def build_settings_cleanup(account: Mapping[str, Any]) -> dict[str, list[str]]:
-    """Return the request body that removes probe entries from the settings of an account; empty if there are none."""
+    """Return the request body that removes probe entries from an account's settings. Empty if there are none."""
     logs = account.get("logging_configs") or {}
     ldap = (account.get("auth_config") or {}).get("ldap") or {}
     found = {
@@ -260,7 +260,7 @@ def count_probe_results(rows: Sequence[Mapping[str, Any]]) -> dict[str, int]:
 
 
 def format_read_only_report(rows: Sequence[Mapping[str, Any]], glass: Mapping[str, Any]) -> list[str]:
-    """Formats the rows as a table, differences from the article first, and the logins without SAML (``glass``)."""
+    """Format the results as a table, with undocumented behaviour first, and list non-SAML logins (``glass``)."""
     cells: list[tuple[str, str, str, str]] = []
     ordered = sorted(rows, key=lambda row: RESULTS.index(row["result"]))
     wide = WIDTH - len("as documented  F1.10  system  ")
@@ -294,7 +294,7 @@ def _describe_password_logins(glass: Mapping[str, Any]) -> str:
 
 
 def format_deleted_objects(names: Sequence[str], check: bool) -> list[str]:
-    """Return the lines that list the objects which ``clean`` deletes."""
+    """Return the lines listing the objects that ``clean`` deletes."""
     if not names:
         return ["There are no probe objects."]
     heading = [f"{'Would delete' if check else 'Deleted'} {len(names)}:"]

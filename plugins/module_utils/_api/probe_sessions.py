@@ -39,7 +39,7 @@ def pin_endpoint_address(endpoint: ApiEndpoint) -> ApiEndpoint:
 
 
 class ProbeSessions:
-    """The open sessions of a probe, for the options of module ``read_only_probe``."""
+    """A probe's open sessions, configured by the ``read_only_probe`` module's options."""
 
     def __init__(self, params: Mapping[str, Any]) -> None:
         self._params = params
@@ -67,7 +67,7 @@ class ProbeSessions:
         return ApiClient(self._endpoint, self._params["ca_path"], self._params["timeout"], self._params["ca_pem"])
 
     def quorum(self) -> str:
-        """Return the state of the global quorum: there, lost or unknown."""
+        """Return whether the global quorum is present, lost or unknown."""
         return probe_rules.classify_global_quorum(self._open.ask_health("quorum"))
 
     def is_serving(self) -> bool:
@@ -75,7 +75,7 @@ class ProbeSessions:
         return self._open.ask_health("plain").status == 204
 
     def require(self, quorum: str, message: str) -> None:
-        """Raises :class:`Refused` unless the service responds, and the global quorum is in this state."""
+        """Raise :class:`Refused` unless the service is responding and the global quorum is in the given state."""
         answer = self._open.ask_health("quorum")
         found = probe_rules.classify_global_quorum(answer)
         if found == LOST:
@@ -92,7 +92,7 @@ class ProbeSessions:
         raise Refused(message, reasons=[Reason("NO_QUORUM", problem, "Rerun once the quorum is restored.")])
 
     def _health_reasons(self, found: health.HealthAnswer) -> list[Reason]:
-        """Return why a health check confirms neither normal operation nor read-only mode."""
+        """Explain why a health check confirms neither normal operation nor read-only mode."""
         if found.status is None:
             return list(found.reasons)
         if found.status >= 500:
@@ -103,9 +103,9 @@ class ProbeSessions:
         return [Reason("HEALTH_UNKNOWN", problem, remedy)]
 
     def log_in(self, probing: bool = False) -> None:
-        """Opens a session for each credential. Raises :class:`DsmError` with the problems of all credentials.
+        """Open a session for each credential. Raise a single :class:`DsmError` covering all failed logins.
 
-        While ``probing``, a login that the service cannot process is a result, not an error.
+        If ``probing`` is set, a login that the service cannot process counts as a result rather than an error.
         """
         reasons: list[Reason] = []
         for who in self.credentials:
@@ -173,13 +173,13 @@ class ProbeSessions:
         self.facts["account"] = account
 
     def log_out(self) -> None:
-        """Ends all sessions."""
+        """End all sessions."""
         for api in self.sessions.values():
             api.log_out()
         self.sessions.clear()
 
     def renew(self, who: str) -> None:
-        """Logs in again after a session ended."""
+        """Log in again after a session has ended."""
         self.sessions.pop(who).log_out()
         with contextlib.suppress(DsmError):
             self._log_in(who, True)
@@ -201,7 +201,7 @@ class ProbeSessions:
             return False
 
     def list_objects(self, who: str, path: str) -> Iterator[dict[str, Any]]:
-        """Yields all objects of a list, page by page."""
+        """Yield all objects from a paginated list."""
         seen = 0
         last = None
         separator = "&" if "?" in path else "?"

@@ -67,7 +67,7 @@ def _can_reach(reference: str, timeout: float) -> bool:
 
 
 def run_notify_command(event: t.Mapping[str, t.Any], argv: t.Sequence[str]) -> str:
-    """Run the operator's command with the event as JSON on its standard input. Return why it failed, or ''."""
+    """Run the operator's command with the event as JSON on standard input. Return an error message, if any."""
     try:
         # pylint: disable-next=ansible-bad-function  # a timer runs this file, without Ansible
         done = subprocess.run(

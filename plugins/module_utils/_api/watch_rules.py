@@ -59,7 +59,7 @@ _LEAVES_QUOTES = re.compile(r"""[$`\\'"]""")
 
 @dataclass(frozen=True)
 class WatchObservation:
-    """One observation of a cluster. ``nodes`` is the state of each endpoint by its name."""
+    """One observation of a cluster. ``nodes`` holds each endpoint's state, keyed by name."""
 
     state: str
     why: str
@@ -107,7 +107,7 @@ class WatchMemory:
 
 
 def parse_reference_host(text: str) -> tuple[str, int] | None:
-    """Return host and port of ``address:port``, or None for any other text. IPv6 needs brackets."""
+    """Split ``address:port`` into host and port, or return None if it is invalid. IPv6 addresses need brackets."""
     match = _REFERENCE.fullmatch(text.strip())
     if (
         match is None
@@ -172,7 +172,7 @@ def check_report_kinds(kinds: t.Iterable[t.Any]) -> list[Reason]:
 
 
 def is_event_wanted(event: t.Mapping[str, t.Any], kinds: t.Collection[str] | None) -> bool:
-    """Whether the operator's command receives an event. Without ``kinds`` it receives all."""
+    """Whether an event should be sent to the operator's command. If ``kinds`` is empty, all events are sent."""
     return not kinds or event["kind"] in kinds or event.get("change") in kinds
 
 
@@ -198,11 +198,11 @@ def build_observation(
     elsewhere: t.Sequence[bool],
     again: t.Sequence[str] = (),
 ) -> WatchObservation:
-    """Return one observation for the states of all endpoints.
+    """Combine the states of all endpoints into one observation.
 
-    :param summary: of :func:`health.summarise_endpoints`
-    :param elsewhere: whether each reference host, which does not belong to the cluster, could be reached
-    :param again: hosts on which a replaced production accepts writes
+    :param summary: the result of :func:`health.summarise_endpoints`
+    :param elsewhere: whether each reference host outside the cluster could be reached
+    :param again: the hosts on which a former production cluster is accepting writes
     """
     state = str(summary["state"])
     serving = f"{summary['serving']} of {summary['endpoints']} nodes are serving requests"
@@ -225,7 +225,7 @@ def build_observation(
 def plan_test_report(
     memory: WatchMemory, argv: t.Sequence[str], kinds: t.Collection[str] | None, now: float
 ) -> tuple[WatchMemory, list[WatchEvent]]:
-    """Return the new memory, and a test report if the operator's command or its kinds of reports are new."""
+    """Return the updated state, and a test report if the operator's command or report kinds have changed."""
     settings = hashlib.sha256(json.dumps([argv, kinds]).encode()).hexdigest()
     if not argv or settings == memory.tested or not is_event_wanted({"kind": "test"}, kinds):
         return memory, []
@@ -239,7 +239,7 @@ def plan_test_report(
 def plan_reports(
     memory: WatchMemory, seen: WatchObservation, now: float, heartbeat: float
 ) -> tuple[WatchMemory, list[WatchEvent]]:
-    """Return the new memory, and the events to report.
+    """Return the updated state and the events to report.
 
     :param heartbeat: report after this many seconds without a change; 0 means never
     """
@@ -261,7 +261,7 @@ def plan_reports(
 def _record_change(
     memory: WatchMemory, seen: WatchObservation, now: float, is_unsteady: bool
 ) -> tuple[WatchMemory, list[WatchEvent]]:
-    """Return the new memory and the event for a change of state that is confirmed."""
+    """Return the updated state and the event for a confirmed state change."""
     was_lost = memory.lost or memory.state in FAILS
     is_lost = seen.state in FAILS or (was_lost and seen.state not in WRITES)
     event = _build_event("changed", seen, memory.state, now)
@@ -299,7 +299,7 @@ def _fill_argument(word: str, event: t.Mapping[str, t.Any], is_script: bool) -> 
 
 
 def format_watch_metrics(memory: WatchMemory, seen: WatchObservation, now: float, states: t.Sequence[str]) -> str:
-    """Return the state as OpenMetrics text. It includes the time, so that alarms notice a stopped watcher."""
+    """Format the state as OpenMetrics text. The time is included so that alerts can detect a stopped watcher."""
     prefix = "kmsops_dsm_quorum"
     lines = [
         f"# HELP {prefix}_state 1 for the most recently reported cluster state, 0 for all other states.",

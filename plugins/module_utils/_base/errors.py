@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Defines the errors of this collection. Each has a code, a message, reasons and a fix. No side effects."""
+"""Defines the collection's errors. Each has a code, a message, reasons and a fix. No side effects."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from .reasons import (
 
 
 class DsmError(Exception):
-    """Base of all errors that this collection raises on purpose.
+    """Base class for all errors that this collection raises deliberately.
 
-    :param message: one sentence for users
-    :param code: stable upper-case name, returned as ``error_code``
-    :param remedy: what to do next
-    :param reasons: every reason, not only the first
-    :param details: additional data, JSON-like and without secrets
+    :param message: a one-sentence message for the user
+    :param code: a stable upper-case name, returned as ``error_code``
+    :param remedy: the suggested fix
+    :param reasons: all the reasons for the error
+    :param details: additional JSON-serialisable data, which must not contain secrets
     """
 
     default_code = "FAILED"
@@ -50,9 +50,9 @@ class DsmError(Exception):
         self.details = details
 
     def as_result(self) -> dict[str, t.Any]:
-        """Return the result of a module that fails: ``msg, error_code, reasons, remedy, details``.
+        """Return the result for a failed module: ``msg, error_code, reasons, remedy, details``.
 
-        There is always a reason and a remedy, so playbooks do not have to check for them.
+        A reason and a fix are always included, so playbooks do not have to check for them.
         """
         remedies = list(dict.fromkeys(reason.remedy for reason in self.reasons if reason.remedy))
         remedy = self.remedy or " ".join(remedies) or self.default_remedy
@@ -69,20 +69,20 @@ class DsmError(Exception):
 
 
 class Refused(DsmError):
-    """An action was not started, because it would be wrong or could not be verified to be right."""
+    """An action was refused because it is unsafe or could not be verified as safe."""
 
     default_code = "REFUSED"
 
 
 class CommandFailed(DsmError):
-    """A command could not be started, or ended with an exit code that is not zero."""
+    """A command could not be started, or returned a non-zero exit code."""
 
     default_code = "COMMAND_FAILED"
     default_remedy = "Correct the problem shown in the command output, then rerun the task."
 
 
 class TimedOut(DsmError):
-    """A condition was not met in time. ``details['last_state']`` has the last known state."""
+    """A condition was not met in time. ``details['last_state']`` holds the last known state."""
 
     default_code = "TIMED_OUT"
     default_remedy = (
@@ -91,13 +91,13 @@ class TimedOut(DsmError):
 
 
 class TemplateMissing(DsmError):
-    """The operator has not configured an argv template. ``details['article']`` is the vendor's article about it."""
+    """A required argv template is not configured. ``details['article']`` is the relevant vendor article."""
 
     default_code = "TEMPLATE_MISSING"
 
 
 class Unreadable(DsmError):
-    """Output or a file cannot be parsed. It must never be treated as empty or good."""
+    """A command's output or a file cannot be parsed. It must never be treated as empty or valid."""
 
     default_code = "UNREADABLE"
     default_remedy = "Check it manually on that host. No decision is ever based on output that cannot be parsed."
@@ -106,10 +106,10 @@ class Unreadable(DsmError):
 def refuse_unless_accepted(
     reasons: t.Sequence[Reason], accept: t.Sequence[str], message: str, code: str = "", **details: t.Any
 ) -> list[Reason]:
-    """Raise :class:`Refused` unless all reasons are soft and accepted.
+    """Raise :class:`Refused` unless all reasons are soft and have been overridden.
 
-    :param code: ``error_code`` of the refusal. The default is the code of the first hard reason, else of the first one.
-    :returns: the soft reasons that were accepted, to be recorded
+    :param code: the refusal's ``error_code``; defaults to the code of the first hard reason, or else the first reason
+    :returns: the overridden reasons, for the caller to record
     """
     standing, accepted = split_by_acceptance(reasons, accept)
     if not standing:
@@ -122,12 +122,12 @@ def refuse_unless_accepted(
 
 
 def list_error_reasons(error: DsmError) -> list[Reason]:
-    """Return the reasons of an error, to report them with others. An error without reasons becomes one."""
+    """Return an error's reasons. If it has none, convert the error itself to a reason."""
     return list(error.reasons) or [Reason(error.code, error.message, error.remedy)]
 
 
 def format_reason_list(reasons: t.Iterable[Reason]) -> str:
-    """Return the sentence in a module's message that lists its reasons."""
+    """Format the list of reasons for a module's message."""
     parts = [
         f"{reason.code}: {reason.message.rstrip('.')}{'' if reason.hard else ' (can be overridden)'}"
         for reason in reasons

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Defines the scale by which all open work is sorted. No side effects."""
+"""Defines the severity scale used to sort outstanding work. No side effects."""
 
 from __future__ import annotations
 

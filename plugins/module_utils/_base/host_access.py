@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Diagnoses why a host could not be queried, from the errors of SSH, sudo or Ansible. No side effects.
+"""Diagnoses why a host could not be queried, based on SSH, sudo or Ansible errors. No side effects.
 
 Only an unreachable ("silent") host may be down. If a module runs but a tool that it calls fails, the module reports the
 failure itself.
@@ -129,7 +129,7 @@ def recognise_complaint(said: str) -> AccessProblem | None:
 
 
 def diagnose_result(result: Result) -> AccessProblem | None:
-    """Return why a task got no result from its host, or None if the module returned a result."""
+    """Diagnose why a task received no result from its host. Return None if the module did return a result."""
     if result.get("access"):
         return AccessProblem.from_result(result["access"])
     message = str(result.get("msg") or "")
@@ -147,7 +147,7 @@ def diagnose_result(result: Result) -> AccessProblem | None:
 
 
 def describe_module_failure(result: Result) -> AccessProblem:
-    """Return the problem for a host on which the querying module ran but failed."""
+    """Describe the problem when the query module ran on a host but failed."""
     why = _quote(_list_telling_lines(str(result.get("msg") or "a module failed"))[:1])
     return AccessProblem("module", why, str(result.get("remedy") or _LOG_IN).rstrip("."))
 

@@ -11,7 +11,7 @@ from .reasons import Reason
 
 
 def check_hostname(host: str, node_name: str, hostname: str) -> list[Reason]:
-    """Return why the modules that create and wipe clusters would not recognise a host.
+    """Check that the modules that create and wipe clusters will recognise a host by its name.
 
     :param host: the host's inventory name
     :param node_name: its ``dsm_node_name``, if set

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Provides the parts that all modules share: option groups, error handling and the result format."""
+"""Provides the code shared by all modules: option groups, error handling and the result format."""
 
 from __future__ import annotations
 
@@ -111,7 +111,7 @@ class LocalHostIdentity:
 class ModuleOutcome:
     """The result of a module body.
 
-    :param changed: whether the module changed, or in check mode would change, anything
+    :param changed: whether the module changed anything (or would have, in check mode)
     :param before: state before the change, also used in the diff
     :param after: state after the change (predicted in check mode), also used in the diff
     """
@@ -171,14 +171,14 @@ class ModuleContext:
         )
 
     def check_confirmed_host(self, host: LocalHostIdentity) -> list[Reason]:
-        """Return why ``host`` does not match the options ``confirm``, ``expected_addresses`` or ``expected_serial``."""
+        """Check ``host`` against the ``confirm``, ``expected_addresses`` and ``expected_serial`` options."""
         wanted = self.params
         return check_host_identity(host, wanted["confirm"], wanted["expected_addresses"], wanted["expected_serial"])
 
     def require_confirmed_host(self) -> LocalHostIdentity:
         """Verify the identity of this host immediately before a change.
 
-        :raises Refused: with every reason at once (code ``WRONG_HOST``)
+        :raises Refused: any of the identity checks failed (code ``WRONG_HOST``)
         """
         host = self.read_host_identity()
         reasons = self.check_confirmed_host(host)
@@ -204,7 +204,7 @@ def _apply_appliance_defaults(params: dict[str, t.Any], settings: appliance.Appl
 def check_host_identity(
     host: LocalHostIdentity, confirm: str | None, expected_addresses: t.Sequence[str], expected_serial: str | None
 ) -> list[Reason]:
-    """Return why this may be the wrong host. No side effects.
+    """Return any reasons why this may be the wrong host. No side effects.
 
     :param confirm: must exactly match the hostname or the Kubernetes node name
     :param expected_addresses: must all be present on this host (an address may include a prefix length)
@@ -247,7 +247,7 @@ def check_host_identity(
 def check_reported_identity(
     host: t.Mapping[str, t.Any], name: str = "", address: str = "", serial: t.Any = None
 ) -> list[Reason]:
-    """Return why a host may be the wrong one, given the ``host`` result of ``cluster_info``."""
+    """Check a host's identity using the ``host`` result from ``cluster_info``."""
     identity = LocalHostIdentity(
         hostname=host.get("name") or "",
         addresses=list(host.get("addresses") or ()),
@@ -316,7 +316,7 @@ def _choose_argument_remedy(text: str) -> str:
 
 
 def check_ansible_version(version: str | None) -> list[Reason]:
-    """Return why an ansible-core version is unsupported. An unknown version (0.0) is accepted. No side effects."""
+    """Check that an ansible-core version is supported. An unknown version (0.0) is accepted. No side effects."""
     match = re.match(r"(?!0\.0\b)(\d+)\.(\d+)", version or "")
     if match is None or (int(match.group(1)), int(match.group(2))) >= OLDEST_ANSIBLE:
         return []

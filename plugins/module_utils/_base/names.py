@@ -54,7 +54,7 @@ def normalise_name(text: str) -> str:
 
 
 def normalise_names(texts: t.Iterable[str]) -> frozenset[str]:
-    """Normalise several addresses or names, to compare them with other sets."""
+    """Normalise several addresses or names and return them as a set."""
     return frozenset(map(normalise_name, texts))
 
 
@@ -68,7 +68,7 @@ def may_be_same_node(first: str, second: str) -> bool:
 
 
 def find_matching_names(name: str, known: t.Iterable[str]) -> list[str]:
-    """Return the known names that equal ``name`` or, failing that, may refer to the same node, as they were given.
+    """Return the known names that equal ``name`` or, failing that, may refer to the same node. Spelling is preserved.
 
     No match means that the node is unknown, not that it is gone. Several matches are ambiguous, and callers must not
     choose between them.

@@ -30,7 +30,7 @@ FORMER_CODES = {
 class Reason:
     """One reason for a refusal.
 
-    A hard reason always refuses. A soft one can be accepted, by its :attr:`token` in the option ``accept``.
+    A hard reason cannot be overridden. A soft reason is overridden by passing its :attr:`token` in ``accept``.
     """
 
     code: str
@@ -44,7 +44,7 @@ class Reason:
 
     @classmethod
     def from_dict(cls, fields: t.Mapping[str, t.Any]) -> Reason:
-        """Return a reason from plain data, as :meth:`as_dict` or a task has written it."""
+        """Build a reason from plain data produced by :meth:`as_dict` or by a task."""
         is_hard = fields.get("hard") is not False
         remedy = str(fields.get("remedy") or "")
         return cls(str(fields["code"]), str(fields["message"]), remedy, is_hard, offers=read_offers(fields))
@@ -55,12 +55,12 @@ class Reason:
         return f"{self.code}:{self.about}" if self.about else self.code
 
     def is_accepted(self, accepted: t.Container[str]) -> bool:
-        """Whether the reason is soft, and its token or its former code is among the accepted ones."""
+        """Whether the reason is soft and has been overridden by its token or its former code."""
         former_code = FORMER_CODES.get(self.token, self.token)
         return not self.hard and (self.token in accepted or former_code in accepted)
 
     def as_dict(self) -> dict[str, t.Any]:
-        """Return the reason as plain data for the result of a module."""
+        """Return the reason as plain data for a module result."""
         return {
             "code": self.code,
             "message": self.message,
@@ -71,7 +71,7 @@ class Reason:
 
 
 class Reasons(t.List[Reason]):
-    """A list of reasons that can be added one by one."""
+    """A list of reasons with helper methods for adding to it."""
 
     @classmethod
     def of(cls, code: str, message: str, remedy: str = "", hard: bool = True) -> Reasons:
@@ -84,22 +84,22 @@ class Reasons(t.List[Reason]):
 
 
 def parse_accepted_codes(given: str | t.Iterable[str] | None) -> list[str]:
-    """Normalise codes of accepted reasons, which users type as a list or as text.
+    """Normalise override tokens, which may be given as a list or a string.
 
-    A colon separates a code from what the reason is about, such as a host.
+    A colon separates the code from its subject, such as a host.
     """
     parts = [code.strip("[]\"'").partition(":") for code in names.parse_name_list(given)]
     return list(dict.fromkeys(code.upper() + colon + about for code, colon, about in parts))
 
 
 def split_token_date(token: str) -> tuple[str, str]:
-    """Return a token without the day on which it was printed, and that day or ""."""
+    """Split a token into its base and the date on which it was issued. The date is empty if there is none."""
     dated = re.fullmatch(r"(.+):(\d{4}-\d\d-\d\d)", token)
     return (dated[1], dated[2]) if dated else (token, "")
 
 
 def build_accept_offer(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | None = ()) -> Offer | None:
-    """Return the option that accepts all soft reasons and the codes accepted so far, if there is a soft reason."""
+    """Return the option that overrides all soft reasons and keeps earlier overrides, or None if none are soft."""
     soft = [reason.token for reason in reasons if not reason.hard]
     return (
         build_offer("", dsm_accept=",".join(parse_accepted_codes([*parse_accepted_codes(accepted), *soft])))
@@ -109,12 +109,12 @@ def build_accept_offer(reasons: t.Iterable[Reason], accepted: str | t.Iterable[s
 
 
 def describe_override(acceptance: Offer) -> str:
-    """Return the end of a module's message that has soft reasons."""
+    """Return the override instructions to append to a module's message."""
     return f" To override: {acceptance.text} (in a module, use the accept option)."
 
 
 def list_refusal_offers(reasons: t.Sequence[Reason], accepted: str | t.Iterable[str] | None = ()) -> list[Offer]:
-    """Return the offers of a refusal. Those of one reason are alternatives, also to accepting it."""
+    """Return a refusal's suggested reruns. A reason's offers are alternatives to each other and to overriding it."""
     found = []
     for reason in reasons:
         confirmations = [offer for offer in reason.offers if offer.only_confirms]
@@ -128,14 +128,14 @@ def list_refusal_offers(reasons: t.Sequence[Reason], accepted: str | t.Iterable[
 def split_by_acceptance(
     reasons: t.Sequence[Reason], accept: str | t.Iterable[str]
 ) -> tuple[list[Reason], list[Reason]]:
-    """Return the reasons that remain, and those that are soft and accepted."""
+    """Split the reasons into those that still apply and those that have been overridden."""
     accepted = parse_accepted_codes(accept)
     standing = [reason for reason in reasons if not reason.is_accepted(accepted)]
     return standing, [reason for reason in reasons if reason not in standing]
 
 
 def read_failure_reasons(result: t.Mapping[str, t.Any], speaker: str, code: str, remedy: str) -> list[Reason]:
-    """Return the reasons of a failed module. ``code`` and ``remedy`` are used if the result has none."""
+    """Return the reasons from a failed module's result, falling back to ``code`` and ``remedy``."""
     reported = result.get("reasons") or [
         {
             "code": result.get("error_code") or code,

@@ -26,7 +26,7 @@ def describe_appliance_remedy(*keys: str) -> str:
 
 
 def check_pod_settings(cluster: ClusterReading, settings: Appliance) -> list[Reason]:
-    """Return why the pods or the database of a cluster cannot be read."""
+    """Return any reasons why a cluster's pods or database cannot be read."""
     found = _check_database_pods(cluster, settings)
     if not cluster.pods_of(BACKEND):
         message = (
@@ -68,12 +68,12 @@ def _describe_namespace(settings: Appliance) -> str:
 
 
 def _describe_pod_remedy(key: str, settings: Appliance) -> str:
-    """Return the suggested fix when this key matches no pod. If a namespace is set, it may also be wrong."""
+    """Return the suggested fix for a key that matches no pod. The namespace, if set, may also be wrong."""
     return describe_appliance_remedy(key, "namespace") if settings.namespace else describe_appliance_remedy(key)
 
 
 def check_api_port(member: Member | None, port: int, is_connected: bool) -> list[Reason]:
-    """Return a reason if the back end of a node is ready, and nothing listens on the port of its API."""
+    """Return a reason if a node's back end is ready but nothing is listening on its API port."""
     is_ready = member is not None and member.has_ready_pod(BACKEND)
     if is_connected or not is_ready:
         return []

@@ -35,14 +35,14 @@ def read_cached_cluster(
     here: str,
     appliance: Appliance = ASSUMED,
 ) -> dict[str, t.Any]:
-    """Return ``nodes`` of Kubernetes and the database ``ring``, each None if unknown, and the ``problems``.
+    """Return the Kubernetes ``nodes``, the database ``ring`` and any ``problems``. Unknown values are None.
 
-    ``backend`` of a node says whether a pod of the DSM back end is ready there. It is None if the node has no such pod.
-    ``database`` has ``namespace``, ``name`` and ``ready`` of the pod of its database, or is None.
+    For each node, ``backend`` indicates whether its DSM back-end pod is ready, and ``database`` holds the database
+    pod's ``namespace``, ``name`` and ``ready`` state. Each is None if the node has no such pod.
 
-    :param nodetool_argv: command that runs nodetool on this node without Kubernetes; empty if there is none
-    :param timeout: seconds for one request
-    :param here: name of this host, whose own database is queried first
+    :param nodetool_argv: the command that runs nodetool on this node without Kubernetes, if any
+    :param timeout: the timeout for each request, in seconds
+    :param here: the name of this host, whose database is queried first
     """
     with ThreadPoolExecutor(max_workers=2) as pool:
         own = pool.submit(_read_local_ring, runner, nodetool_argv, timeout) if nodetool_argv else None
@@ -105,7 +105,7 @@ def _map_to_node_addresses(
 def _read_nodes_and_pods(
     reader: ClusterReader, appliance: Appliance
 ) -> tuple[list[Member] | None, list[Pod], str | None]:
-    """Return nodes and pods from the cache of the API server, and the error message if there was one."""
+    """Return the nodes and pods from the API server's cache, and any error message."""
     nodes = None
     try:
         done = reader.kubectl("get", "--raw", _CACHED % "nodes")

@@ -26,7 +26,7 @@ MEMBER_APPS = (DATABASE, BACKEND)
 
 @dataclass(frozen=True)
 class NodeIdentity:
-    """A node, identified by its name, its addresses and its host id in the database."""
+    """A node, identified by its name, addresses and database host ID."""
 
     name: str
     addresses: tuple[str, ...] = ()
@@ -34,7 +34,7 @@ class NodeIdentity:
 
     @property
     def names(self) -> frozenset[str]:
-        """Name, addresses and host id, each in normalised spelling."""
+        """The node's normalised name, addresses and host ID."""
         return names.normalise_names(part for part in (self.name, *self.addresses, self.host_id) if part)
 
     def is_same_as(self, other: NodeIdentity) -> bool:
@@ -91,13 +91,13 @@ class RingNode:
 
 @dataclass(frozen=True)
 class Member:
-    """A node of the cluster, with its data from Kubernetes and from the database ring.
+    """A cluster node, combining data from Kubernetes and the database ring.
 
-    ``in_kubernetes`` is False if only the database ring lists the node, as after an incomplete removal. Its ``name`` is
-    then its ring address. ``ring`` is None if the ring was not read or does not list the node.
+    ``in_kubernetes`` is False if the node appears only in the ring, for example after an incomplete removal. In that
+    case, ``name`` is its ring address. ``ring`` is None if the ring was not read or does not list the node.
 
-    ``ready`` is None if its state is unknown. ``created`` is UTC in ISO 8601. ``generation`` and ``guest`` are None if
-    they are unknown, as on nodes without labels of this collection.
+    ``ready`` is None if the state is unknown. ``created`` is an ISO 8601 time in UTC. ``generation`` and ``guest`` are
+    None if unknown, for example if this collection has not labelled the node.
     """
 
     name: str
@@ -113,27 +113,27 @@ class Member:
     guest: bool | None = None
 
     def up(self, ring_known: bool) -> bool:
-        """Whether the node counts for the quorum: Ready in Kubernetes, and normal in the ring if that was read."""
+        """Whether the node counts towards quorum. It must be Ready and, if the ring was read, in the normal state."""
         if not self.in_kubernetes:
             return self.ring is not None and self.ring.normal
         return self.ready is True and (not ring_known or (self.ring is not None and self.ring.normal))
 
     def pods_of(self, app: str) -> list[Pod]:
-        """Return the pods of this app on the node."""
+        """Return the node's pods for the given app."""
         return [pod for pod in self.pods if pod.app == app]
 
     def has_ready_pod(self, app: str) -> bool:
-        """Whether a pod of this app is ready on the node."""
+        """Whether the node has a ready pod for the given app."""
         return any(pod.ready for pod in self.pods_of(app))
 
     @property
     def known_as(self) -> frozenset[str]:
-        """Name, addresses and host id, each in normalised spelling."""
+        """The node's normalised name, addresses and host ID."""
         ring = (self.ring.address, self.ring.host_id) if self.ring is not None else ()
         return names.normalise_names(filter(None, (self.name, *self.addresses, *ring)))
 
     def answers_to(self, given: t.Iterable[str]) -> bool:
-        """Whether one of these names, addresses or host ids belongs to this member, in any spelling."""
+        """Whether any of the given names, addresses or host IDs matches this member after normalisation."""
         return not self.known_as.isdisjoint(names.normalise_names(given))
 
     def as_dict(self) -> dict[str, t.Any]:
@@ -158,8 +158,8 @@ class Member:
 class ClusterReading:
     """A cluster as seen from one member. ``ring_known`` is False if no database pod could be queried.
 
-    ``replication`` is the number of copies of each keyspace by data centre: None if it was not requested, and empty if
-    the database does not report it (:mod:`replication`).
+    ``replication`` holds each keyspace's replica count per data centre. It is None if not requested, and empty if the
+    database does not report it (:mod:`replication`).
     """
 
     members: tuple[Member, ...]
@@ -170,9 +170,10 @@ class ClusterReading:
     replication: t.Mapping[str, t.Mapping[str, int]] | None = None
 
     def find_matching_members(self, *given: str) -> list[Member]:
-        """Return the member with one of these names, addresses or host ids, else all members with a similar name.
+        """Return the member matching any of these names, addresses or host IDs, or else all similarly named members.
 
-        An empty list means that there is no such member. Several mean that the name is ambiguous: do not choose one.
+        An empty list means that there is no such member. If there are several, the name is ambiguous and callers must
+        not choose between them.
         """
         found = next((member for member in self.members if member.answers_to(given)), None)
         if found is not None:
@@ -182,17 +183,17 @@ class ClusterReading:
         return [member for member in self.members if member.name in alike]
 
     def member(self, *given: str) -> Member | None:
-        """Return the member with one of these names, addresses or host ids. None if there is none or several."""
+        """Return the member matching any of these names, addresses or host IDs, or None unless exactly one matches."""
         found = self.find_matching_members(*given)
         return found[0] if len(found) == 1 else None
 
     @property
     def generation(self) -> int | None:
-        """The number that the cluster got when it became production, or None if no node has it."""
+        """The number assigned to the cluster when it became production, or None if no node records it."""
         return max((member.generation for member in self.members if member.generation), default=None)
 
     def pods_of(self, app: str) -> list[Pod]:
-        """Return the pods of this app on all members."""
+        """Return the given app's pods across all members."""
         return [pod for member in self.members for pod in member.pods_of(app)]
 
     def count_quorum(self) -> quorum.ClusterQuorum:
@@ -202,9 +203,9 @@ class ClusterReading:
 def build_members(
     nodes: t.Iterable[Member], pods: t.Iterable[Pod], ring: t.Sequence[RingNode] | None
 ) -> tuple[Member, ...]:
-    """Return the nodes of Kubernetes with their pods and ring entries. ``ring`` is None if it was not read.
+    """Combine the Kubernetes nodes with their pods and ring entries. ``ring`` is None if it was not read.
 
-    The ring may list a node by its own address or by that of its database pod (inferred).
+    The ring may list a node under either its own address or its database pod's address (inferred).
     """
     members = []
     left = list(ring or ())

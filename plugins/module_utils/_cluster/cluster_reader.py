@@ -40,7 +40,7 @@ Former = t.Collection[t.FrozenSet[str]]
 
 
 class ClusterUnavailable(DsmError):
-    """The control plane did not respond. ``kind`` is one of the kinds of :mod:`kubectl`."""
+    """The control plane did not respond. ``kind`` is one of the failure kinds defined in :mod:`kubectl`."""
 
     default_code = "CLUSTER_UNAVAILABLE"
 
@@ -50,9 +50,9 @@ class ClusterUnavailable(DsmError):
 
 
 class ClusterReader:
-    """Reads a cluster, and sets node labels, with the ``kubectl`` of one member.
+    """Reads a cluster's state and sets node labels by running ``kubectl`` on a member.
 
-    :param timeout: seconds for one call of kubectl
+    :param timeout: the timeout for each kubectl call, in seconds
     """
 
     def __init__(self, runner: Runner, kubeconfig: str, timeout: float = 60.0, appliance: Appliance = ASSUMED) -> None:
@@ -66,7 +66,7 @@ class ClusterReader:
     def kubectl(self, *arguments: str, reading: bool = True, timeout: float | None = None) -> CompletedCommand:
         """Run kubectl with the administrator's kubeconfig.
 
-        :raises ClusterUnavailable: it failed, or did not respond in time
+        :raises ClusterUnavailable: kubectl failed or timed out
         """
         try:
             done = self._runner.run(
@@ -114,7 +114,7 @@ class ClusterReader:
         return kubectl.parse_nodes(done.stdout, done.rc)
 
     def pods(self) -> list[Pod]:
-        """Return the pods of the backend and of the database, in all namespaces."""
+        """Return the back-end and database pods from all namespaces."""
         done = self.kubectl("get", "pods", "--all-namespaces", "-o", "json")
         return pod_roles.select_dsm_pods(kubectl.parse_pods(done.stdout, done.rc), self._appliance)
 
@@ -131,15 +131,15 @@ class ClusterReader:
     ) -> tuple[list[RingNode] | None, str | None]:
         """Read the database ring from the first database pod that responds, starting on ``prefer_node``.
 
-        :param seconds: time limit for one pod
-        :returns: the ring, or None and why no database pod could be queried
+        :param seconds: the timeout for each pod
+        :returns: the ring, or None and the reason why no database pod could be queried
         """
         return self.ask_database(pods, ["status"], nodetool.parse_complete_ring_status, prefer_node, seconds)
 
     def schema(self, prefer_node: str = "") -> tuple[SchemaVersions | None, str | None]:
         """Read the schema version of each database node. The pod is chosen as in :meth:`ring`.
 
-        :returns: the versions, or None and why no database pod could be queried
+        :returns: the versions, or None and the reason why no database pod could be queried
         """
         try:
             pods = self.pods()
@@ -186,8 +186,8 @@ class ClusterReader:
     def read(self, prefer_node: str = "") -> ClusterReading:
         """Return the cluster with its nodes, pods and database ring.
 
-        :raises ClusterUnavailable: the control plane does not respond
-        :raises Unreadable: its response is not understood
+        :raises ClusterUnavailable: the control plane is not responding
+        :raises Unreadable: the response cannot be parsed
         """
         # A single call, because each start of kubectl takes a while.
         done = self.kubectl("get", "nodes,pods,namespaces", "--all-namespaces", "-o", "json")
@@ -244,7 +244,7 @@ class ClusterReader:
 
 
 def build_cluster_reader(context: ModuleContext, timeout: float = 60.0) -> ClusterReader:
-    """Return a reader with the options ``kubeconfig`` and ``appliance`` of a module."""
+    """Create a reader from a module's ``kubeconfig`` and ``appliance`` options."""
     return ClusterReader(context.runner, context.params["kubeconfig"], timeout, context.appliance)
 
 
@@ -273,7 +273,7 @@ def find_named_node(cluster: ClusterReading, name: str, former: Former = ()) -> 
 
 
 def _list_former_names(name: str, former: Former) -> set[str]:
-    """Return ``name`` together with all names, addresses and host IDs of the former nodes that it matches."""
+    """Return ``name`` and the names, addresses and host IDs of any matching former nodes."""
     matches = names.find_matching_names(name, (alias for known in former for alias in known))
     return {name}.union(*(known for known in former if not known.isdisjoint(matches)))
 
@@ -296,7 +296,7 @@ def check_unknown_node_name(cluster: ClusterReading, name: str, former: Former) 
 
 
 def list_nodes_removed_here(operations: DetachedOperations) -> list[frozenset[str]]:
-    """Return the names, addresses and host ids of each node that this host removed from the cluster."""
+    """Return the names, addresses and host IDs of each node that this host removed from the cluster."""
     removal = operations.status("remove")
     return [frozenset(known) for known in ((removal.note if removal else None) or {}).get("nodes", ())]
 
@@ -311,7 +311,7 @@ def build_local_api_client(params: t.Mapping[str, t.Any], addresses: t.Sequence[
 
 
 def read_dsm_version(api: ApiClient) -> tuple[str | None, str | None]:
-    """Return ``(version, server mode)`` from the version endpoint, each None if it does not respond."""
+    """Return ``(version, server mode)`` from the version endpoint, or ``(None, None)`` if it does not respond."""
     try:
         answer = api.version()
     except ApiError:
@@ -322,12 +322,12 @@ def read_dsm_version(api: ApiClient) -> tuple[str | None, str | None]:
 def poll_until_met(
     seen: t.Callable[[], tuple[bool, t.Any]], timeout: float, interval: float, what: str, remedy: str = ""
 ) -> tuple[float, t.Any]:
-    """Call ``seen`` until its condition is met: at least once, and once more when the time is over.
+    """Poll ``seen`` until its condition is met. It is called at least once, and a final time at the timeout.
 
-    :param seen: returns whether the condition is met, and the state, which may have ``why`` and ``remedy``; while the
-        cluster is not available, the condition counts as not met
-    :returns: seconds waited and the last state
-    :raises TimedOut: with the last state
+    :param seen: a function that returns whether the condition is met and the current state, which may include ``why``
+        and ``remedy``; the condition is treated as unmet while the cluster is unavailable
+    :returns: the number of seconds waited and the last state
+    :raises TimedOut: the condition was not met in time; the error includes the last state
     """
     begun = time.monotonic()
     last: t.Any = None

@@ -27,7 +27,7 @@ _Record = t.TypeVar("_Record")
 
 
 class EventLog:
-    """The event log of one cluster. Without a log, all answers are empty, None or False."""
+    """One cluster's event log. If there is no log, all queries return an empty value, None or False."""
 
     def __init__(self, folded: FoldedLog | None) -> None:
         self.folded: FoldedLog = folded if isinstance(folded, t.Mapping) else {}
@@ -35,27 +35,27 @@ class EventLog:
     # -- production ---------------------------------------------------------------------------------------------------
     @property
     def production(self) -> str | None:
-        """Fingerprint of the production cluster: the generation that was accepted last."""
+        """The fingerprint of the production cluster, which is the most recently accepted generation."""
         return _read_text(self.folded.get("accepted_fingerprint", self.folded.get("production_fingerprint")))
 
     @property
     def newest(self) -> str | None:
-        """Fingerprint of the newest generation, which may be a recovery that is not accepted yet."""
+        """The fingerprint of the newest generation, which may be a restored cluster that has not been accepted yet."""
         return _read_text(self.folded.get("production_fingerprint"))
 
     @property
     def version(self) -> str:
-        """The DSM release that was recorded last, or ""."""
+        """The most recently recorded DSM version, or an empty string."""
         return self.folded.get("version") or ""
 
     @property
     def observed_at(self) -> str | None:
-        """When the members were recorded last (UTC)."""
+        """The time (UTC) at which the members were last recorded."""
         return self.folded.get("observed_at")
 
     @property
     def accepted_members(self) -> list[MemberRecord]:
-        """The last recorded nodes of production."""
+        """The most recently recorded production nodes."""
         return _read_list(self.folded.get("accepted_members"))
 
     @property
@@ -64,7 +64,7 @@ class EventLog:
         return _read_list(self.folded.get("members"))
 
     def members(self, fingerprint: str | None = None) -> list[MemberRecord]:
-        """Return the last recorded nodes of production, or of the newest generation if it has this fingerprint."""
+        """Return the last recorded production nodes, or the newest generation's nodes if it matches the fingerprint."""
         is_newest = fingerprint is not None and fingerprint == self.newest
         newest_members = self.folded.get("members")
         if newest_members is not None and (is_newest or "accepted_members" not in self.folded):
@@ -83,23 +83,23 @@ class EventLog:
 
     @property
     def guests(self) -> list[str]:
-        """The nodes that have joined production, or are about to, only to be prepared as DR nodes."""
+        """The nodes that have joined production temporarily, or are about to, in order to be prepared as DR nodes."""
         return [str(guest) for guest in self.folded.get("guests") or ()]
 
     @property
     def joins(self) -> dict[str, JoinRecord]:
-        """The last join of each node."""
+        """Each node's most recent join."""
         return _read_table(self.folded.get("joins"))
 
     @property
     def removals(self) -> dict[str, RemovalRecord]:
-        """The last removal of each node that did not join again."""
+        """The most recent removal of each node that has not rejoined."""
         return _read_table(self.folded.get("removed"))
 
     def has_left(self, names: frozenset[str]) -> bool:
-        """Whether a node was removed from production, and was neither reset nor seen in production since then.
+        """Whether a node was removed from production and has not been reset or seen in production since.
 
-        If a node was reset but has data of the production cluster again, it must have rejoined without a record.
+        If a node was reset but holds production data again, it must have rejoined without the join being recorded.
         """
         return any(
             normalise_name(str(name)) in names
@@ -110,19 +110,19 @@ class EventLog:
         )
 
     def list_removed_before(self, time: str) -> list[str]:
-        """Return the nodes that had left production at a time (UTC), even if they have joined a recovery since."""
+        """Return the nodes that had left production by the given time (UTC), even if now in a restored cluster."""
         return [name for name, entry in self.removals.items() if str(entry["recorded_at"]) < time]
 
     def list_removed_since(self, time: str) -> list[str]:
-        """Return the nodes that last left production at a time (UTC) or later."""
+        """Return the nodes that last left production at or after the given time (UTC)."""
         return [name for name, entry in self.removals.items() if str(entry["recorded_at"]) >= time]
 
     def find_last_removal(self, name: str) -> RemovalRecord:
-        """Return the record of the last time that a node left production. ``out``: it has not come back."""
+        """Return the record of a node's most recent removal from production. ``out`` is set if it has not rejoined."""
         return self.removals.get(normalise_name(name), {})
 
     def find_last_join(self, name: str) -> JoinRecord:
-        """Return the record of the last time that a node joined production."""
+        """Return the record of a node's most recent join to production."""
         return self.joins.get(normalise_name(name), {})
 
     def list_exchanged_after(self, time: str) -> list[str]:
@@ -137,7 +137,7 @@ class EventLog:
         return _read_list(self.folded.get("generations"))
 
     def generation(self, fingerprint: str | None) -> GenerationRecord:
-        """Return the record of a generation: a production cluster, or a recovery of it, even if never accepted."""
+        """Return the record of a generation (a production cluster or a restored cluster, whether accepted or not)."""
         found = [entry for entry in self.generations if entry.get("fingerprint") == fingerprint]
         return found[0] if fingerprint and found else {}
 
@@ -145,7 +145,7 @@ class EventLog:
         return bool(self._cluster(fingerprint).get("accepted") or self.generation(fingerprint).get("accepted"))
 
     def is_retired(self, fingerprint: str | None) -> bool:
-        """Whether a cluster was production until another generation replaced it."""
+        """Whether a cluster is a former production cluster that a later generation has replaced."""
         return (
             bool(fingerprint) and fingerprint != self.production and bool(self.generation(fingerprint).get("accepted"))
         )
@@ -167,7 +167,7 @@ class EventLog:
 
     @property
     def open_recovery(self) -> str:
-        """Fingerprint of the newest recovery if it was neither accepted nor cancelled, or ""."""
+        """The newest restored cluster's fingerprint if it is neither accepted nor cancelled, or an empty string."""
         newest = self.newest or ""
         is_open = self.restored(newest) and not self.is_accepted(newest) and not self.is_called_off(newest)
         return newest if is_open else ""
@@ -183,7 +183,7 @@ class EventLog:
         return bool(self._cluster(fingerprint).get("called_off") or self.generation(fingerprint).get("called_off"))
 
     def restored(self, fingerprint: str | None) -> str:
-        """Return the id of the backup that a cluster was restored from, or ""."""
+        """Return the ID of the backup that a cluster was restored from, or an empty string."""
         backup = self._cluster(fingerprint).get("restored") or self.generation(fingerprint).get("backup")
         return str(backup or "")
 
@@ -202,13 +202,13 @@ class EventLog:
     # -- backups -------------------------------------------------------------------------------------------------------
     @property
     def backups(self) -> t.Mapping[str, BackupRecord]:
-        """The backups that were shipped and not pruned, by ID. The mapping is not copied, since it can be large."""
+        """The shipped backups that have not been pruned, keyed by ID. The mapping can be large, so it is not copied."""
         backups = self.folded.get("backups")
         return backups if isinstance(backups, t.Mapping) else {}
 
     @property
     def idle_backups(self) -> dict[str, str]:
-        """For each restored cluster that never served clients, maps its final backup to the backup it restored."""
+        """For restored clusters that never served clients, the original backup's ID keyed by the final backup's ID."""
         restored = [record for record in _read_table(self.folded.get("clusters")).values() if record.get("restored")]
         return {record["idle_backup"]: record["restored"] for record in restored if "idle_backup" in record}
 
@@ -228,7 +228,7 @@ class EventLog:
         return self.folded.get("unopened") or ()
 
     def list_backups(self) -> list[BackupRecord]:
-        """Return the records of the backups, oldest first."""
+        """Return the backup records, oldest first."""
         return [record for _id, record in sorted(self.backups.items())]
 
     def find_golden_backups(self, node: str) -> set[str]:
@@ -245,7 +245,7 @@ class EventLog:
 
 
 def list_node_aliases(entry: t.Mapping[str, t.Any]) -> frozenset[str]:
-    """Return the name and the addresses of a recorded node in normalised spelling."""
+    """Return a recorded node's normalised name and addresses."""
     addresses = [str(address).partition("/")[0] for address in entry.get("addresses") or ()]
     return normalise_names(part for part in (str(entry.get("name") or ""), *addresses) if part)
 

@@ -66,7 +66,7 @@ _KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
 
 
 def build_state_paths_spec() -> dict[str, t.Any]:
-    """Return the argument spec of the option ``state_paths``."""
+    """Return the argument spec for the ``state_paths`` option."""
     return {"state_paths": {"type": "list", "elements": "path", "default": STATE_PATHS}}
 
 
@@ -134,7 +134,7 @@ def read_cluster_fingerprint(kubeconfig: str, ca_path: str = _KUBERNETES_CA) -> 
 
 
 def read_kubeconfig_expiry(kubeconfig: str) -> datetime.datetime | None:
-    """Return when the client certificate of kubectl expires, or None if it cannot be read."""
+    """Return the expiry time of kubectl's client certificate, or None if it cannot be read."""
     try:
         return certificate.parse_certificate(
             ca_fingerprint.convert_pem_to_der(_read_certificate(kubeconfig, "user", "client-certificate") or "")
@@ -144,7 +144,7 @@ def read_kubeconfig_expiry(kubeconfig: str) -> datetime.datetime | None:
 
 
 def _read_certificate(kubeconfig: str, of: str, name: str) -> str | None:
-    """Return a certificate as PEM text, from a kubeconfig or from the file that it names."""
+    """Return a PEM certificate that is embedded in a kubeconfig or referenced by it."""
     text = _read_text(kubeconfig)
     entry = getattr(parse_current_context(text), of) if text is not None else {}
     if not entry.get(f"{name}-data"):
@@ -208,7 +208,7 @@ def read_requester() -> dict[str, t.Any] | None:
 
 
 def read_redirect_request(fingerprint: str | None) -> str | None:
-    """Return the change that operators were asked to make to redirect clients to this cluster, or None."""
+    """Return the manual change that was requested to redirect clients to this cluster, or None."""
     cluster, _blank, request = (_read_text(REDIRECT_NOTE) or "").strip().partition(" ")
     return request if cluster == fingerprint else None
 
@@ -235,7 +235,7 @@ def _read_object(path: str) -> dict[str, t.Any]:
 
 
 def write_creation_marker(marker: t.Mapping[str, t.Any], path: str = CREATION_MARKER) -> None:
-    """Write the marker which says that this collection created the cluster on this host."""
+    """Write the marker recording that this collection created the cluster on this host."""
     write_json(path, dict(marker, schema=1))
 
 
@@ -262,7 +262,7 @@ def try_connection(address: str, port: int, timeout: float = 3.0) -> ConnectionA
 
 
 def resolve_host_name(name: str) -> list[str]:
-    """Return the addresses of a name as this host resolves it, or an empty list."""
+    """Resolve a name on this host and return its addresses, or an empty list."""
     try:
         found = socket.getaddrinfo(name.strip(), None, proto=socket.IPPROTO_TCP)
     except OSError:
@@ -279,7 +279,7 @@ def _read_text(path: str) -> str | None:
 
 
 def build_local_api_spec() -> dict[str, t.Any]:
-    """Return the options for the address and the CA of this host's DSM API."""
+    """Return the options for the address and CA of this host's DSM API."""
     return {
         "api_address": {"type": "str"},
         "api_port": {"type": "int", "default": 443},

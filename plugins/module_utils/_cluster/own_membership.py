@@ -23,9 +23,9 @@ def classify_own_membership(state_present: bool, answer: str, api_status: int | 
     A host is a member if its control plane lists it or its health check returns 204. It is not a member if its control
     plane refuses the connection or returns 401.
 
-    :param answer: ``listed`` or ``not_listed`` by its own control plane, ``no_kubeconfig``, or a kind of failure of
-        :mod:`kubectl`
-    :param api_status: HTTP status of the plain health check at its own address, or None
+    :param answer: the result of querying the host's control plane: ``listed``, ``not_listed``, ``no_kubeconfig`` or a
+        :mod:`kubectl` failure kind
+    :param api_status: the HTTP status of the plain health check at the host's address, or None
     """
     if answer == "listed":
         return MEMBER, "its own control plane lists it"

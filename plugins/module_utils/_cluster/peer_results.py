@@ -81,13 +81,14 @@ class PeerResults:
 
     @property
     def log(self) -> EventLog:
-        """The event log, for queries."""
+        """The event log as a queryable object."""
         return EventLog(self.ledger)
 
     def recorded_members(self, fingerprint: str | None = None) -> list[NodeIdentity]:
-        """Return the last recorded nodes of production, or of the newest generation if it has this fingerprint.
+        """Return the last recorded production nodes, or the newest generation's nodes if it matches the fingerprint.
 
-        Addresses that several nodes have, such as that of ``docker0``, identify no node and are left out.
+        Addresses shared by several nodes, such as the ``docker0`` address, are omitted because they do not identify a
+        node.
         """
         parties = [_read_node_identity(entry) for entry in self.log.members(fingerprint)]
         held = Counter(address for party in parties for address in normalise_names(party.addresses))
@@ -98,7 +99,7 @@ class PeerResults:
         return members
 
     def list_hosts_cut_off_from(self, parties: t.Iterable[NodeIdentity]) -> list[str]:
-        """Return the hosts that tried to connect to all of these nodes in this run, and reached none."""
+        """Return the hosts that tried all of these nodes in this run and could not reach any of them."""
         wanted = [normalise_names(party.addresses) for party in parties]
         hosts = []
         for host, unreachable in self.silent.items():
@@ -162,10 +163,7 @@ def _read_host_report(host: str, result: t.Mapping[str, t.Any]) -> HostReport:
 
 
 def _use_listed_addresses(party: NodeIdentity, listed: t.Sequence[NodeIdentity]) -> NodeIdentity:
-    """Return a member with only the addresses that its cluster lists.
-
-    Others, such as ``docker0``, may not be unique.
-    """
+    """Return a member with only the addresses listed by its cluster, since others (``docker0``) may not be unique."""
     by_name = [entry for entry in listed if normalise_name(entry.name) == normalise_name(party.name)]
     same = by_name or [entry for entry in listed if entry.is_same_as(party)]
     return replace(party, addresses=same[0].addresses) if len(same) == 1 else party

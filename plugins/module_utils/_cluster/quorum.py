@@ -26,7 +26,7 @@ def count_quorum_size(size: int) -> int:
 
 
 def is_majority(count: int, size: int) -> bool:
-    """Return whether ``count`` of ``size`` nodes, or of copies, make a quorum."""
+    """Return whether ``count`` out of ``size`` nodes or replicas form a quorum."""
     return count >= count_quorum_size(size)
 
 
@@ -66,7 +66,7 @@ class ClusterQuorum:
         }
 
     def state(self) -> tuple[str, list[str]]:
-        """Return ``full``, ``read_only`` or ``down``, and the data centres that still serve requests.
+        """Return ``full``, ``read_only`` or ``down``, and the data centres that are still serving requests.
 
         Read-only mode needs labels, and a data centre with a local quorum.
         """

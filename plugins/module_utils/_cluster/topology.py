@@ -83,7 +83,7 @@ def plan_labels(cluster: ClusterReading, labels: t.Mapping[str, str]) -> LabelPl
 def _match_labels_to_nodes(
     labels: t.Mapping[str, str], nodes: t.Collection[str]
 ) -> tuple[dict[str, str], list[Reason]]:
-    """Return the labels keyed by Kubernetes node name, and reasons for names that do not match exactly one node."""
+    """Return the labels keyed by Kubernetes node name, and a reason for each unknown or ambiguous name."""
     wanted: dict[str, str] = {}
     unknown = []
     unclear = []
@@ -123,7 +123,7 @@ def list_mislabelled_nodes(cluster: ClusterReading) -> list[str]:
 
 
 def is_member_healthy(member: Member) -> bool:
-    """Whether a node is healthy: Ready, up and normal in the ring, and its pods ready (inferred)."""
+    """Return whether a node is Ready, is up and normal in the ring, and has ready pods (inferred)."""
     return (
         member.ready is True
         and member.ring is not None
@@ -133,7 +133,7 @@ def is_member_healthy(member: Member) -> bool:
 
 
 def check_label_syntax(names: t.Iterable[str]) -> list[Reason]:
-    """Return a reason if some names are not valid as Kubernetes labels."""
+    """Check that the names are valid Kubernetes label values."""
     invalid = sorted({name for name in names if not _LABEL.match(name)})
     if not invalid:
         return []
@@ -145,7 +145,7 @@ def check_label_syntax(names: t.Iterable[str]) -> list[Reason]:
 
 
 def check_label_case(names: t.Iterable[str]) -> list[Reason]:
-    """Return a reason for names that only differ in case, which the database treats as different data centres."""
+    """Check for names that differ only in case, which the database treats as different data centres."""
     folded: dict[str, set[str]] = {}
     for name in names:
         folded.setdefault(name.casefold(), set()).add(name)

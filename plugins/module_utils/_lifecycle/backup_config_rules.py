@@ -105,7 +105,7 @@ def check_backup_blocks(
 
 
 def list_missing_scp_keys(block: Mapping[str, Any] | None) -> list[str]:
-    """Return the required keys that a block's ``scp`` section lacks. A block without that section lacks none."""
+    """Return the required keys that are missing from a block's ``scp`` section, if it has one."""
     if block is None or block.get("scp") is None:
         return []
     scp = _coerce_mapping(block["scp"])
@@ -180,7 +180,7 @@ def _list_hidden_texts(value: Any, known: Mapping[str, Any]) -> Iterator[str]:
 
 
 def redact_block(block: Mapping[str, Any] | None, other: Mapping[str, Any] | None = None) -> dict[str, Any] | None:
-    """Return the block with all but known harmless values hidden. Hidden values that differ in ``other`` are marked."""
+    """Return the block with potentially sensitive values hidden, marking any that differ from ``other``."""
     return None if block is None else _redact_mapping(block, other, _SHOWN)
 
 

@@ -30,7 +30,7 @@ _BEFORE_FIRING = 30.0
 
 @dataclass(frozen=True)
 class StartedBackup:
-    """A started backup, together with the cluster state from before it started.
+    """A backup that has been started, and the cluster's state beforehand.
 
     :param started: the earliest time (UTC) at which its snapshot may have started, or None if no backup was started
     :param started_by: the latest time (UTC) at which its snapshot may have started, or None if unknown
@@ -120,7 +120,7 @@ class BackupTrigger:
         return self._fitting(second, "Two backups were started, but neither can be used.")
 
     def _start(self, argv: list[str]) -> StartedBackup:
-        """Start a backup once no other backup is running, or attach to one started earlier in this run."""
+        """Wait for other backups to finish and start a new one, or attach to a backup started earlier in this run."""
         name = _build_operation_name(self._params["run_id"])
         check = self._context.check_mode
         attaching = bool(self._params["run_id"]) and self._context.operations.would_attach(name, argv)
@@ -161,7 +161,7 @@ class BackupTrigger:
         self._context.operations.forget(name)
 
     def _at_firing(self) -> StartedBackup:
-        """Wait for the scheduled backup. Unlike a manual backup, it cannot be retried if the schema changes."""
+        """Wait for the scheduled backup, which cannot be retried if the schema changes."""
         firing = backup_schedule.require_next_backup_time(self._params)
         started = format_utc_time(firing.timestamp())
         before = self._reader.read()
@@ -209,10 +209,7 @@ class BackupTrigger:
         return splits[-1]
 
     def _fitting(self, backup: StartedBackup, message: str) -> StartedBackup:
-        """Return the backup.
-
-        Raise :class:`Refused` if the schema changed meanwhile, unless this has been overridden.
-        """
+        """Return the backup, or raise :class:`Refused` if the schema changed and there is no override."""
         reason = backup.changed_reason
         if reason is not None:
             discarded = [*self._discarded, backup.started]

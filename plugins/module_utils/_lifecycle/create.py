@@ -117,7 +117,7 @@ class ClusterCreation:
         return marker is not None and marker["run_id"] == self._params["run_id"] and marker["host"] == self._host.name
 
     def _check(self, standing: str, why: str, marker: dict[str, t.Any] | None, fingerprint: str | None) -> None:
-        """Check the host, its state, its isolation and the configuration, and report every reason in one refusal."""
+        """Check the host's identity, state, isolation and configuration, and report all problems together."""
         params = self._params
         reasons = self._context.check_confirmed_host(self._host)
         reasons += check_cluster_creation(
@@ -304,7 +304,7 @@ class ClusterCreation:
 
 
 def check_self_address(self_address: str, own: t.Sequence[str]) -> list[Reason]:
-    """Return a reason unless ``self_address`` belongs to this host and has the prefix length that ``--self`` needs."""
+    """Check that ``self_address`` belongs to this host and includes the prefix length required by ``--self``."""
     if "/" not in self_address:
         return Reasons.of(
             "SELF_WITHOUT_MASK",

@@ -59,7 +59,7 @@ def derive_config(text: str, drop_directory: str | None) -> DerivedConfig:
 def check_derived_config(
     derived: DerivedConfig, drop_directory: str | None, forbidden: t.Iterable[str]
 ) -> list[Reason]:
-    """Return the reasons against creating a cluster from this file, such as a reference to a production path."""
+    """Return any reasons not to create a cluster from this file, such as a reference to a production path."""
     paths = [path.rstrip("/") or "/" for path in forbidden if path]
     reasons = Reasons(_check_forbidden_paths(derived, paths) or _check_drop_directory(drop_directory, paths))
     keys = [block.key for block in parse_top_level_blocks(derived.text)]

@@ -88,7 +88,7 @@ class NodeJoin:
         self._start_or_attach()
 
     def _finish(self, member: Member, cluster: ClusterReading | None) -> ModuleOutcome:
-        """Finish joining a node that the cluster already lists, waiting for it to become healthy if necessary."""
+        """Finish joining a node that is already listed in the cluster, waiting until it is healthy."""
         if not self._has_joined(member):
             return self._outcome("member") if self._context.check_mode else self._follow()
         if not self._context.check_mode:
@@ -126,7 +126,7 @@ class NodeJoin:
             self._context.warn(f"Could not update the {GUEST_LABEL} label on {member.name}: {error.message}")
 
     def _check(self, standing: str, why: str, cluster: ClusterReading | None, under_way: bool) -> None:
-        """Run all checks and report every reason in one refusal. A running join was already checked when it started."""
+        """Run all checks and report all problems together. A running join was already checked when it started."""
         params = self._params
         mine = names.normalise_names([*self._me.names, "localhost", "127.0.0.1", "::1"])
         members = list(map(names.normalise_name, params["members"]))
@@ -149,7 +149,7 @@ class NodeJoin:
         self._accepted = refuse_unless_accepted(reasons, params["accept"], "This host did not join.")
 
     def _reasons_to_begin(self, standing: str, why: str, known: set[str]) -> list[Reason]:
-        """Return the reasons against starting a join.
+        """Return any reasons not to start a join.
 
         The peer is not contacted if ``known`` shows that it is invalid.
         """
@@ -263,7 +263,7 @@ class NodeJoin:
         return False, {"standing": why, "operation_running": False, "node": member.as_dict() if member else None}
 
     def _give_up_when_half_done(self, status: OperationResult | None, standing: str, member: Member | None) -> None:
-        """Raise an error if a listed node is still not a full member ``HALF_DONE_AFTER`` seconds after a failure."""
+        """Raise an error if the node is still only partly joined ``HALF_DONE_AFTER`` seconds after a failure."""
         if status is None or status.rc == 0 or standing != MEMBER or member is None:
             self._half_done_since = None
             return
@@ -343,7 +343,7 @@ class NodeJoin:
 
 
 def _has_failed(status: OperationResult) -> bool:
-    """Return whether a command has ended without exit code 0."""
+    """Return whether a command has ended unsuccessfully."""
     return not status.running and status.rc != 0
 
 

@@ -18,7 +18,7 @@ Codes = t.Union[str, t.Iterable[str], None]
 
 
 def format_reason(reason: Reason, has_remedy: bool = True) -> str:
-    """Return the line of a reason: its code, its message and its fix."""
+    """Format a reason's code, message and fix as a single line."""
     # The message of a module may already begin with its code, or end with a full stop.
     label = "" if reason.message.startswith(f"{reason.code}: ") else f"{reason.code}: "
     cause = f"{label}{reason.message.rstrip('.')}."
@@ -26,10 +26,10 @@ def format_reason(reason: Reason, has_remedy: bool = True) -> str:
 
 
 def format_reasons(reasons: t.Iterable[Given], accepted: Codes = (), condensed: bool = False) -> list[str]:
-    """Return a line for each reason, and the option that overrides the soft ones.
+    """Format one line per reason, followed by the option that overrides the soft reasons.
 
-    :param accepted: codes that this run already accepts; the suggested option repeats them
-    :param condensed: similar reasons share a line, and a shared fix follows only the last of its reasons
+    :param accepted: codes already overridden in this run, which are included in the suggested option
+    :param condensed: whether to merge similar reasons and print a shared fix only once
     """
     reasons = list(reasons)
     found = [Reason.from_dict(given) for given in reasons]
@@ -51,7 +51,7 @@ def format_reasons(reasons: t.Iterable[Given], accepted: Codes = (), condensed: 
 
 
 def _merge_alike_reasons(reasons: t.Sequence[Reason], separator: str = "; ") -> list[Reason]:
-    """Return one reason for those that differ only in their messages, such as the same one for several hosts."""
+    """Merge reasons that differ only in their messages, such as the same problem on several hosts."""
     messages = group_by_key((replace(reason, message=""), reason.message.rstrip(".")) for reason in reasons)
     return [replace(reason, message=separator.join(dict.fromkeys(alike))) for reason, alike in messages.items()]
 
@@ -59,7 +59,7 @@ def _merge_alike_reasons(reasons: t.Sequence[Reason], separator: str = "; ") -> 
 def build_refusal_result(
     reasons: t.Sequence[Given], accepted: Codes = (), notes: t.Sequence[str] = ()
 ) -> dict[str, t.Any]:
-    """Return the result of a task that refuses: its message, the same content as data, and its offers."""
+    """Build the task result for a refusal, with the message, the reasons as data, and any suggested reruns."""
     lines = [*notes, *format_reasons(reasons, accepted, condensed=True)]
     merged = _merge_alike_reasons([Reason.from_dict(given) for given in reasons], ".\n")
     return {
@@ -70,7 +70,7 @@ def build_refusal_result(
 
 
 def _replace_codes_with_tokens(reasons: t.Iterable[Given]) -> list[Reason]:
-    """Return reasons with their override tokens as codes. The planner's tokens include a subject and a date."""
+    """Replace each reason's code with its override token. The planner's tokens include a subject and a date."""
     return [replace(Reason.from_dict(given), code=str(given.get("token") or given["code"])) for given in reasons]
 
 
@@ -82,12 +82,12 @@ def _format_remedy(text: str) -> str:
 def format_expansion_shortfall(
     hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], target: int = 3
 ) -> list[str]:
-    """Return lines that say why the restored cluster has too few nodes; none if it has enough or no host refused.
+    """Explain why the restored cluster has too few nodes or, if it has enough, why a member is still isolated.
 
-    If it has enough, they say why a member is still isolated.
+    The result is empty if no host reported a problem.
 
-    :param hostvars: variables of each host. ``expand_cluster_plan`` and ``__dsm_expansion_problem`` (why the host did
-        not join) are used if they are set.
+    :param hostvars: each host's variables; ``expand_cluster_plan`` and ``__dsm_expansion_problem`` (the reason why the
+        host did not join) are used if set
     """
     known = [hostvars[host] for host in hosts]
     problems = [

@@ -33,7 +33,7 @@ def build_diff_state(cluster: ClusterReading) -> dict[str, list[str]]:
 def require_safe_removal(
     context: module.ModuleContext, cluster: ClusterReading, target: Member, host: module.LocalHostIdentity
 ) -> list[Reason]:
-    """Run the removal checks and return the overridden reasons. Raise :class:`Refused` if any other reason remains."""
+    """Run the removal checks and return the overridden reasons. Raise :class:`Refused` if any are not overridden."""
     params = context.params
     observations = peer_results.require_peer_results(params)
     reasons = context.check_confirmed_host(host)

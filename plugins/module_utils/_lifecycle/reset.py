@@ -58,7 +58,7 @@ def read_reset_case(context: module.ModuleContext, host: module.LocalHostIdentit
 
 
 def require_safe_reset(context: module.ModuleContext, host: module.LocalHostIdentity, case: ResetCase) -> list[Reason]:
-    """Run the reset checks and return the overridden reasons. Raise :class:`Refused` if any other reason remains."""
+    """Run the reset checks and return the overridden reasons. Raise :class:`Refused` if any are not overridden."""
     params = context.params
     reasons = context.check_confirmed_host(host)
     reasons += reset_guards.check_reset(params["because"], case)

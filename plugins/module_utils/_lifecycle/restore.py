@@ -84,7 +84,7 @@ def check_restore_commands(params: Mapping[str, Any], candidates: Sequence[Resto
 def choose_staged_backup(
     candidates: Sequence[RestoreCandidate], host: restore_rules.RestoreTarget, params: Mapping[str, Any]
 ) -> tuple[RestoreCandidate | None, list[Reason], list[dict[str, Any]]]:
-    """Return the first usable candidate, the reasons overridden for it, and the candidates that were skipped."""
+    """Return the first usable candidate, its overridden reasons, and the candidates that were skipped."""
     passed_over: list[dict[str, Any]] = []
     ledger = (params["testimony"] or {}).get("ledger") or {}
     for candidate in candidates:
@@ -222,7 +222,7 @@ def run_restore_steps(
     timeout: float,
     secrets: Sequence[str],
 ) -> None:
-    """Run each step that the journal does not list as done. No step is run twice.
+    """Run the steps that are not yet marked as done in the journal. No step is run twice.
 
     :param secrets: values to redact from the steps' output
     :raises CommandFailed: a step failed or was interrupted

@@ -52,7 +52,7 @@ _MISTAKEN = (
 
 
 def describe_wrong_secrets_file(data: bytes) -> str:
-    """Describe why a file clearly contains no secrets, or return an empty string.
+    """Return the reason why a file cannot be the secrets file, or an empty string.
 
     Only obvious mistakes are detected, because the expected format depends on the operator's restore steps.
     """
@@ -177,7 +177,7 @@ def check_restore_target(host: RestoreTarget, observations: PeerResults | None) 
 def check_candidate(
     candidate: RestoreCandidate, host: RestoreTarget, expected_version: str | None, cluster_id: str | None = None
 ) -> list[Reason]:
-    """Return the reasons against restoring a candidate backup on this host.
+    """Return any reasons not to restore a candidate backup on this host.
 
     All of them can be overridden, because trying a backup on an empty node is harmless. Missing details about a sealed
     master key are not a reason to refuse: only an attempt can show whether the backup decrypts.
@@ -221,7 +221,7 @@ def check_candidate(
 
 
 def check_restore_journal(journal: Mapping[str, Any] | None, ids: Sequence[str], steps: Sequence[str]) -> list[Reason]:
-    """Return the reasons against this restore, based on the journal of an earlier restore into the same cluster."""
+    """Check this restore against the journal of an earlier restore into the same cluster."""
     if journal is None:
         return []
     state = journal.get("state")

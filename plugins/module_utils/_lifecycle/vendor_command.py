@@ -128,7 +128,7 @@ def check_conflicting_operations(context: ModuleContext, name: str) -> list[Reas
 def build_command_error(
     context: ModuleContext, name: str, ended: OperationResult, found: str, code: str, remedy: str, **details: t.Any
 ) -> CommandFailed:
-    """Return the error for a command that did not reach the desired state. ``found`` describes the actual state."""
+    """Build the error for a command that did not produce the desired state. ``found`` describes the actual state."""
     output = context.quote_output(ended.output_tail.strip()[-300:]) or "no output"
     return CommandFailed(
         f"sdkms-cluster {name} ended with exit code {ended.rc}, {found}: {output}",
@@ -141,6 +141,6 @@ def build_command_error(
 
 
 def warn_of_exit_code(context: ModuleContext, name: str, ended: OperationResult, found: str) -> None:
-    """Warn if a command reached the desired state but returned a non-zero exit code."""
+    """Warn if a command produced the desired state but returned a non-zero exit code."""
     if ended.rc != 0:
         context.warn(f"sdkms-cluster {name} ended with exit code {ended.rc}, but {found}.")

@@ -77,7 +77,7 @@ class ClusterBackups(t.NamedTuple):
 def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str], rotated_at: str) -> BackupListing:
     """Return a cluster's listing, using the node details recorded in the store without querying the nodes.
 
-    :param dr_nodes: inventory name -> Kubernetes name, or "" if they are the same
+    :param dr_nodes: Kubernetes names keyed by inventory name; a value is empty if the names are the same
     """
     by_id = {entry.id: entry for entry in contents.entries}
     oldest_first = [by_id[item.id] for item in contents.plan.items]

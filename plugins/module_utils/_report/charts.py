@@ -26,7 +26,7 @@ _ICONS = {
 
 
 def draw_icon(state: str) -> Html:
-    """Draw the icon of a state."""
+    """Draw the icon for a state."""
     state = state if state in _ICONS else "unknown"
     shape, line = _ICONS[state]
     drawn = join_html(render_tag("path", d=shape, class_="shape"), render_tag("path", d=line, class_="line"))

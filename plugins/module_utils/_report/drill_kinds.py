@@ -12,7 +12,7 @@ from .formatting import Record, coerce_records, coerce_text
 def is_rehearsal(drill: Record) -> bool:
     """Return whether a drill is a rehearsal rather than a real recovery.
 
-    A generated ID shows the kind. For an ID chosen by an operator, the scenario decides.
+    The kind is taken from the ID if it was generated, and from the scenario otherwise.
     """
     name = coerce_text(drill.get("id"))
     if name.startswith(("drill", "recovery-")):

@@ -203,7 +203,7 @@ def _render_proof_expiry(document: Record) -> Child:
 
 
 def _describe_isolation(rehearsal: Record) -> str:
-    """Say how the node was isolated and how that was checked, or why that is not proved."""
+    """Describe how the node was isolated and how this was verified, or why isolation is unproven."""
     node, isolation = coerce_text(rehearsal.get("node"), "the node"), coerce_record(rehearsal.get("isolation"))
     if was_isolated(rehearsal):
         means = "its own firewall" if isolation.get("by") == "firewall" else "site-specific commands or tasks"

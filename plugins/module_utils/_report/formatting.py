@@ -85,7 +85,7 @@ def format_time(value: t.Any, clock: bool = True) -> str:
 
 
 def render_time(value: t.Any, clock: bool = True) -> Html:
-    """Show a time on a page."""
+    """Render a time as HTML."""
     return (
         render_tag("span", format_time(value))
         if parse_timestamp(value) is None
@@ -111,7 +111,7 @@ def format_count(amount: int, singular: str, many: str = "") -> str:
 
 
 def format_sentence(message: str) -> str:
-    """Return a message with a final full stop. Capitalise it only if its first word cannot be a name."""
+    """End a message with a full stop, and capitalise it unless its first word could be a name."""
     if _ORDINARY_BEGINNING.match(message):
         message = message[0].upper() + message[1:]
     return message if message.endswith((".", "?", "!")) else f"{message}."

@@ -139,7 +139,7 @@ def describe_completeness(document: Record) -> str:
 
 
 def _render_recovery_choice(document: Record) -> Html | None:
-    """Name the backup and the node that a recovery would use now."""
+    """Show the backup and node that a recovery would currently use."""
     recovery = coerce_record(document.get("recovery"))
     backup = coerce_text(recovery.get("backup"))
     node = coerce_text(recovery.get("node"))

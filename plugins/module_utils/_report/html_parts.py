@@ -48,7 +48,7 @@ def render_definition_list(pairs: t.Iterable[tuple[str, Child]]) -> Html:
 
 
 def render_state_item(state: str, *content: Child) -> Html:
-    """Create a list item with the icon of its state."""
+    """Create a list item with an icon for its state."""
     return render_tag("li", render_tag("span", draw_icon(state), class_=state), render_tag("div", *content))
 
 
@@ -64,7 +64,7 @@ def render_list_section(title: str, items: t.Sequence[Html], most: int = 100) ->
 
 
 def render_omitted_count(shown: int, all_: int, what: str) -> Html | None:
-    """Say how many entries a long list omits."""
+    """Show how many entries were omitted from a long list."""
     return (
         render_tag("p", f"{all_ - shown:,} more {what} are not shown.", class_="soft small") if all_ > shown else None
     )

@@ -18,7 +18,7 @@ _EMPTY = ("meta", "link", "br")
 
 
 class Html(str):
-    """Escaped HTML. Only functions of this module and constants of this package may create it."""
+    """Escaped HTML. Only this module's functions and this package's constants may create instances."""
 
     __slots__ = ()
 
@@ -27,7 +27,7 @@ Child = t.Union[str, None, t.Sequence[str]]
 
 
 def escape_html(value: str) -> Html:
-    """Escape a text for the page, and remove invisible characters."""
+    """Escape text for HTML and remove invisible characters."""
     if isinstance(value, Html):
         return value
     if len(value) > LONGEST:
@@ -50,7 +50,7 @@ def render_wrappable_name(name: str) -> Html:
 
 
 def join_html(*children: Child) -> Html:
-    """Join texts and HTML. ``None`` and lists of children are allowed."""
+    """Join text and HTML fragments. ``None`` and lists of children are allowed."""
     parts: list[str] = []
     for child in children:
         if isinstance(child, str):

@@ -34,7 +34,7 @@ def describe_history(plan: RetentionPlan, now: float) -> str:
 
 
 def explain_hold(record: ExpiryRecord, second_store_group: str = "") -> list[Reason]:
-    """Return why expired backups are on hold and the two ways to end the hold, or an empty list if none are held."""
+    """Explain why expired backups are on hold and the two ways to end the hold. Empty if none are held."""
     if not record.held:
         return []
     store = "the second store" if second_store_group else "the store"

@@ -94,7 +94,7 @@ def render_timeline(document: Record) -> Html | None:
 
 
 def _draw_time_shares(spent: dict[str, float], names: dict[str, str], always: t.Container[str]) -> Html:
-    """Draw the shares as one bar. The legend lists non-zero shares and any categories in ``always``."""
+    """Draw the time breakdown as one bar. The legend lists non-zero categories and any in ``always``."""
     total = sum(seconds for seconds in spent.values() if seconds > 0)
     parts = []
     at = 0.0

@@ -22,7 +22,7 @@ def write_atomic(path: str, data: bytes, mode: int = 0o600, owner: int | None = 
 
 @contextlib.contextmanager
 def open_replacement(path: str, mode: int = 0o600, owner: int | None = None) -> Iterator[BinaryIO]:
-    """Like :func:`write_atomic`, but yield a file to write to. If the block raises, the old file is kept."""
+    """Like :func:`write_atomic`, but yield a file to write to. On an exception, the old file is kept."""
     directory = os.path.dirname(path) or "."
     descriptor, temporary = tempfile.mkstemp(prefix="." + os.path.basename(path) + ".", dir=directory)
     try:
@@ -72,7 +72,7 @@ def read_json(path: str) -> dict[str, Any] | None:
 
 
 def write_json(path: str, value: dict[str, Any]) -> None:
-    """Write a record with mode 0600, and create its directory with mode 0700."""
+    """Write a JSON record with mode 0600, creating its directory with mode 0700 if necessary."""
     os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
     write_atomic(path, (json.dumps(value, indent=1, sort_keys=True) + "\n").encode())
 

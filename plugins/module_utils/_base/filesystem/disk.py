@@ -86,14 +86,14 @@ def explain_write_error(path: str, error: OSError) -> Exception:
 
 
 def check_directory_writable(directory: str) -> str:
-    """Return why a directory is not writable, or an empty string. Less than 1 MiB of free space counts as full."""
+    """Return the reason why a directory is not writable, or an empty string. Less than 1 MiB free counts as full."""
     if not os.access(directory, os.W_OK):
         return "it is read-only"
     return "its disk is full" if (read_free_space(directory) or 0) < 1 << 20 else ""
 
 
 def read_free_space(directory: str) -> int | None:
-    """Return the free bytes available to a directory, which may not exist yet, or None if that cannot be read."""
+    """Return the free space in bytes for a directory, which need not exist yet, or None if it is unknown."""
     while not os.path.isdir(directory) and directory != os.path.dirname(directory):
         directory = os.path.dirname(directory)
     try:
@@ -186,7 +186,7 @@ def copy_within_store(source: str, path: str) -> None:
 
 
 def build_side_copy_path(path: str, why: str) -> str:
-    """Return the path for a copy next to a file. The path is derived from the file's content."""
+    """Return the path for a copy alongside a file. The name is derived from the file's contents."""
     hasher = hashlib.sha256()
     for piece in read_in_chunks(path):
         hasher.update(piece)
@@ -244,7 +244,7 @@ def count_written_bytes(path: str) -> int:
 
 
 def delete_unwanted_files(data: str, wanted: set[str]) -> None:
-    """Delete the files of an unfinished transfer that are not ``wanted`` (relative paths)."""
+    """Delete any files from an unfinished transfer whose relative paths are not in ``wanted``."""
     for directory, _directories, files in os.walk(data):
         for name in files:
             path = os.path.join(directory, name)

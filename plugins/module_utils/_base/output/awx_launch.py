@@ -83,7 +83,7 @@ WORKFLOWS = (
 
 
 class AwxJob(t.NamedTuple):
-    """The job in AWX that is running."""
+    """The currently running AWX job."""
 
     template: str
     playbook: str
@@ -95,7 +95,7 @@ class AwxJob(t.NamedTuple):
 
     @property
     def may_fail(self) -> bool:
-        """Whether its workflow expects that it may fail."""
+        """Whether the workflow allows this job to fail."""
         return bool(self.variables.get(ANYWAY))
 
     @property
@@ -105,7 +105,7 @@ class AwxJob(t.NamedTuple):
 
     @property
     def prefix(self) -> str:
-        """The prefix of all AWX names. If a custom template does not reveal it, the default is used."""
+        """The prefix shared by all AWX names, or the default if it cannot be derived from a custom template's name."""
         names = (*ONLY_STEPS, TEMPLATES.get(self.playbook, self.playbook.replace("_", " ")))
         return next((self.template[: -len(name)] for name in names if self.template.endswith(name)), _USUAL_PREFIX)
 
@@ -122,10 +122,10 @@ def has_job_template(playbook: str) -> bool:
 
 
 def describe_awx_launch(job: AwxJob, playbook: str, values: Values, check: bool) -> str:
-    """Return what to launch: a workflow if possible, because not every user may bypass its approvals.
+    """Describe what to launch in AWX. A workflow is preferred, because not all users may bypass its approvals.
 
-    :param playbook: :data:`THIS_RUN` to repeat this job
-    :param values: the variables of the launch, none of which is secret
+    :param playbook: the playbook to run, or :data:`THIS_RUN` to repeat this job
+    :param values: the launch variables, which must not be secret
     """
     if _is_a_later_step(job, playbook, values):
         return IN_A_LATER_STEP
@@ -158,7 +158,7 @@ def _drop_preset_values(job: AwxJob, values: Values) -> Values:
 
 
 def _is_a_later_step(job: AwxJob, playbook: str, values: Values) -> bool:
-    """Return whether the workflow of a job is going to run a playbook with these variables."""
+    """Return whether a later step in the job's workflow will run the playbook with these variables."""
     workflow = job.workflow
     if not workflow or job.stops_workflow or job.playbook not in workflow.runs:
         return False
@@ -170,7 +170,7 @@ def _is_a_later_step(job: AwxJob, playbook: str, values: Values) -> bool:
 
 
 def _find_workflow(job: AwxJob, playbook: str, check: bool) -> AwxWorkflow | None:
-    """Return the workflow that runs a playbook. It has no check mode, but a rerun repeats its planning step."""
+    """Return the workflow for a playbook. Workflows have no check mode, but a rerun repeats the planning step."""
     if playbook == THIS_RUN:
         return job.workflow
     if check:
@@ -179,7 +179,7 @@ def _find_workflow(job: AwxJob, playbook: str, check: bool) -> AwxWorkflow | Non
 
 
 def _accepts_variables(workflow: AwxWorkflow, job: AwxJob, values: Values) -> bool:
-    """Return whether the steps of a workflow would get all of these variables."""
+    """Return whether a workflow would pass all of these variables to its steps."""
     known = (*workflow.required, *workflow.optional, *workflow.sets)
     # A step receives its preset variables again at the next launch.
     of_the_step = job.variables if job.workflow == workflow else {}

@@ -34,7 +34,7 @@ COMMAND = re.compile(
 
 
 class AnsibleCommand(t.NamedTuple):
-    """A run of a playbook, or of ``ansible``."""
+    """An ``ansible-playbook`` or ``ansible`` command."""
 
     playbook: str
     variables: t.Mapping[str, t.Any]
@@ -51,7 +51,7 @@ Piece = t.Union[str, AnsibleCommand]
 
 
 def split_at_commands(text: str) -> list[Piece]:
-    """Return the commands of a text, with the words before, between and after them."""
+    """Split text into commands and the surrounding prose."""
     found: list[Piece] = []
     rest = text
     while line := COMMAND.search(rest):
@@ -69,7 +69,7 @@ def split_at_commands(text: str) -> list[Piece]:
 
 
 def replace_options(text: str, write: t.Callable[[t.Mapping[str, t.Any]], str]) -> str:
-    """Return a text in which ``write`` has reformatted each sequence of ``-e`` options for our variables."""
+    """Reformat each sequence of ``-e`` options that sets a ``dsm_*`` variable, using ``write``."""
 
     def replace(options: t.Match[str]) -> str:
         variables = _parse_extra_vars(options[0])
@@ -79,9 +79,9 @@ def replace_options(text: str, write: t.Callable[[t.Mapping[str, t.Any]], str]) 
 
 
 def drop_unsafe_variables(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return variables without those that a shell or Ansible would run. A host may have written them.
+    """Remove variables that a shell or Ansible would execute, since they may come from an untrusted host.
 
-    A masked name is kept. Without it, the command would look complete but have a different meaning.
+    Masked names are kept, because the command would otherwise look complete but have a different meaning.
     """
     return {
         name: value
@@ -91,7 +91,7 @@ def drop_unsafe_variables(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def _parse_extra_vars(options: str) -> dict[str, t.Any]:
-    """Return the variables that options set, in the forms that ``format_extra_var`` writes."""
+    """Parse ``-e`` options in the formats produced by ``format_extra_var``."""
     found: dict[str, t.Any] = {}
     for written in re.findall(OPTION, options):
         try:

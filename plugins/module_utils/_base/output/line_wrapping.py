@@ -41,7 +41,7 @@ COMMAND_INDENT = "    "
 
 
 def wrap_messages(start: RunInvocation, texts: t.Iterable[str], columns: int) -> list[str]:
-    """Return unlabelled messages as wrapped lines. If their commands omit options, a reminder follows."""
+    """Wrap unlabelled messages, adding a reminder if any options were omitted from their commands."""
     wrapper = LineWrapper(start, columns)
     lines = []
     for text in texts:
@@ -50,7 +50,7 @@ def wrap_messages(start: RunInvocation, texts: t.Iterable[str], columns: int) ->
 
 
 def is_command_line(line: str) -> bool:
-    """Return whether a wrapped line is a command, or a launch in AWX."""
+    """Return whether a wrapped line is a command or an AWX launch instruction."""
     return line.startswith(COMMAND_INDENT) and not line.startswith(f"{COMMAND_INDENT} ")
 
 
@@ -73,12 +73,12 @@ def break_command_line(line: str, columns: int) -> list[str]:
 
 
 def _name_own_groups(text: str, start: RunInvocation) -> str:
-    """Replace the default group names, which modules use, with the site's own names."""
+    """Replace the default group names in module messages with the site's own group names."""
     return re.sub(r"(?<![\w/=])dsm_\w+", lambda word: start.group_names.get(word[0], word[0]), text)
 
 
 class LineWrapper:
-    """Wraps the lines of one summary. It remembers their commands, so that none is printed twice."""
+    """Wraps the lines of a summary, keeping track of commands so that none is printed twice."""
 
     def __init__(self, start: RunInvocation, columns: int) -> None:
         self._start = start
@@ -87,7 +87,7 @@ class LineWrapper:
         self._commands: set[str] = set()
 
     def wrap(self, text: str, prefix: str, indent: str) -> list[str]:
-        """Return a text as lines. The first line starts with ``prefix``, and further lines with ``indent``."""
+        """Wrap text, starting the first line with ``prefix`` and subsequent lines with ``indent``."""
         lines: list[str] = []
         words = ""
         for piece in split_at_commands(text):
@@ -108,7 +108,7 @@ class LineWrapper:
         return [*lines, *_wrap_text(words, prefix, indent, self._columns)]
 
     def wrap_omitted_options(self, indent: str) -> list[str]:
-        """Return a reminder of the options that the commands so far have omitted, if there are any."""
+        """Return a reminder about any options omitted from the commands printed so far."""
         if not self._commands:
             return []
         return _wrap_text(describe_omitted_options(self._start), indent, indent or "  ", self._columns)
@@ -138,7 +138,7 @@ def _spell_time(found: t.Match[str]) -> str:
 
 
 def _wrap_text(words: str, prefix: str, indent: str, columns: int) -> list[str]:
-    """Return text broken into lines. An unlabelled table row stays whole, so that it keeps its columns."""
+    """Wrap text into lines. Unlabelled table rows are not wrapped, to preserve their alignment."""
     if words.count("  ") > 2 and not prefix:
         return [words.rstrip()]
     words = _TIME_IN_A_SENTENCE.sub(_spell_time, words)

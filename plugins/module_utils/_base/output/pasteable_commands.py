@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Completes a command with the options that it needs where this run was started. No side effects.
+"""Adds the options that a command needs in this run's environment. No side effects.
 
-An ``-e`` variable that describes the site is added to every command. A variable that makes a decision for this run
-is only added to a rerun. A value that may be secret is never added.
+An ``-e`` variable that describes the site is added to every command. A variable that applies only to this run is added
+only to reruns. Values that may be secret are never added.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ class RunInvocation:
 
     @property
     def awx_job(self) -> awx_launch.AwxJob:
-        """The run as AWX has started it."""
+        """The AWX job for this run."""
         shown = _select_showable_variables(self)
         return awx_launch.AwxJob(self.template, self.playbook, self.typed, shown, self.has_failed)
 
@@ -81,7 +81,7 @@ class RunInvocation:
         return self.created and asked.lower() not in ("", "0", "false", "no", "off")
 
     def note_variables(self, given: t.Mapping[str, t.Any], file: str = "") -> None:
-        """Note the next ``-e`` option. As in Ansible, it overrides earlier options."""
+        """Record an ``-e`` option. As in Ansible, it overrides earlier options."""
         given = {name: _restore_typed_time(value) for name, value in given.items()}
         if file:
             self.files.append(file)
@@ -92,7 +92,7 @@ class RunInvocation:
 
 
 def _restore_typed_time(value: t.Any) -> t.Any:
-    """Return a time as text. YAML converts it to an object, in AWX's file even if it is quoted."""
+    """Convert a time back to a string. YAML parses times as objects, even if they are quoted in AWX's file."""
     return value.isoformat().replace("+00:00", "Z") if isinstance(value, datetime.date) else value
 
 
@@ -103,12 +103,12 @@ def _find_repeat_rule(name: str) -> RepeatRule:
 
 
 def is_decision_variable(name: str) -> bool:
-    """Whether a variable decides something for one run, and does not describe the site."""
+    """Return whether a variable holds a decision for a single run rather than a site setting."""
     return _find_repeat_rule(name) is RepeatRule.DECISION
 
 
 def may_be_shown(name: str, value: t.Any) -> bool:
-    """Whether a variable is known to hold no secret, and has a plain value."""
+    """Return whether a variable is known not to be secret and has a plain value."""
     # Operators who have lost the vault password set its variables to empty values.
     is_a_variable = name in variables.BY_NAME or name.startswith("vault_")
     if is_a_variable and value in (None, ""):
@@ -125,7 +125,7 @@ def _is_plain(value: t.Any) -> bool:
 
 
 def describe_omitted_options(start: RunInvocation) -> str:
-    """Return a line about the options that commands do not repeat, or nothing. In AWX, templates have the secrets."""
+    """Return a reminder about omitted options, if any. None is needed in AWX, where templates supply the secrets."""
     hidden = [name for name, value in start.typed.items() if not may_be_shown(name, value)]
     if not hidden or start.template:
         return ""
@@ -138,7 +138,7 @@ def describe_omitted_options(start: RunInvocation) -> str:
 
 
 def format_pasteable_command(start: RunInvocation, command: AnsibleCommand) -> str:
-    """Return a message's command in the form for this run's environment: a shell, a recovery kit or AWX."""
+    """Format a command for this run's environment: a shell, a recovery kit or AWX."""
     inventory = start.inventory if command.inventory == "inventory" else command.inventory
     files = "".join(f" -e {shlex.quote('@' + file)}" for file in start.files)
     if command.ad_hoc:
@@ -162,7 +162,7 @@ def format_pasteable_command(start: RunInvocation, command: AnsibleCommand) -> s
 
 
 def format_cluster_limit(cluster_limit: str, playbook: str) -> str:
-    """Return the option that chooses the cluster for a playbook, after a blank, or nothing."""
+    """Return the ``--limit`` option that selects the cluster, with a leading space, or an empty string."""
     if not cluster_limit:
         return ""
     lacks_controller = playbook in ON_CONTROLLER and "localhost" not in cluster_limit.split(",")
@@ -170,7 +170,7 @@ def format_cluster_limit(cluster_limit: str, playbook: str) -> str:
 
 
 def _format_playbook_call(start: RunInvocation, inventory: str, playbook: str) -> str:
-    """Return the words that start a playbook in a shell or in a recovery kit, without its options."""
+    """Return the command that starts a playbook from a shell or a recovery kit, without its options."""
     if playbook == THIS_RUN and start.own_file:
         return f"ansible-playbook -i {inventory} {start.own_file}"
     name = start.playbook if playbook == THIS_RUN else playbook
@@ -180,7 +180,7 @@ def _format_playbook_call(start: RunInvocation, inventory: str, playbook: str) -
 
 
 def merge_variables(values: t.Mapping[str, t.Any], more: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return variables with more of them. Accepted reasons and lost nodes add up, other values are replaced."""
+    """Merge two sets of variables. Overrides and lost nodes accumulate; other values are replaced."""
     found = {**values, **more}
     for name, read in _GROWING.items():
         if found.get(name):
@@ -193,7 +193,7 @@ def _select_showable_variables(start: RunInvocation) -> dict[str, t.Any]:
 
 
 def _build_rerun_variables(start: RunInvocation, added: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return the variables of this run, with additions."""
+    """Return this run's variables, merged with ``added``."""
     values = _select_showable_variables(start)
     for name, value in start.from_files.items():
         if name in _GROWING and name in added and may_be_shown(name, value):
@@ -210,7 +210,7 @@ def _build_rerun_variables(start: RunInvocation, added: t.Mapping[str, t.Any]) -
 
 
 def _build_next_run_variables(start: RunInvocation, playbook: str, named: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return the variables of another command: its own, then those of this run that describe the site."""
+    """Return the variables for a follow-up command: its own variables, then this run's site settings."""
     # The overrides that a run requests depend on its adjustments, such as the age for pruning.
     confirms_this_run = playbook == start.playbook and "dsm_accept" in named
     for_this_run = [RepeatRule.DECISION] if confirms_this_run else [RepeatRule.DECISION, RepeatRule.ADJUSTMENT]
@@ -235,7 +235,7 @@ def _build_next_run_variables(start: RunInvocation, playbook: str, named: t.Mapp
 
 
 def _select_lasting_answers(start: RunInvocation) -> dict[str, t.Any]:
-    """Return the lost nodes, and the accepted reasons that the next run of this playbook needs."""
+    """Return the lost nodes and the overrides that the next run of this playbook will need."""
     answers = {name: value for name, value in _select_showable_variables(start).items() if name in _GROWING}
     accepted = parse_accepted_codes(answers.get("dsm_accept"))
     answers["dsm_accept"] = ",".join(token for token in accepted if split_token_date(token)[0] not in start.unneeded)
@@ -243,7 +243,7 @@ def _select_lasting_answers(start: RunInvocation) -> dict[str, t.Any]:
 
 
 def _drop_unanswered_questions(start: RunInvocation, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return variables without empty survey answers. A secret that was deliberately cleared is kept."""
+    """Remove empty survey answers from the variables. A secret that was deliberately cleared is kept."""
     empty = [name for name, value in values.items() if value == "" and start.typed.get(name) == ""]
     unanswered = [name for name in empty if _find_repeat_rule(name) is not RepeatRule.HIDDEN]
     return {name: value for name, value in values.items() if name not in unanswered}

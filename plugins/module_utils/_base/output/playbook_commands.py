@@ -29,12 +29,12 @@ _COMMAND = re.compile(r"ansible(-playbook)? -i")
 
 
 def reads_like_a_command(name: str) -> bool:
-    """Whether a summary could mistake a name, such as that of a delivered file, for a command."""
+    """Return whether a name, such as a delivered file's name, could be mistaken for a command in a summary."""
     return bool(_COMMAND.search(name))
 
 
 def escape_command_lookalikes(text: str) -> str:
-    """Return a text in which anything that looks like a command is escaped."""
+    """Escape anything in the text that looks like a command."""
     return _COMMAND.sub(lambda found: found[0].replace(" ", "\\x20"), text)
 
 
@@ -54,7 +54,7 @@ def format_value(value: t.Any) -> str:
 def format_extra_var(variable: str, value: t.Any) -> str:
     """Return the option that sets a variable.
 
-    The name of a person is quoted twice, because both the shell and Ansible split a value at its blanks.
+    A person's name is quoted twice, because both the shell and Ansible split values at spaces.
     """
     text = format_value(value)
     is_name = variable.endswith("_by") and bool(text)
@@ -78,7 +78,7 @@ def is_name_placeholder(name: str) -> bool:
 
 
 def format_command(playbook: str, *options: str, **variables: str) -> str:
-    """Return the command that runs a playbook of the collection."""
+    """Return the command that runs one of the collection's playbooks."""
     given = [format_extra_var(name, value) for name, value in variables.items()]
     return " ".join([f"ansible-playbook -i inventory kmsops.fortanix_dsm.{playbook}", *given, *options])
 

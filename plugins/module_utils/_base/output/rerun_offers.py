@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Defines the offers in a refusal: ways to continue by rerunning, perhaps with more options. No side effects.
+"""Defines offers: the reruns that a refusal suggests, possibly with extra options. No side effects.
 
 A module does not know how the run was started, so its message can only list the options. An offer accompanies that
 message, and the summary turns it into a complete command.
@@ -21,7 +21,7 @@ _CONFIRMING = frozenset({"dsm_accept", "dsm_accepted_by", "dsm_also_dead", "dsm_
 
 
 class Offer(t.NamedTuple):
-    """A rerun with additional variables."""
+    """A suggested rerun with additional variables."""
 
     #: The words in the message. The command is printed after them.
     text: str
@@ -31,7 +31,7 @@ class Offer(t.NamedTuple):
 
     @property
     def only_confirms(self) -> bool:
-        """Whether it only confirms the planned action, without changing it."""
+        """Whether the offer merely confirms the planned action without changing it."""
         return bool(self.variables) and all(name in _CONFIRMING for name, _value in self.variables)
 
     def as_dict(self) -> dict[str, t.Any]:
@@ -39,13 +39,13 @@ class Offer(t.NamedTuple):
 
 
 def build_offer(words: str, **variables: str) -> Offer:
-    """Return an offer whose text is the words with the options after them, as in "to wipe it, add -e ..."."""
+    """Build an offer whose text is ``words`` followed by the options, as in "to wipe it, add -e ..."."""
     options = [format_extra_var(name, value) for name, value in variables.items()]
     return Offer(" ".join([words, *options]).strip(), tuple(variables.items()))
 
 
 def read_offers(data: Data) -> tuple[Offer, ...]:
-    """Return the ``offers`` of a result or of a reason."""
+    """Return the ``offers`` from a result or a reason."""
     return tuple(map(_read_offer, data.get("offers") or ()))
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Holds the input of a run's summary: messages, plans, changes and failures. No side effects."""
+"""Holds the data for a run's summary: messages, plans, changes and failures. No side effects."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .summary_fields import SummaryFields
 
 
 class ShownMessage(t.NamedTuple):
-    """The fields that one task has shown for one host."""
+    """The summary fields that a task reported for one host."""
 
     fields: SummaryFields
     #: Whether all fields stay in the summary when a later plan supplies the result
@@ -28,7 +28,7 @@ class ShownMessage(t.NamedTuple):
 
 
 class FailureReport(t.NamedTuple):
-    """The data that a failed task has returned beside its message."""
+    """The data that a failed task returned in addition to its message."""
 
     reasons: t.Sequence[Reason] = ()
     offers: t.Sequence[Offer] = ()
@@ -44,7 +44,7 @@ class FailureReport(t.NamedTuple):
 
 
 class PlanDigest(t.NamedTuple):
-    """A plan's contribution to the summary. Module ``plan`` returns it as ``summary``."""
+    """A plan's contribution to the summary, returned by the ``plan`` module as ``summary``."""
 
     #: What the summary says if this is the last plan
     fields: SummaryFields = SummaryFields()
@@ -133,7 +133,7 @@ class RunNotes(RunInvocation):
         return self.plans[-1][1] if self.plans else PlanDigest()
 
     def note_message(self, place: str, host: str, fields: SummaryFields, is_lasting: bool = False) -> None:
-        """Record what a task has shown. If the task runs again, only its earlier errors and warnings are kept."""
+        """Record a task's summary fields. If the task runs again, only its earlier errors and warnings are kept."""
         by_host = self.shown.pop(place, {})
         if host in by_host:
             earlier = by_host[host].fields
@@ -142,7 +142,7 @@ class RunNotes(RunInvocation):
         self.shown[place] = by_host
 
     def list_messages(self) -> list[ShownMessage]:
-        """Return one message for each task, which combines the fields of all its hosts."""
+        """Return one message per task, combining the fields from all of its hosts."""
         messages = []
         for by_host in self.shown.values():
             fields = SummaryFields()

@@ -58,12 +58,12 @@ class SummaryFields(t.NamedTuple):
 
     @classmethod
     def from_result(cls, given: t.Mapping[str, t.Any]) -> SummaryFields:
-        """Return the fields in a mapping. Each value is a single entry or a list of entries."""
+        """Build the fields from a mapping. Each value is a single entry or a list of entries."""
         entries: dict[str, t.Any] = {name: list_entries(given.get(name)) for name in LABELS}
         return cls(**entries, severity=str(given.get("severity") or ""))
 
     def extended(self, more: SummaryFields) -> SummaryFields:
-        """Return these fields with more entries appended. Empty and repeated entries are left out."""
+        """Return a copy with more entries appended, omitting empty and duplicate entries."""
         entries: dict[str, t.Any] = {}
         for name in LABELS:
             both = [*getattr(self, name), *getattr(more, name)]
@@ -71,7 +71,7 @@ class SummaryFields(t.NamedTuple):
         return SummaryFields(**entries, severity=more.severity or self.severity)
 
     def as_result(self) -> dict[str, t.Any]:
-        """Return the fields that are not empty, as a module or a filter can return them."""
+        """Return the non-empty fields as plain data for a module or filter result."""
         result: dict[str, t.Any] = {}
         for name, value in self._asdict().items():
             if value:
@@ -80,21 +80,21 @@ class SummaryFields(t.NamedTuple):
 
 
 def list_entries(value: t.Any) -> tuple[str, ...]:
-    """Return a text or a list of texts as entries, with control characters escaped and blank entries left out."""
+    """Convert a string or list of strings to entries, escaping control characters and omitting blank entries."""
     values = value if isinstance(value, (list, tuple)) else [value]
     texts = [format_terminal_text(one).rstrip() for one in values if one is not None]
     return tuple(filter(None, texts))
 
 
 def label_entry(name: str, entry: str) -> str:
-    """Return an entry as it is printed while the run is in progress. Results, plans and notes need no label there."""
+    """Format an entry for progress output. Results, plans and notes are printed without a label."""
     if name in ("result", "plan", "note") or not LABELS.get(name):
         return entry
     return f"{LABELS[name]}: {entry}"
 
 
 def format_progress_text(shown: t.Mapping[str, t.Any]) -> str:
-    """Return the text that is printed for a result of module ``show`` while the run is in progress."""
+    """Format a ``show`` module result for progress output."""
     fields = SummaryFields.from_result(shown.get("fields") or {})
     lines: list[str] = []
     for name in LABELS:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats tables, and merges similar rows, so that the important ones stand out. No side effects."""
+"""Formats tables, merging similar rows so that the important ones stand out. No side effects."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Key = TypeVar("Key")
 
 
 class BackupTableRow(NamedTuple):
-    """A backup with its size and the text of the other columns. ``alone``: never merge this row."""
+    """A backup's ID, size and remaining columns. If ``alone`` is set, the row is never merged."""
 
     id: str
     bytes: int
@@ -24,7 +24,7 @@ class BackupTableRow(NamedTuple):
 
 
 def group_by_key(pairs: Iterable[tuple[Key, str]]) -> dict[Key, list[str]]:
-    """Return each key once with all its texts, such as a message with the hosts that it is about."""
+    """Group strings by key, for example host names by the message that applies to them."""
     found: dict[Key, list[str]] = {}
     for key, text in pairs:
         found.setdefault(key, []).append(text)
@@ -43,8 +43,10 @@ def format_table(heading: Sequence[str], rows: Iterable[Sequence[str]]) -> list[
 
 
 def merge_similar_rows(rows: Iterable[BackupTableRow]) -> list[tuple[str, ...]]:
-    """Return the cells of a table: ID, size and text. Successive rows with the same text are merged into one, with the
-    first and the last ID, the number of backups and their total size."""
+    """Return each row's ID, size and text, merging consecutive rows that have the same text.
+
+    A merged row shows the first and last IDs, the number of backups and their total size.
+    """
     found: list[tuple[str, ...]] = []
     for (said, alone), group in itertools.groupby(rows, key=lambda row: (row.said, row.alone)):
         alike = list(group)

@@ -16,17 +16,17 @@ _TIME_LIMIT = re.compile(r" \(at most [^()]+\)$")
 
 
 def format_terminal_text(message: t.Any) -> str:
-    """Return a text or a list of lines as one text, with control characters spelled out."""
+    """Convert a string or list of lines to a single string, escaping control characters."""
     lines = message if isinstance(message, (list, tuple)) else [message]
     text = "\n".join(str(line) for line in lines)
     return _CONTROL.sub(lambda found: f"\\x{ord(found[0]):02x}", text)
 
 
 def format_terminal_diff(diff: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return the ``diff`` of a task with control characters spelled out. Ansible escapes those in a mapping itself."""
+    """Escape control characters in a task's ``diff``. Mappings are left for Ansible to escape."""
     return {key: format_terminal_text(value) if isinstance(value, str) else value for key, value in diff.items()}
 
 
 def strip_time_limit(task: str) -> str:
-    """Return the name of a task without the time limit at its end."""
+    """Remove the trailing time limit from a task name."""
     return _TIME_LIMIT.sub("", task)

@@ -12,7 +12,7 @@ _DAY = 86400
 
 
 def format_duration(seconds: float) -> str:
-    """Return at most two units: ``52 min``, ``1 h 5 min``, ``1 day 3 h``, ``20 days``."""
+    """Format a duration with at most two units: ``52 min``, ``1 h 5 min``, ``1 day 3 h``, ``20 days``."""
     if 0 < seconds < 1:
         return "less than 1 s"
     if seconds >= 10 * _DAY:
@@ -27,7 +27,7 @@ def format_duration(seconds: float) -> str:
 
 
 def format_moment(moment: datetime, clock: bool = True) -> str:
-    """Return a time in UTC as ``22 Dec 2026, 02:05 UTC``."""
+    """Format a time in UTC, as in ``22 Dec 2026, 02:05 UTC``."""
     # Unlike %b, ctime() is English in every locale.
     day = f"{moment.day} {moment.ctime().split()[1]} {moment.year}"
     return f"{day}, {moment:%H:%M} UTC" if clock else day

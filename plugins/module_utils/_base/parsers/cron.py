@@ -93,7 +93,7 @@ class CronSchedule(NamedTuple):
         return None
 
     def count_firings(self, start: datetime, end: datetime, enough: int) -> int:
-        """Return the number of firings after ``start`` and up to ``end``, capped at ``enough``."""
+        """Count the firings after ``start`` and up to ``end``, stopping at ``enough``."""
         if self.every is not None:
             return max(0, min(enough, (end - start) // self.every + 1))
         found = 0

@@ -49,12 +49,12 @@ class HostKeyChange(t.NamedTuple):
 
 
 def parse_public_keys(text: str) -> list[str]:
-    """Return the type and content of each distinct key in the text of ``.pub`` files."""
+    """Return the type and content of each distinct key in ``.pub`` file format."""
     return list(dict.fromkeys(f"{kind} {content}" for kind, content in _KEY.findall(text)))
 
 
 def format_key_fingerprint(key: str) -> str:
-    """Return the fingerprint as ``ssh-keygen -l`` prints it."""
+    """Format a key's fingerprint in the style of ``ssh-keygen -l``."""
     content = key.split()[1]
     blob = _decode_base64(content) or content.encode()
     return "SHA256:" + base64.b64encode(hashlib.sha256(blob).digest()).decode().rstrip("=")

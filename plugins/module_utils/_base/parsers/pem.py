@@ -27,7 +27,7 @@ _CERTIFICATES = ("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE")
 
 
 class DamagedPemError(ValueError):
-    """A certificate or key is missing or damaged. The message gives the reason and line, and can follow 'because'."""
+    """A certificate or key is missing or damaged. The message is a clause giving the reason and line number."""
 
 
 class PemBlock(NamedTuple):
@@ -107,7 +107,7 @@ def _describe_missing_block(text: str, kind: str, labels: list[str]) -> str:
 
 
 def _strip_invisible(row: str) -> str:
-    """Return a row without its invisible characters."""
+    """Remove invisible characters from a line."""
     return (
         row if row.isascii() else "".join(character for character in row if not text_encoding.is_invisible(character))
     )

@@ -75,13 +75,13 @@ def fill_argv_template(
     name: str = "command",
     article: str = "",
 ) -> SiteCommand:
-    """Put values into an operator's argv template. There is no shell, and arguments are never split.
+    """Fill in an operator's argv template. No shell is used, and arguments are never split.
 
-    :param argv_template: words with placeholders such as ``{archive}``
-    :param required: placeholders that the template must use
+    :param argv_template: arguments with placeholders such as ``{archive}``
+    :param required: the placeholders that the template must use
     :param article: the vendor's article about the command
     :raises TemplateMissing: no template was given
-    :raises Refused: an unknown placeholder, or a required one that is not used
+    :raises Refused: a placeholder is unknown, or a required placeholder is missing
     """
     if not argv_template:
         raise TemplateMissing(
@@ -114,7 +114,7 @@ def build_child_environment(extra: t.Mapping[str, str] | None = None) -> dict[st
 def find_tool(name: str, environ: t.Mapping[str, str]) -> str:
     """Return the absolute path of a program.
 
-    :raises CommandFailed: it is not installed (code ``TOOL_MISSING``)
+    :raises CommandFailed: the program is not installed (code ``TOOL_MISSING``)
     """
     found = shutil.which(name, path=environ.get("PATH", TOOL_PATH))
     if found is None:
@@ -147,12 +147,12 @@ class Runner:
         environ: t.Mapping[str, str] | None = None,
         reading: bool = False,
     ) -> CompletedCommand:
-        """Run one command and wait for it.
+        """Run a command and wait for it to finish.
 
-        :param timeout: seconds; then the whole process group is killed and :class:`TimedOut` raised
-        :param check: raise :class:`CommandFailed` when the exit code is not 0
-        :param secrets: texts that are hidden in argv and output
-        :param reading: the command changes nothing, so it is left out of ``actions``
+        :param timeout: seconds to wait before killing the process group and raising :class:`TimedOut`
+        :param check: whether to raise :class:`CommandFailed` on a non-zero exit code
+        :param secrets: strings to redact from the arguments and output
+        :param reading: whether the command is read-only, in which case it is omitted from ``actions``
         """
         words = require_valid_argv(argv)
         shown = site_commands.redact_command(argv, secrets)
@@ -305,17 +305,17 @@ class DetachedOperations:
         """Start an operation, or attach to an earlier one with the same name and argv.
 
         The call attaches if the earlier operation is still running. It also attaches if that operation ended less than
-        ``report_within`` seconds ago, and its end was not reported because the caller had died.
+        ``report_within`` seconds ago, and the caller died before reporting the outcome.
 
         :param timeout: seconds to wait, after which the operation continues
-        :param wait: whether to wait for the end of the operation
-        :param patterns: regular expressions that hide secrets in the output of a running operation from callers that
-            attach without knowing these secrets
+        :param wait: whether to wait for the operation to finish
+        :param patterns: regular expressions used to redact a running operation's output if the attaching caller does
+            not know the secrets
         :param excludes: names of operations that must not run at the same time
-        :param note: data for calls that attach, kept in the record; JSON-like, without secrets
-        :param sign: a regular expression that is searched in the output before any secret is hidden
-        :raises TimedOut: still running (code ``OPERATION_RUNNING``)
-        :raises Refused: another argv runs under this name (code ``OPERATION_CONFLICT``)
+        :param note: JSON-serialisable data to save for later callers; must not contain secrets
+        :param sign: a regular expression to search for in the output before secrets are redacted
+        :raises TimedOut: the operation is still running (code ``OPERATION_RUNNING``)
+        :raises Refused: a different command is running under this name (code ``OPERATION_CONFLICT``)
         """
         words = require_valid_argv(argv)
         shown = site_commands.redact_command(argv, secrets)
@@ -345,7 +345,7 @@ class DetachedOperations:
     def would_attach(self, name: str, argv: t.Sequence[str], report_within: float = 3600.0) -> bool:
         """Whether :meth:`start_or_attach` would attach to an operation instead of starting one. Changes nothing.
 
-        :raises Refused: another argv runs under this name (code ``OPERATION_CONFLICT``)
+        :raises Refused: a different command is running under this name (code ``OPERATION_CONFLICT``)
         """
         require_valid_argv(argv)
         return self._to_attach(name, argv, (), report_within)
@@ -513,7 +513,7 @@ def hash_command(argv: t.Sequence[str], secrets: t.Sequence[str] = ()) -> str:
 
 
 def _is_running(record: t.Mapping[str, t.Any]) -> bool:
-    """Whether the supervisor or the command itself is alive. The start times detect reused process IDs."""
+    """Return whether the supervisor or the command is alive. Start times are compared to detect reused process IDs."""
     if not record or record.get("boot") != _supervisor.read_boot_id():
         return False
     known = [record[name] for name in ("supervisor", "child") if record.get(name)]

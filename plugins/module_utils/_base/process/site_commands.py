@@ -113,14 +113,14 @@ def check_argv_characters(words: t.Sequence[str]) -> list[Reason]:
 
 
 def redact_secrets(text: str, secrets: t.Iterable[str]) -> str:
-    """Replace every secret, the longest first, so that no part of a longer one remains."""
+    """Redact all secrets, longest first, so that no fragment of a longer secret remains."""
     for secret in sorted({s for s in secrets if s}, key=len, reverse=True):
         text = text.replace(secret, HIDDEN)
     return text
 
 
 def redact_texts(value: t.Any, secrets: t.Collection[str]) -> t.Any:
-    """Replace every secret in all string values of a result. Keys are not changed."""
+    """Redact secrets from all string values in a result. Keys are not changed."""
     if isinstance(value, dict):
         return {key: redact_texts(entry, secrets) for key, entry in value.items()}
     if isinstance(value, (list, tuple)):

@@ -100,7 +100,7 @@ def detach_from_runner(lock: int) -> None:
 
 
 def redact_output(text: bytes, spec: t.Mapping[str, t.Any]) -> bytes:
-    """Hide the secrets of the operation in its output."""
+    """Redact the operation's secrets from its output."""
     hidden = spec["hidden"].encode("utf-8")
     for secret in sorted(spec["secrets"], key=len, reverse=True):
         text = text.replace(secret.encode("utf-8"), hidden)
@@ -115,7 +115,7 @@ def has_expected_output(output: bytes, spec: t.Mapping[str, t.Any]) -> bool:
 
 
 def main() -> None:
-    """Run the operation that standard input describes."""
+    """Run the operation specified on standard input."""
     spec = json.loads(sys.stdin.buffer.read().decode("utf-8"))
     os.umask(PRIVATE)
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))

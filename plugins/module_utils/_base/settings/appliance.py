@@ -146,7 +146,7 @@ def _convert_value(key: str, value: t.Any) -> t.Any:
 
 
 def _check_value(key: str, value: t.Any) -> str:
-    """Return why a value is invalid for a key, or an empty string."""
+    """Return the reason why a value is invalid for a key, or an empty string."""
     guess = appliance_guesses.KEYS[key]
     if guess.kind == appliance_guesses.FLAG:
         return "" if isinstance(value, bool) else "must be true or false"

@@ -40,7 +40,7 @@ def redact_appliance_variable(given: t.Any) -> dict[str, t.Any]:
 
 
 def redact_settings(settings: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return valid keys of the variable, with :data:`HIDDEN` in place of each value that may be a secret."""
+    """Return the given valid settings, replacing potentially secret values with :data:`HIDDEN`."""
     return {key: redact_value(key, value) for key, value in settings.items()}
 
 

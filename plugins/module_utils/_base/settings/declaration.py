@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The types with which the files in ``table/`` declare variables. No side effects.
+"""The types used to declare variables in ``table/``. No side effects.
 
 See "Add a variable" in ``docs/reference/architecture.md``.
 """
@@ -48,7 +48,7 @@ class VariableScope(enum.Enum):
 
 
 class RepeatRule(enum.Enum):
-    """Which of the commands suggested in a summary repeat a value that was given with ``-e``."""
+    """Determines which suggested commands in a summary repeat a value given with ``-e``."""
 
     #: All commands, because the value describes the site.
     OPEN = enum.auto()
@@ -118,7 +118,7 @@ CLUSTER_GOALS = ("fail_over", "open", "abort", "expand", "move", "prepare", "reh
 
 
 class Check(enum.Enum):
-    """Checks in addition to the type check. They are implemented in ``plugin_utils/_settings``."""
+    """Validation beyond the type check, implemented in ``plugin_utils/_settings``."""
 
     # When the value is checked, in addition to check_setup
     #: Every playbook checks the value on all of its hosts before it starts.

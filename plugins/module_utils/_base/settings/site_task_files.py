@@ -34,7 +34,7 @@ class ReadyStep(t.NamedTuple):
 
 
 class RedirectFindings(t.TypedDict):
-    """The open issues of a step that did not fail. They go into the rehearsal record, so they contain no secrets."""
+    """Warnings and untested claims from a successful step. They are recorded, so they must not contain secrets."""
 
     #: sentences, each including a fix
     warnings: list[str]
@@ -112,17 +112,17 @@ def digest_steps(steps: t.Any) -> str:
 
 
 def has_commands(steps: t.Any) -> bool:
-    """Return whether any step of a variable is a command."""
+    """Return whether any of the steps is a command."""
     return any(not step.get("tasks") for step in list_steps(steps))
 
 
 def select_automatic_steps(steps: t.Any) -> list[Given]:
-    """Return the task file steps that make changes themselves, which excludes manual redirection."""
+    """Return the task file steps that run automatically, excluding manual redirection."""
     return [step for step in select_task_file_steps(steps) if step["tasks"] != BY_HAND]
 
 
 def may_redirect_partly(steps: t.Any) -> bool:
-    """Return whether the steps are more than a single command, so that a failure may leave clients partly moved."""
+    """Return whether a failure could leave clients partly redirected. This is false for a single command."""
     return len(list_steps(steps)) > 1 or bool(select_task_file_steps(steps))
 
 
@@ -172,5 +172,5 @@ def read_step_settings(step: Given) -> Given:
 
 
 def list_steps(value: t.Any) -> list[Given]:
-    """Return the steps of a variable."""
+    """Return a variable's value as a list of steps."""
     return [step for step in value if isinstance(step, t.Mapping)] if isinstance(value, (list, tuple)) else []

@@ -41,7 +41,7 @@ def has_vault_remedy(text: str) -> bool:
 
 
 def build_unreadable_reason(name: str, error: str) -> Reason:
-    """Return why a variable cannot be read. ``error`` is Ansible's message."""
+    """Build the reason why a variable cannot be read. ``error`` is Ansible's message."""
     if is_closed_vault(error):
         message = f"{name} is in a vault, but this run does not have the vault password"
         remedy = f"{OPEN_THE_VAULT} (in AWX, with the vault credential)"

@@ -92,7 +92,7 @@ def list_used_by(*users: UsedBy) -> list[str]:
 
 
 def list_with_check(*checks: Check) -> list[str]:
-    """Return the names of the variables that declare any of these checks, in the order of the table."""
+    """Return the names of the variables that declare any of these checks, in table order."""
     return [variable.name for variable in VARIABLES if not set(checks).isdisjoint(variable.checks)]
 
 

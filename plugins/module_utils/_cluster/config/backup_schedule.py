@@ -23,7 +23,7 @@ POLL_SECONDS = 2.0
 
 
 def require_next_backup_time(params: dict[str, t.Any]) -> datetime:
-    """Return the time of the next scheduled backup. Raises :class:`Refused` if there is none before the time-out."""
+    """Return the time of the next scheduled backup. Raise :class:`Refused` if none is due before the timeout."""
     text = params["schedule"]
     try:
         if text is None:
@@ -58,7 +58,7 @@ def sleep_until(moment: datetime) -> None:
 
 
 def count_seconds_until(moment: datetime) -> float:
-    """Return the seconds until ``moment``, which are negative after it."""
+    """Return the number of seconds until ``moment``. The result is negative if it has passed."""
     return (moment - datetime.now(timezone.utc)).total_seconds()
 
 

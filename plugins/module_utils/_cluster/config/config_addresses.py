@@ -27,12 +27,12 @@ def blank_out_comments(text: str) -> str:
 
 
 def list_address_mentions(text: str) -> list[str]:
-    """Return each mention of an address in its normalised form, with the prefix length if it has one."""
+    """Return every occurrence of an address in normalised form, including any prefix length."""
     return [f"{names.parse_address(found['address'])}{found['prefix'] or ''}" for found in _match_addresses(text)]
 
 
 def list_distinct_addresses(text: str) -> list[str]:
-    """Return the addresses that the text mentions."""
+    """Return the distinct addresses in the text."""
     return sorted({strip_prefix_length(mention) for mention in list_address_mentions(text)})
 
 

@@ -85,14 +85,14 @@ class ConfigFile:
         return decode_config_text(self.path, found.data)
 
     def replace(self, old: str, new: str) -> None:
-        """Write ``new`` with mode 0600. If ``old`` differs, it is kept in the file ``previous``."""
+        """Write ``new`` with mode 0600. If ``old`` differs, it is saved to the ``previous`` file."""
         if new != old:
             write_atomic(self.previous, old.encode())
         write_atomic(self.path, new.encode())
         self.mode = 0o600
 
     def pending_since(self) -> str:
-        """Return the time (UTC) of a change that an earlier run did not finish applying, or an empty text."""
+        """Return the time (UTC) of a change that an earlier run did not finish applying, or an empty string."""
         return str((read_json(self._note) or {}).get(self.path, ""))
 
     def is_inherited(self) -> bool:
@@ -103,14 +103,14 @@ class ConfigFile:
         return os.path.exists(self._joined)
 
     def note_pending(self, again: bool) -> None:
-        """Record, before writing the file, that it must be applied. ``again`` updates the time of an old record."""
+        """Mark the file as pending before it is written. If ``again`` is set, refresh an existing mark's time."""
         note = read_json(self._note) or {}
         if again or self.path not in note:
             note[self.path] = format_utc_time(time.time())
             write_json(self._note, note)
 
     def note_applied(self) -> None:
-        """Delete the records, because the file was applied."""
+        """Clear the pending records once the file has been applied."""
         delete_file(self._joined)
         note = read_json(self._note) or {}
         note.pop(self.path, None)

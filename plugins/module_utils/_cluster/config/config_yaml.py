@@ -47,7 +47,7 @@ _NULL = ("", "~", "null")
 
 
 class ConfigTextError(ValueError):
-    """The text cannot be read or edited without guessing. ``line`` counts from 1; 0 means the whole text."""
+    """The text cannot be safely read or edited. ``line`` starts at 1, with 0 meaning the whole text."""
 
     def __init__(self, line: int, problem: str) -> None:
         super().__init__(f"line {line}: {problem}" if line else problem)
@@ -56,7 +56,7 @@ class ConfigTextError(ValueError):
 
 
 class YamlBlock(NamedTuple):
-    """A top-level key with its lines ``start`` to ``end`` (from 0, ``end`` excluded), without comments after it."""
+    """A top-level key and its zero-based line range. ``end`` is exclusive, and trailing comments are omitted."""
 
     key: str
     start: int
@@ -116,7 +116,7 @@ def parse_top_level_blocks(text: str) -> list[YamlBlock]:
 
 
 def _read_indentation(line: str) -> str:
-    """Return the spaces and invisible characters with which a line begins."""
+    """Return a line's leading spaces and invisible characters."""
     return "".join(
         itertools.takewhile(lambda character: character.isspace() or text_encoding.is_invisible(character), line)
     )
@@ -150,7 +150,8 @@ def list_other_keys(text: str, keys: Container[str]) -> list[str]:
 def hash_other_blocks(text: str, keys: Container[str], secret: re.Pattern[str]) -> dict[str, str]:
     """Return the SHA-256 of each top-level block other than ``keys``. Raises :class:`ConfigTextError`.
 
-    Comments, blank lines and lines with a ``secret`` key are left out, so that hashes do not help to guess passwords.
+    Comments, blank lines and lines with a ``secret`` key are excluded, so that the hashes cannot be used to guess
+    passwords.
     """
     lines = _split_lines(text)
     found = {}
@@ -187,7 +188,7 @@ def read_all_blocks(text: str) -> dict[str, dict[str, Any] | None]:
 
 
 def write_block(text: str, key: str, wanted: Mapping[str, Any] | None) -> str:
-    """Return ``text`` with ``wanted`` in the block; ``None`` removes the block. Other lines and comments are kept."""
+    """Return ``text`` with the block set to ``wanted``, or removed if None. Other lines and comments are preserved."""
     lines = text.split("\n")
     ending = "\r" if lines[0].endswith("\r") else ""
     block = next((candidate for candidate in parse_top_level_blocks(text) if candidate.key == key), None)
@@ -314,7 +315,7 @@ def _parse_sequence(lines: list[str], start: int, limit: int, indent: int) -> tu
 
 
 def _split_comment(rest: str, line: int) -> tuple[str, str]:
-    """Split text into the value as written and the comment after it (with its ``#``)."""
+    """Split text into the raw value and its trailing comment, including the ``#``."""
     if rest[:1] in ('"', "'"):
         quoted = _QUOTED.match(rest)
         if quoted is None:

@@ -19,7 +19,7 @@ from ..._base.reasons import Reason
 class SchemaVersions:
     """The schema version of each database node.
 
-    :param versions: version -> nodes that have it, by name if known, else by their address in the ring
+    :param versions: node names (or ring addresses, if the names are unknown), keyed by schema version
     :param unreachable: nodes that are down or did not respond in time; they do not count as a disagreement
     """
 
@@ -36,7 +36,7 @@ class SchemaVersions:
         return {"versions": versions, "unreachable": list(self.unreachable)}
 
     def with_node_names(self, nodes: t.Mapping[str, str]) -> SchemaVersions:
-        """Return a copy with node names. ``nodes`` maps the addresses of databases to the names of their nodes."""
+        """Return a copy that uses node names. ``nodes`` maps database addresses to node names."""
 
         def by_name(addresses: t.Iterable[str]) -> tuple[str, ...]:
             return tuple(nodes.get(address, address) for address in addresses)
@@ -49,7 +49,7 @@ class SchemaVersions:
 
 
 def read_schema_note(note: t.Mapping[str, t.Any] | None) -> SchemaVersions | None:
-    """Return the versions that :meth:`SchemaVersions.as_note` saved. None for records of older releases."""
+    """Load the versions saved by :meth:`SchemaVersions.as_note`. Return None for records from older releases."""
     if not note or not note.get("versions"):
         return None
     versions = {str(version): tuple(addresses) for version, addresses in note["versions"].items()}
@@ -57,9 +57,9 @@ def read_schema_note(note: t.Mapping[str, t.Any] | None) -> SchemaVersions | Non
 
 
 def has_schema_changed(before: SchemaVersions | None, after: SchemaVersions | None) -> bool | None:
-    """Whether the schema changed, or None when no node could be queried before or after.
+    """Return whether the schema changed, or None if no node could be queried before or after.
 
-    A new node is not a change if another node already had its version before.
+    A new node does not count as a change if its schema version was already in use.
     """
     if before is None or after is None:
         return None
@@ -71,14 +71,14 @@ def has_schema_changed(before: SchemaVersions | None, after: SchemaVersions | No
 
 
 def find_stable_schema_version(before: SchemaVersions | None, after: SchemaVersions | None) -> str | None:
-    """Return the one version that all nodes had before and after, or None."""
+    """Return the schema version if it was the same on all nodes before and after, otherwise None."""
     if before is None or after is None or not before.agreed or has_schema_changed(before, after):
         return None
     return next(iter(before.versions))
 
 
 def build_schema_split_reason(seen: SchemaVersions) -> Reason:
-    """Return the reason against a backup while nodes have different schemas."""
+    """Build the reason for refusing a backup while the nodes' schemas differ."""
     return Reason(
         "SCHEMA_SPLIT",
         f"the database nodes have different schemas: {_describe_versions(seen)}. "
@@ -91,7 +91,7 @@ def build_schema_split_reason(seen: SchemaVersions) -> Reason:
 
 
 def build_schema_change_reason(before: SchemaVersions, after: SchemaVersions, started: str | None) -> Reason:
-    """Return the reason against a backup if the schema changed during its snapshots."""
+    """Build the reason for refusing a backup if the schema changed while the snapshots were being taken."""
     return Reason(
         "SCHEMA_CHANGED",
         f"the database schema changed while the snapshots of {started} were being taken. Before: "

@@ -15,7 +15,7 @@ Filled = t.Optional[t.Mapping[str, bool]]
 def find_keyspace_holders(
     replication: t.Mapping[str, t.Mapping[str, int]], nodes: t.Mapping[str, Filled]
 ) -> dict[str, dict[str, t.Any]]:
-    """Return the ``replication`` and the ``holders`` of each keyspace, each None if it is unknown."""
+    """Return each keyspace's ``replication`` and ``holders``. Unknown values are None."""
     listed = {name for filled in nodes.values() for name in filled or ()}
     keyspaces = {}
     for name in sorted(listed | set(replication)):

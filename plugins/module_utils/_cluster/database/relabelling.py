@@ -34,11 +34,11 @@ def plan_relabelling(
     steps: t.Iterable[t.Mapping[str, t.Any]] = (),
     accept: t.Iterable[str] = (),
 ) -> dict[str, t.Any]:
-    """Return the nodes to label now, the nodes whose database moves, and the reasons against the plan.
+    """Return the nodes to label now, the nodes whose databases must move, and any reasons to refuse the plan.
 
-    :param before: current labels as ``datacenter_label`` returns them; None means no label
-    :param after: wanted labels in the same format
-    :param nodes: nodes as ``cluster_info`` returns them
+    :param before: the current labels from ``datacenter_label``; None means no label
+    :param after: the desired labels, in the same format
+    :param nodes: the nodes reported by ``cluster_info``
     :param steps: the vendor's steps, each with ``name`` and ``argv``
     """
     steps = list(steps)
@@ -83,7 +83,7 @@ def _build_missing_steps_reason(
 def _list_interrupted_moves(
     moving: t.Sequence[str], labels: t.Mapping[str, str | None], nodes: t.Sequence[t.Mapping[str, t.Any]]
 ) -> list[str]:
-    """Return the nodes that an interrupted run labelled and whose databases are now down."""
+    """Return the nodes whose databases are down after being relabelled by an interrupted run."""
     ring = {str(node["name"]): node.get("ring_datacenter") for node in nodes}
     down = {str(node["name"]) for node in nodes if str(node.get("ring") or "").startswith("D")}
     return [name for name in moving if name in down and labels.get(name) not in (None, ring[name])]

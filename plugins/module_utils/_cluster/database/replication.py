@@ -21,12 +21,12 @@ REMEDIES = {
 
 
 def ring_shows_shares(cluster: ClusterReading) -> bool:
-    """Return whether ``nodetool status`` shows data ownership, as it does if all keyspaces are replicated alike."""
+    """Return whether ``nodetool status`` shows data ownership. It does if all keyspaces are replicated alike."""
     return any(member.ring.owns is not None for member in cluster.members if member.ring)
 
 
 def check_full_replication(cluster: ClusterReading) -> tuple[str, str] | None:
-    """Return a code and a message if a node does not hold all data, or if the database did not report it."""
+    """Return a code and a message if any node lacks part of the data, or if the replication settings are unknown."""
     lacking = _list_missing_copies(cluster)
     if lacking:
         message = f"not every node holds all data ({', '.join(lacking)})"

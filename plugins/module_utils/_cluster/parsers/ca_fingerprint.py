@@ -17,7 +17,7 @@ from ..._base.parsers.certificate import parse_certificate_fields
 
 
 def compute_ca_fingerprint(pem: str) -> str:
-    """Return the fingerprint of the first certificate in a PEM text as 64 hexadecimal digits.
+    """Return the fingerprint of the first PEM certificate as 64 hexadecimal digits.
 
     :raises ValueError: there is no certificate, or it cannot be decoded
     """
@@ -26,8 +26,8 @@ def compute_ca_fingerprint(pem: str) -> str:
 
 
 def convert_pem_to_der(pem: str) -> bytes:
-    """Return the first certificate in a PEM text as DER.
+    """Convert the first PEM certificate to DER.
 
-    :raises ValueError: there is none, or it cannot be decoded
+    :raises ValueError: there is no certificate, or it cannot be decoded
     """
     return next(pem_text.parse_pem_blocks(pem, "CERTIFICATE")).content

@@ -30,7 +30,7 @@ _TTL = re.compile(r"^(?:\d+(?:\.\d+)?(?:ns|us|ms|s|m|h|d|y))+\Z")
 
 @dataclass(frozen=True)
 class BootstrapToken:
-    """A bootstrap token. ``expires`` is UTC, or None if it never expires. ``invalid``: listed as ``<invalid>``."""
+    """A bootstrap token. ``expires`` is in UTC, or None for no expiry. ``invalid`` reflects ``<invalid>``."""
 
     token: str
     expires: datetime.datetime | None
@@ -40,7 +40,7 @@ class BootstrapToken:
 
     @property
     def token_id(self) -> str:
-        """The public part of the token, which ``kubeadm token delete`` takes."""
+        """The public part of the token, for use with ``kubeadm token delete``."""
         return self.token[:6]
 
     def seconds_left(self, now: datetime.datetime) -> float:
@@ -55,7 +55,7 @@ class BootstrapToken:
 def parse_token_list(text: str) -> list[BootstrapToken]:
     """Parse a list of tokens in JSON or text format.
 
-    :raises Unreadable: a part of the output is not understood
+    :raises Unreadable: part of the output cannot be parsed
     """
     if not text.strip():
         return []
@@ -65,9 +65,9 @@ def parse_token_list(text: str) -> list[BootstrapToken]:
 
 
 def parse_created_token(text: str) -> str:
-    """Return the token that ``kubeadm token create`` printed. Old releases print warnings before it.
+    """Return the token printed by ``kubeadm token create``, skipping any warnings from older versions.
 
-    :raises Unreadable: no line is a token (the error does not quote the output, which may contain one)
+    :raises Unreadable: no token was found (the error omits the output, in case it does contain a token)
     """
     for line in reversed(text.splitlines()):
         if TOKEN.match(line.strip()):

@@ -31,7 +31,7 @@ class KubeContext(t.NamedTuple):
 
 
 def parse_current_context(text: str) -> KubeContext:
-    """Return the cluster and the user of the current context, else the only ones in the file.
+    """Return the current context's cluster and user, falling back to the only ones in the file.
 
     :raises Unreadable: there are several clusters, and it is not clear which one to use
     """
@@ -98,7 +98,7 @@ def _find_entry(
 
 
 def _find_only_certificate(text: str, name: str) -> t.Mapping[str, t.Any] | None:
-    """Return the only certificate in a text, or the path of its file. None if there are several."""
+    """Return the only certificate in the text, or its file path. Return None if there are several."""
     found = {key: set(re.findall(_FIELD % key, text)) for key in (name, f"{name}-data")}
     return {key: min(values) for key, values in found.items() if values} if sum(map(len, found.values())) < 2 else None
 
@@ -115,7 +115,7 @@ def _parse_document(text: str) -> t.Any:
 
 
 def _parse_block(lines: _Lines) -> t.Any:
-    """Parse the value that begins in the first line, and remove its lines from the list."""
+    """Parse the value starting on the first line, and remove the consumed lines from the list."""
     indent, text = lines[0]
     if _is_item(lines, indent):
         items = []
@@ -162,7 +162,7 @@ def _parse_scalar(text: str) -> str | None:
 
 
 def _parse_flow(tokens: list[str]) -> t.Any:
-    """Parse the value that begins with the first token, and remove its tokens from the list."""
+    """Parse the value starting at the first token, and remove the consumed tokens from the list."""
     token = tokens.pop(0)
     if token not in ("{", "["):
         return _parse_scalar(token.strip())

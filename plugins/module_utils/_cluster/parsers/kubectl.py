@@ -87,7 +87,8 @@ def choose_kubectl_remedy(kind: str) -> str:
 def parse_nodes(text: str, rc: int = 0) -> list[Member]:
     """Parse Node objects.
 
-    :raises Unreadable: an exit code other than 0, no JSON list, an object without a name, or no node at all
+    :raises Unreadable: the exit code is non-zero, the output is not a JSON list, an object has no name, or there are no
+        nodes
     """
     return _read_nodes(_parse_items(text, rc, "nodes", "Node"))
 
@@ -107,7 +108,7 @@ def parse_pods(text: str, rc: int = 0) -> list[Pod]:
 def parse_cluster_objects(text: str, rc: int = 0) -> tuple[list[Member], list[Pod], str]:
     """Parse a mixed list of nodes, pods and namespaces.
 
-    :returns: nodes, pods and the uid of namespace ``kube-system``, which stays the same as long as the cluster exists
+    :returns: the nodes, the pods and the ``kube-system`` namespace UID, which is fixed for the cluster's lifetime
     """
     what = "nodes,pods,namespaces"
     kinds: dict[str, list[t.Any]] = {"Node": [], "Pod": [], "Namespace": []}
@@ -127,7 +128,7 @@ def parse_cluster_objects(text: str, rc: int = 0) -> tuple[list[Member], list[Po
 
 
 def parse_running_jobs(text: str, rc: int = 0) -> list[str]:
-    """Return the names of the CronJobs and Jobs in a mixed list that are running."""
+    """Return the names of the running CronJobs and Jobs in a mixed list."""
     items = _parse_json(text, rc, "jobs")
     items = items.get("items") if isinstance(items, dict) and items.get("kind") == "List" else None
     if not isinstance(items, list):
@@ -225,7 +226,7 @@ def _read_pod(item: dict[str, t.Any]) -> Pod:
 
 
 def _read_ready_condition(conditions: list[dict[str, t.Any]]) -> bool | None:
-    """Return the condition ``Ready``. None for ``Unknown``, and for a node that has not reported yet."""
+    """Return the ``Ready`` condition, or None if it is ``Unknown`` or the node has not reported yet."""
     for condition in conditions:
         if condition.get("type") == "Ready":
             return {"True": True, "False": False}.get(str(condition.get("status")))

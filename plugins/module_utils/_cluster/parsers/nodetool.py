@@ -49,7 +49,7 @@ _NEXT_SECTION = re.compile(r"^[A-Z][a-z][A-Za-z ]+:\s*$")
 def parse_ring_status(text: str) -> list[RingNode]:
     """Return the ring nodes of all data centres. Lines without a node are ignored.
 
-    :raises Unreadable: the output is cut off, has no node, or lists a node twice
+    :raises Unreadable: the output is truncated, lists no nodes, or lists a node twice
     """
     ring: list[RingNode] = []
     datacenter: str | None = None
@@ -75,9 +75,9 @@ def parse_ring_status(text: str) -> list[RingNode]:
 
 
 def parse_complete_ring_status(text: str) -> list[RingNode]:
-    """Like :func:`parse_ring_status`, for output of ``kubectl exec``, which may be cut off despite exit code 0.
+    """Like :func:`parse_ring_status`, but for ``kubectl exec`` output, which may be truncated despite exit code 0.
 
-    :raises Unreadable: also if the empty line after the last node is missing
+    :raises Unreadable: the output is invalid, or the empty line after the last node is missing
     """
     ring = parse_ring_status(text)
     lines = text.splitlines()
@@ -88,12 +88,12 @@ def parse_complete_ring_status(text: str) -> list[RingNode]:
 
 
 def is_repair_complete(text: str) -> bool:
-    """Whether the end of the output of ``nodetool repair`` says that the repair is complete."""
+    """Return whether ``nodetool repair`` output ends with a completion message."""
     return bool(_REPAIR_ENDED.search(text)) and not _REPAIR_FAILED.search(text)
 
 
 def _parse_ring_node(datacenter: str | None, line: str) -> RingNode | None:
-    """Parse the node in a line, or return None. A missing host id is printed as ``null`` or left blank."""
+    """Parse a node's line, or return None. A missing host ID appears as ``null`` or a blank."""
     match = _NODE.match(line)
     address = address_of(match.group("address")) if match is not None else None
     if match is None or address is None:
@@ -123,7 +123,7 @@ def parse_schema_versions(text: str) -> SchemaVersions:
 
     Nodes that are down or do not respond in time are listed as ``UNREACHABLE``.
 
-    :raises Unreadable: the section is missing or cut off, has an unknown line or no version, or lists a node twice
+    :raises Unreadable: the section is missing or truncated, has an unknown line or no version, or lists a node twice
     """
     found: dict[str, tuple[str, ...]] = {}
     for line in _find_schema_section(text):
@@ -144,11 +144,11 @@ def parse_schema_versions(text: str) -> SchemaVersions:
 
 
 def parse_replication(text: str, also: str = "") -> dict[str, dict[str, int]]:
-    """Return the number of copies of each DSM keyspace by data centre, from ``nodetool describecluster``.
+    """Parse ``nodetool describecluster`` and return each DSM keyspace's replica counts, keyed by data centre.
 
-    The key is "" if the replication ignores data centres. Cassandra before 4.0 does not print the copies.
+    The key is empty if replication ignores data centres. Cassandra versions before 4.0 do not print replica counts.
 
-    :param also: a keyspace of Cassandra itself to include
+    :param also: a Cassandra system keyspace to include
     """
     lines = filter(None, map(_KEYSPACE.match, text.splitlines()))
     found = {match.group("name"): _COPIES.findall(match.group("copies")) for match in lines}
@@ -166,7 +166,7 @@ def parse_keyspaces_with_data(text: str, also: str = "") -> dict[str, bool]:
     Data on disk and in memtables both count. Keyspaces without tables appear in neither the output nor the result.
 
     :param also: a Cassandra system keyspace to include
-    :raises Unreadable: the output is cut off, or contains a table without sizes
+    :raises Unreadable: the output is truncated, or contains a table without sizes
     """
     parts = _STATS_KEYSPACE.split(text)
     blocks = dict(zip(parts[1::2], parts[2::2]))
@@ -197,7 +197,7 @@ def _parse_table_size(keyspace: str, table: str, kind: str) -> float:
 def _find_schema_section(text: str) -> list[str]:
     """Return the lines between ``Schema versions:`` and the next heading or, in Cassandra 3.11, the end.
 
-    Each line is indented and followed by an empty line. If the last empty line is missing, the output is cut off.
+    Each line is indented and followed by an empty line. If the last empty line is missing, the output is truncated.
     """
     lines = text.splitlines()
     heads = [number for number, line in enumerate(lines) if _SCHEMA_HEADER.match(line)]

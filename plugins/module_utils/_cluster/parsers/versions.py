@@ -59,12 +59,12 @@ def is_before_release(text: str | None, release: tuple[int, int]) -> bool:
 
 
 def is_unsupported_release(text: str) -> bool:
-    """Whether this release is older than 3.15. False if the text is not a version."""
+    """Return whether this DSM version is older than 3.15. Return False if the text is not a version."""
     return parse_version(text) is not None and is_before_release(text.strip(), OLDEST)
 
 
 def is_same_release(first: str | None, second: str | None) -> bool | None:
-    """Whether two nodes run the same release, tag included; None when either is unknown.
+    """Return whether two DSM versions are identical, including the tag, or None if either is unknown.
 
     Sealing keys are derived for one exact version, so the versions must be equal.
     """
@@ -74,5 +74,5 @@ def is_same_release(first: str | None, second: str | None) -> bool | None:
 
 
 def releases_differ(first: str | None, second: str | None) -> bool:
-    """Return whether two releases are both known, and are not the same."""
+    """Return whether two DSM versions are both known and differ."""
     return is_same_release(first, second) is False

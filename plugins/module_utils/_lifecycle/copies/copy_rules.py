@@ -22,10 +22,10 @@ def needs_a_copy(
 
     :param created_by_this_run: the process that is wiping the cluster also created it on this node
     :param isolated: the node has the isolation marker
-    :param opened: the node has the marker showing that clients were redirected to it
+    :param opened: the node's marker shows that clients were redirected to it
     :param listed: the node or any member of its cluster reports that the node is a member
     :param members: the number of other cluster members, whether or not they respond
-    :param confirming: how many of those members have reported since the last change that the node is not a member
+    :param confirming: the number of members that have confirmed the node's removal since the last change
     """
     never_had_clients = created_by_this_run and isolated and not opened
     was_removed = not listed and is_majority(confirming, members)
@@ -52,7 +52,7 @@ def needs_copy_before_reset(case: ResetCase, isolated: bool) -> bool:
 def may_copy_expire(case: ResetCase, because: str) -> bool:
     """Return whether all of a database's keys are known to exist elsewhere.
 
-    If not, only an operator deletes its copy.
+    Otherwise, the copy is kept until an operator deletes it.
     """
     if because == "planned":
         planned = case.observations.planned
@@ -76,7 +76,7 @@ def is_created_by_this_run(case: ResetCase) -> bool:
 
 
 def _list_other_members(case: ResetCase, reports: list[HostReport]) -> list[NodeIdentity]:
-    """Return the other nodes listed by members or in the event log, so that a few survivors cannot form a majority."""
+    """Return the other nodes known to members or to the event log, so that a few survivors cannot form a majority."""
     log = case.observations.log
     is_recorded = case.fingerprint in (log.production, log.newest)
     named = case.observations.recorded_members(case.fingerprint) if is_recorded else []

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Copies a possibly running database's files, and verifies or deletes such copies. Failures raise OSError."""
+"""Copies the files of a database that may be running, and verifies or deletes copies. Raises OSError on failure."""
 
 from __future__ import annotations
 
@@ -185,7 +185,7 @@ class _CopyInProgress:
         self._names: dict[tuple[int, ...], str] = {}
 
     def take_all(self) -> bool:
-        """Copy all files, and return whether they match the database's file set at a single point in time.
+        """Copy all files, and return whether the copy represents the database at a single point in time.
 
         A flush or compaction writes data to a new file and then deletes the old file, so passes are repeated until one
         finishes with no files added or removed. At least two passes are made, because the commit log grows during the
@@ -245,7 +245,7 @@ def _is_commit_log(path: str) -> bool:
 
 
 def _try_hard_link(source: str, target: str) -> bool:
-    """Create a hard link and return whether it succeeded. Mode and owner are shared with the live file, so are kept."""
+    """Create a hard link and return whether it succeeded. The live file's mode and owner are left unchanged."""
     try:
         os.link(source, target)
     except OSError:

@@ -32,7 +32,7 @@ _FLUSH_SECONDS = 120.0
 
 
 class _CopyTerms(t.NamedTuple):
-    """How a copy is made and how long it is kept."""
+    """The settings for making and retaining a copy."""
 
     may_link: bool
     #: None keeps the copy until an operator deletes it
@@ -67,7 +67,7 @@ class DatabaseKeeper:
 
     @contextlib.contextmanager
     def report_copies_on_error(self) -> t.Iterator[None]:
-        """If an error occurs, add the copies that were already made or deleted to its details."""
+        """If an error occurs, add the copies made or deleted so far to the error details."""
         try:
             yield
         except DsmError as error:
@@ -93,7 +93,7 @@ class DatabaseKeeper:
                 self._deleted.append(copy.path)
 
     def copy_before_reset(self, case: ResetCase, pods: t.Sequence[Pod]) -> list[Reason]:
-        """Copy the database if necessary. If the copy fails and the operator has overridden this, return the reason.
+        """Copy the database if necessary. If the copy fails but the failure is overridden, return the reason.
 
         :param pods: this node's pods
         :raises Refused: the copy failed, and there is no override for this cluster on this host
@@ -229,7 +229,7 @@ class DatabaseKeeper:
             return wanted if self._context.check_mode else database_copy.copy_database(wanted, terms.may_link)
 
     def _may_be_elsewhere(self, pods: t.Iterable[Pod]) -> bool:
-        """Return whether a missing database may indicate a wrong setting rather than an unfinished operation."""
+        """Return whether a missing database could be due to a wrong setting rather than an unfinished operation."""
         is_running = any(pod.app == DATABASE and pod.ready for pod in pods)
         return is_running or not self._was_database_seen()
 
@@ -306,7 +306,7 @@ def _find_sufficient_copy(earlier: t.Iterable[KeptCopy], files: t.Collection[str
 
 
 def _find_wrong_setting(copy: KeptCopy) -> str:
-    """Return the ``dsm_appliance`` key that the reset proved wrong, or an empty string if the copy is intact."""
+    """Return the ``dsm_appliance`` key to blame for a damaged copy, or an empty string if the copy is intact."""
     if database_copy.is_intact(copy):
         return ""
     has_its_manifest = os.path.exists(os.path.join(copy.path, kept_copies.MANIFEST))

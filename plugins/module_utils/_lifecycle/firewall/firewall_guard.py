@@ -90,7 +90,7 @@ class RuleTable(t.NamedTuple):
         return f"table inet {TABLE} " in listing or any(f":{chain} " in listing for chain in CHAINS.values())
 
     def is_whole_in(self, listing: str) -> bool:
-        """Return whether the listing has the expected number of rules and, for iptables, runs our chains first."""
+        """Return whether the listing has the expected rule count and, for iptables, whether our chains run first."""
         if self.program == "nft":
             return len(_RULE_OF_NFT.findall(listing)) == self.count_of_rules
         lines = listing.splitlines()
@@ -151,7 +151,7 @@ def lock_rules() -> t.Iterator[None]:
 
 
 def repair_rules(record: IsolationRecord, run: Run) -> None:
-    """Reload the rules if they are incomplete, and record the destinations that they have blocked."""
+    """Reload the rules if they are incomplete, and record the blocked destinations."""
     for table in record.tables:
         listing = table.read_rules(run)
         if not table.is_whole_in(listing):
@@ -177,7 +177,7 @@ def record_blocked_destinations(listing: str) -> list[str]:
 
 
 def _format_destination(address: str, protocol: str, port: str) -> str:
-    """Format a destination as ``192.0.2.7:443/tcp``. Return an empty string for multicast, which every host sends."""
+    """Format a destination as ``192.0.2.7:443/tcp``. Multicast traffic is routine, so it yields an empty string."""
     parsed = ipaddress.ip_address(address)
     host = f"[{parsed}]" if parsed.version == 6 else parsed
     return "" if parsed.is_multicast else f"{host}:{port}/{_PROTOCOLS.get(protocol, protocol)}"

@@ -139,7 +139,7 @@ def _build_ssh_rules(policy: FirewallPolicy) -> list[FirewallRule]:
 
 
 def _build_connection_rules(policy: FirewallPolicy) -> list[FirewallRule]:
-    """Return the rules for connections that the node may open."""
+    """Return the rules for permitted outgoing connections."""
     rules = [FirewallRule(protocol="udp", remote_port=_NTP), *_build_port_rules(None, _DNS)]
     for network, port in policy.allowed:
         rules += _build_port_rules(network, port) if port else [FirewallRule(remote=network)]

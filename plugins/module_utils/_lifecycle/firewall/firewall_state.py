@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads whether this node's firewall is isolating it."""
+"""Determines whether this node is isolated by its firewall."""
 
 from __future__ import annotations
 

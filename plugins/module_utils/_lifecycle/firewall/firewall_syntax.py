@@ -72,7 +72,7 @@ def _format_nft_rule(rule: FirewallRule, arrives: bool) -> str:
 
 
 def build_iptables_table(policy: FirewallPolicy, records: bool, program: str, version: int) -> RuleTable:
-    """Return two chains for the ``mangle`` table. Packets that they allow are still subject to other rules."""
+    """Return two chains for the ``mangle`` table. Allowed packets are still subject to the host's other rules."""
     noting = [
         f"{match} -m hashlimit --hashlimit-name {TABLE}_{protocol} --hashlimit-mode dstip,dstport "
         f"--hashlimit-above 1/second --hashlimit-htable-max {_MOST_NOTED} --hashlimit-htable-expire {_NOTED_FOR}"

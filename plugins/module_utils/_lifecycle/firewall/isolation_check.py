@@ -36,7 +36,7 @@ def build_isolation_spec() -> dict[str, t.Any]:
 def probe_isolation(
     isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[str], is_recovery: bool = False
 ) -> list[Reason]:
-    """Return reasons if this host can reach production or the service name resolves to this host.
+    """Check that this host cannot reach production and that the service name does not resolve to this host.
 
     The endpoints are probed in parallel, so that no result is older than one timeout.
 
@@ -101,7 +101,7 @@ def _list_endpoints_by_outcome(outcome: str, probes: t.Iterable[ConnectionAttemp
 
 
 def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str], is_recovery: bool) -> list[Reason]:
-    """Return reasons if clients would reach one of this host's addresses (``mine``), or if this cannot be checked."""
+    """Return reasons to refuse if clients would reach this host (``mine``), or if that cannot be ruled out."""
     reasons = Reasons()
     name = isolation.get("service_name") or ""
     address = isolation.get("service_address") or ""
@@ -139,7 +139,7 @@ def resolve_service_addresses(isolation: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def _resolve_addresses(text: str) -> list[str]:
-    """Return the address itself, or the addresses that a name resolves to on this host."""
+    """Resolve a host name on this host. An address is returned unchanged."""
     address = names.parse_address(text)
     if address:
         return [address]

@@ -101,7 +101,7 @@ def isolate_node(context: ModuleContext) -> ModuleOutcome:
 
 
 def _list_peers(context: ModuleContext) -> list[str]:
-    """Return the restored cluster's other nodes, plus the virtual address that one of them may hold."""
+    """Return the restored cluster's other nodes and its virtual address, if any."""
     nodes: list[str] = context.params["peers"]
     virtual = names.normalise_host(context.appliance.recovery_address)
     return [*nodes, virtual] if nodes and virtual else nodes
@@ -145,7 +145,7 @@ def lift_isolation(context: ModuleContext) -> ModuleOutcome:
 
 
 def _find_unrecorded_tables(context: ModuleContext, run: guard.Run) -> list[guard.RuleTable]:
-    """Return the kernel tables that contain our rules without a record, as happens when saved rules are reloaded."""
+    """Return kernel tables that contain our rules but have no record, for example after saved rules were reloaded."""
     programs = ["nft", *(program for program, _version in _list_iptables_programs(context))]
     tables = [guard.RuleTable(program, rules="", count_of_rules=0) for program in programs]
     return [table for table in tables if table.has_traces_in(table.read_rules(run))]
@@ -194,7 +194,7 @@ def _start_isolation(
 
 
 def _install_service(run: guard.Run, record: guard.IsolationRecord) -> None:
-    """Install and start the service. Skip the reload and restart if it has already loaded rules from the same files."""
+    """Install and start the service. The reload and restart are skipped if it is already using the same files."""
     program = inspect.getsource(guard).encode()
     unit = _UNIT.format(python=sys.executable).encode()
     if record.tables and _has_content(_PROGRAM, program) and _has_content(guard.UNIT_FILE, unit):

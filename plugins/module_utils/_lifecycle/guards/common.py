@@ -55,13 +55,13 @@ class ResetCase:
 
 
 def build_unknown_membership_reason(why: str, hard: bool = True) -> Reason:
-    """Return the reason to refuse when a host's cluster membership cannot be determined."""
+    """Build the refusal reason for a host whose cluster membership cannot be determined."""
     remedy = "Find out why its control plane is neither responding nor refusing connections."
     return Reason("MEMBERSHIP_UNKNOWN", f"cannot determine whether this host is a cluster member: {why}.", remedy, hard)
 
 
 def check_host_role(role: str, allowed: t.Sequence[str]) -> list[Reason]:
-    """Return a reason unless the inventory gives the host one of the allowed roles."""
+    """Check that the host has one of the allowed roles in the inventory."""
     if role in allowed:
         return []
     return Reasons.of(

@@ -87,7 +87,7 @@ def list_changing_nodes(cluster: Result) -> list[str]:
 
 
 def _build_member_problem(result: Result) -> dict[str, str]:
-    """Describe why a host is not a healthy member."""
+    """Explain why a host is not a healthy member."""
     host = read_inventory_host(result)
     membership = result.get("membership")
     if not membership:

@@ -50,7 +50,7 @@ def check_removal(
     minimum_size: int,
     observations: PeerResults,
 ) -> list[Reason]:
-    """Return the reasons against removing ``target`` from ``cluster`` now, as seen from the member ``here``."""
+    """Return any reasons not to remove ``target`` from ``cluster``, based on the view from the member ``here``."""
     reasons = Reasons()
     others = [member for member in cluster.members if member is not target]
     others_up = sum(member.up(cluster.ring_known) for member in others)
@@ -101,7 +101,7 @@ def check_removal(
 
 
 def _check_dead_nodes(others: t.Sequence[Member], also_dead: t.Sequence[str], ring_known: bool) -> list[Reason]:
-    """Return reasons unless ``also_dead`` lists exactly the other nodes that are down."""
+    """Check that ``also_dead`` lists all the other nodes that are down, and no others."""
     reasons = Reasons()
     declared_dead = [member for member in others if _is_named(member, also_dead)]
     down = [member.name for member in others if not member.up(ring_known) and member not in declared_dead]
@@ -126,7 +126,7 @@ def _is_named(member: Member, names: t.Sequence[str]) -> bool:
 
 
 def _check_member_lists(cluster: ClusterReading, observations: PeerResults) -> list[Reason]:
-    """Return a reason for each member that lists different nodes. Reports older than the last change are ignored."""
+    """Check that all members list the same nodes. Reports older than the last change are ignored."""
     reasons = Reasons()
     mine = {member.name for member in cluster.members}
     for report in observations.list_member_reports(cluster.fingerprint) if cluster.fingerprint else []:
@@ -196,7 +196,7 @@ def check_token_expiry(expires: float | None, now: float) -> list[Reason]:
 
 
 def check_dsm_versions(own: str | None, cluster: str | None) -> list[Reason]:
-    """Return reasons if the host's or cluster's DSM version is too old for disaster recovery, or if they differ."""
+    """Check that the host and the cluster run the same DSM version, and that it supports disaster recovery."""
     reasons = Reasons()
     for whose, version in (("this host", own), ("the cluster", cluster)):
         if version and versions.is_unsupported_release(version):
@@ -235,7 +235,7 @@ class CreateCase:
 
 
 def check_cluster_creation(case: CreateCase) -> list[Reason]:
-    """Return the reasons against creating a cluster on this host. A run may resume its own interrupted creation."""
+    """Return any reasons not to create a cluster on this host. A run may resume its own interrupted attempt."""
     reasons = Reasons()
     marker = case.marker or {}
     # True if the data on this host was left by an earlier attempt in this run.

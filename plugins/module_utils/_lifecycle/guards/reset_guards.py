@@ -17,7 +17,7 @@ from .common import ResetCase, is_planned
 
 
 def check_reset(because: str, case: ResetCase) -> list[Reason]:
-    """Return the reasons against resetting this host for the given cause."""
+    """Return any reasons not to reset this host for the given cause."""
     table = {
         "planned": _check_planned_reset,
         "removed": unplanned_resets.check_removed_node,
@@ -31,7 +31,7 @@ def check_reset(because: str, case: ResetCase) -> list[Reason]:
 
 
 def _check_planned_reset(case: ResetCase) -> list[Reason]:
-    """Return a reason unless wiping this cluster is the plan's next step.
+    """Check that wiping this cluster is the next step in the plan.
 
     Another run may have put a different cluster on this host since the plan was made. The check also applies if the
     plan found no cluster here or could not read its fingerprint.

@@ -30,7 +30,7 @@ from .common import (
 
 
 def check_removed_node(case: ResetCase) -> list[Reason]:
-    """Return the reasons against wiping a host that the caller says was removed from its cluster."""
+    """Return any reasons not to wipe a host that has supposedly been removed from its cluster."""
     reasons = Reasons()
     observations = case.observations
     cluster = _find_former_cluster(case)
@@ -91,9 +91,9 @@ def _find_former_cluster(case: ResetCase) -> str | None:
 
 
 def _list_hosts_missing_production(case: ResetCase, cluster: str | None) -> list[str]:
-    """Return the hosts that could not reach any other recorded production node, if there are at least two such hosts.
+    """Return the hosts that could not reach any other production node, provided there are at least two of them.
 
-    If this host is the only recorded node, return the hosts that could not reach this host instead.
+    If this host is the only recorded production node, return the hosts that could not reach it.
     """
     if not cluster or case.fingerprint != cluster or case.observations.list_member_reports(cluster):
         return []
@@ -106,7 +106,7 @@ def _list_hosts_missing_production(case: ResetCase, cluster: str | None) -> list
 def _check_majority_reported(
     subject: NodeIdentity, observations: PeerResults, cluster: str | None, removed: bool
 ) -> list[Reason]:
-    """Return a reason unless a majority of the recorded members reported their state in this run.
+    """Check that a majority of the recorded members reported their state in this run.
 
     If no member list is recorded, the members listed by the queried hosts are used. The subject is not counted, because
     its own state is irrelevant and its removal is often recorded only after the reset. If the removal is recorded, the
@@ -156,7 +156,7 @@ def _find_common_fingerprint(observations: PeerResults) -> str | None:
 
 
 def check_unapproved_cluster(case: ResetCase) -> list[Reason]:
-    """Return the reasons against wiping a cluster that this collection created and clients have never used."""
+    """Return any reasons not to wipe a cluster that was created by this collection and has never served clients."""
     return [
         *check_host_role(case.host_role, NEW_CLUSTER_ROLES),
         *_check_creation_marker(case),
@@ -169,7 +169,7 @@ def check_unapproved_cluster(case: ResetCase) -> list[Reason]:
 
 
 def _check_not_production(case: ResetCase) -> list[Reason]:
-    """Return a reason if the cluster on this host is production, or if production's fingerprint is unknown."""
+    """Check that the cluster on this host is not production. The check fails if production's fingerprint is unknown."""
     marker = case.marker or {}
     production = {case.observations.log.production, marker.get("production_fingerprint")} - {None, ""}
     if not production:
@@ -187,7 +187,7 @@ def _check_not_production(case: ResetCase) -> list[Reason]:
 
 
 def _check_never_redirected(case: ResetCase) -> list[Reason]:
-    """Return reasons if clients were redirected to the cluster, or if the host that created it has not reported."""
+    """Check that clients were never redirected to the cluster. This requires a report from the host that created it."""
     reasons = Reasons()
     marker = case.marker or {}
     reports = case.observations.reports
@@ -215,7 +215,7 @@ def _check_never_redirected(case: ResetCase) -> list[Reason]:
 
 
 def _check_not_listed_elsewhere(case: ResetCase) -> list[Reason]:
-    """Return a reason for each member of another cluster that lists this host as a node."""
+    """Check that no member of another cluster lists this host as a node."""
     return [
         Reason("STILL_LISTED", f"{report.host} lists this host as a node of its cluster.", REMOVE_THERE)
         for report in case.observations.list_member_reports(None)
@@ -224,7 +224,7 @@ def _check_not_listed_elsewhere(case: ResetCase) -> list[Reason]:
 
 
 def _check_recovery_wipe(case: ResetCase) -> list[Reason]:
-    """Return a reason if the cluster holds a recovery and no operator has approved wiping it."""
+    """Check that an operator has approved the wipe if the cluster holds data from a real recovery."""
     if not _holds_recovery(case) or case.approved:
         return []
     return Reasons.of(
@@ -238,7 +238,7 @@ def _check_recovery_wipe(case: ResetCase) -> list[Reason]:
 
 
 def _check_members_declared(case: ResetCase) -> list[Reason]:
-    """Return a reason if the cluster has members that the inventory does not declare as DR, spare or rollback hosts."""
+    """Check that every cluster member is declared in the inventory as a DR, spare or rollback host."""
     declared = normalise_names((case.subject.name, *case.declared_hosts))
     undeclared = sorted(member.name for member in _list_cluster_members(case) if declared.isdisjoint(member.names))
     if not undeclared:
@@ -262,7 +262,7 @@ def _holds_recovery(case: ResetCase) -> bool:
 
 
 def _check_creation_marker(case: ResetCase) -> list[Reason]:
-    """Return reasons unless a marker shows that this collection created this cluster on this host."""
+    """Check that the creation marker matches this cluster and this host."""
     marker = case.marker
     if marker is None:
         message = (
@@ -299,7 +299,7 @@ def _list_cluster_members(case: ResetCase) -> list[NodeIdentity]:
 
 
 def check_retired_node(case: ResetCase) -> list[Reason]:
-    """Return the reasons against wiping a node from a former production cluster that has been superseded."""
+    """Return any reasons not to wipe a node of a former production cluster."""
     reasons = Reasons(check_host_role(case.host_role, ("retired",)))
     log = case.observations.log
     if case.observations.ledger is None:
@@ -329,7 +329,7 @@ def check_retired_node(case: ResetCase) -> list[Reason]:
 
 
 def _check_newest_generation(case: ResetCase) -> list[Reason]:
-    """Return reasons unless the newest generation is accepted, healthy and backed up, and does not list this host."""
+    """Check that the newest generation is accepted, healthy and backed up, and does not include this host."""
     reasons = Reasons()
     log = case.observations.log
     newest = log.newest

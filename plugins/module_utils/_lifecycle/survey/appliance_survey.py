@@ -136,7 +136,7 @@ class ApplianceSurvey:
     # -- the database -------------------------------------------------------------------------------------------------
 
     def _of_database(self, pod: Pod, workloads: Workloads) -> Answer:
-        """Return each attempt to run nodetool, and the output from the first settings that work."""
+        """Return the nodetool attempts made, and the output of the first successful attempt."""
         attempts: list[Answer] = []
         for settings in self._nodetool_settings(pod, workloads, attempts):
             tried = {key: getattr(settings, key) for key in ("database_container", "nodetool", "nodetool_login")}

@@ -76,7 +76,7 @@ def replace_address(sections: Outline, old: str, new: str) -> Outline:
 def list_differing_sections(first: Outline, second: Outline, is_meant: t.Callable[[str, str], bool]) -> list[str]:
     """Return the keys of sections that differ between two files or appear in only one.
 
-    :param is_meant: returns whether a difference between an address in the first file and one in the second is intended
+    :param is_meant: a function that takes an address from each file and returns whether the difference is intended
     """
 
     def are_alike(one: ConfigSection, other: ConfigSection) -> bool:

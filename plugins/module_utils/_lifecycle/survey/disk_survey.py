@@ -84,7 +84,7 @@ def find_data_directories(also: t.Iterable[str]) -> dict[str, list[str]]:
 
 
 def find_config_files(named: t.Sequence[str]) -> dict[str, list[t.Any]]:
-    """Return facts about the specified files and any other ``config.yaml`` files under the key ``configs``.
+    """Return facts about the specified files and any other ``config.yaml`` files found, in ``configs``.
 
     Files that belong to ordinary users are not read. Their paths are listed under ``configs_of_users``.
     """
@@ -167,7 +167,7 @@ def read_file_system_types() -> dict[str, str]:
 
 
 def _is_trusted_place(path: str) -> bool:
-    """Return whether administrators own a path and its parents, and it is outside ordinary users' home directories.
+    """Return whether a path and its parents are owned by administrators and outside ordinary users' home directories.
 
     This matters because values from a ``config.yaml`` are used as root and written to the inventory.
     """

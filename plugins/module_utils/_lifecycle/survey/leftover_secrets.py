@@ -20,7 +20,7 @@ _MOST_BYTES = 1 << 20
 
 
 def list_store_key_files() -> list[str]:
-    """Return the files that still authorise the backup store's SSH key because a backup transfer was killed."""
+    """Return the files in which an interrupted backup transfer left the backup store's SSH key authorised."""
     noted = text_encoding.decode_text(_read_file_start(STORE_KEY_NOTE)).splitlines()
     return [
         path for path in noted if re.search(STORE_KEY, text_encoding.decode_text(_read_file_start(path)), re.MULTILINE)

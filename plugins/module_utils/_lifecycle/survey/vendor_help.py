@@ -31,7 +31,7 @@ _OPTION = re.compile(r"(?<!\S)(--[a-z][a-z0-9-]*)(?:[ =]+([A-Z<{]\S*))?")
 
 
 class RequiredOption(t.NamedTuple):
-    """An option that a command requires. ``value`` is the help text's placeholder for its value, if it takes one."""
+    """A required command option. ``value`` is the placeholder shown in the help text, if the option takes a value."""
 
     name: str
     value: str = ""
