@@ -29,7 +29,7 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        result: "Simulated {{ __dsm_simulation.report[:__dsm_first_gap | int] | join(' ') }}"
+        result: "Simulated {{ __dsm_simulation.report[: __dsm_first_gap | int] | join(' ') }}"
         table: "{{ __dsm_simulation.report[__dsm_first_gap | int + 1:] | join('\n') }}"
       no_log: false
       vars:

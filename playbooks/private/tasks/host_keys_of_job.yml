@@ -33,7 +33,7 @@
   failed_when: false
   no_log: true
 
-- name: Show which SSH host keys are not checked
+- name: Warn about unverified SSH host keys
   kmsops.fortanix_dsm.show:
     warning: "{{ __dsm_host_keys.told }}"
   no_log: false
