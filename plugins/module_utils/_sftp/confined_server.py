@@ -139,7 +139,7 @@ def _open_entry(name: bytes, parent: int, flags: int) -> int:
 
 
 class Requests:
-    """Answers the requests of one client. Specification: draft-ietf-secsh-filexfer-02, and OpenSSH's PROTOCOL."""
+    """Handles one client's requests, as specified in draft-ietf-secsh-filexfer-02 and OpenSSH's PROTOCOL file."""
 
     def __init__(self, directory: Directory) -> None:
         self._directory = directory

@@ -22,7 +22,7 @@ _Answer = t.TypeVar("_Answer")
 
 
 class TransferFile(t.NamedTuple):
-    """One file of a backup. ``source``: its path at the source; ``path``: its path in the stored copy."""
+    """One file in a backup. ``source`` is its path at the source, and ``path`` is its path in the stored copy."""
 
     source: str
     path: str
@@ -36,7 +36,7 @@ class ReadSession(t.Protocol):
         """Return a path's attributes without following a symbolic link."""
 
     def listdir(self, path: str) -> list[tuple[str, FileAttributes]]:
-        """Return the names and attributes of the entries of a directory, sorted by name."""
+        """Return the names and attributes of a directory's entries, sorted by name."""
 
     def realpath(self, path: str) -> str:
         """Return the canonical path."""
@@ -55,7 +55,10 @@ class ReadSession(t.Protocol):
 
 
 class TransferEndpoint(t.Protocol):
-    """A source. ``place`` identifies its deliveries, ``label`` names it in messages, ``host`` is "" for this host."""
+    """A backup source.
+
+    ``place`` identifies its deliveries and ``label`` is for messages. ``host`` is empty if local.
+    """
 
     host: str
     place: str
@@ -65,7 +68,7 @@ class TransferEndpoint(t.Protocol):
 
     @property
     def clock_skew(self) -> int | None:
-        """Seconds by which the source's clock is ahead, or None if its responses have not revealed its time."""
+        """How far the source's clock is ahead, in seconds, or None if its responses have not revealed its time."""
 
     def connect(self) -> ReadSession:
         """Open a session."""

@@ -256,7 +256,7 @@ class _Scp:
             raise UndeliverableError(ACCOUNT, f"it supports neither SFTP nor scp ({type(error).__name__})") from None
 
     def start_receiver(self, directory: str) -> None:
-        """Wait until ``scp`` on the other host is ready for a file. Raises :class:`UndeliverableError` otherwise."""
+        """Wait until the remote ``scp`` is ready to receive a file, or raise :class:`UndeliverableError`."""
         failures: tuple[type[Exception], ...] = (*self._connection.failures, _ScpError)
         try:
             with self._run("scp", "-d", "-t", _escape_leading_dash(directory)) as channel:

@@ -34,7 +34,7 @@ _MISTAKEN = {
 
 
 def load_private_key(library: t.Any, path: str, passphrase: str) -> t.Any:
-    """Load the private key in a file as a key object of ``library`` (paramiko).
+    """Load a private key file as a ``library`` (paramiko) key object.
 
     Raises :class:`Refused` (KEY_UNREADABLE, KEY_PERMISSIONS, PASSPHRASE).
     """
@@ -107,9 +107,9 @@ def list_keys_to_offer(key: t.Any, path: str) -> list[t.Any]:
 
 
 def _is_complete(key: pem.PemBlock) -> bool:
-    """Return whether a key has the length that it declares.
+    """Return whether a key's actual length matches its declared length.
 
-    Traditional encrypted PEM only has to consist of whole blocks.
+    For traditional encrypted PEM, the only check is that it consists of whole blocks.
     """
     if key.cipher:
         return len(key.content) % (8 if "DES" in key.cipher else 16) == 0

@@ -73,7 +73,7 @@ class FilePiece(t.NamedTuple):
 
 
 class ConnectionLost(DsmError):
-    """The connection ended or stalled; the same transfer may be tried again."""
+    """The connection was closed or stalled. The transfer can be retried."""
 
     default_code = "CONNECTION_LOST"
 
@@ -90,13 +90,13 @@ class EndOfFile(OSError):
 
 
 def encode_string(value: str | bytes) -> bytes:
-    """Encode a string: its length, then its bytes. Names need not be UTF-8."""
+    """Encode a string with a length prefix. Names need not be UTF-8."""
     data = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
     return struct.pack(">I", len(data)) + data
 
 
 class _PacketBody:
-    """Takes fields from the body of a packet."""
+    """Reads fields from a packet body."""
 
     def __init__(self, data: memoryview) -> None:
         self.rest = data
@@ -139,7 +139,7 @@ class _PendingReads:
         self.opened_alone: set[str] = set()
 
     def is_open(self, path: str) -> bool:
-        """Return whether the server has sent the handle of a file."""
+        """Return whether the server has returned a handle for the file."""
         return bool(self.handles.get(path))
 
     def has_room(self) -> bool:
@@ -173,7 +173,7 @@ class SftpSession:
         """Do nothing, because this session does not cache listings."""
 
     def close(self) -> None:
-        """End the connection."""
+        """Close the connection."""
         self._channel.get_transport().close()
 
     # -- packets ----------------------------------------------------------------------------------------------------
@@ -211,7 +211,7 @@ class SftpSession:
         return kind, _PacketBody(body)
 
     def _send(self, kind: int, payload: bytes) -> int:
-        """Send a request. Returns its number."""
+        """Send a request and return its ID."""
         self._number += 1
         try:
             self._channel.sendall(struct.pack(">IBI", len(payload) + 5, kind, self._number) + payload)
@@ -220,10 +220,7 @@ class SftpSession:
         return self._number
 
     def _receive(self, waiting: t.Container[int]) -> tuple[int, int, _PacketBody]:
-        """Return the next response to one of these requests: its number, its type and its fields.
-
-        Others are ignored.
-        """
+        """Return the ID, type and fields of the next response to one of these requests, ignoring other responses."""
         try:
             while True:
                 kind, body = self._packet()
@@ -272,7 +269,7 @@ class SftpSession:
         return body.text().decode("utf-8", "surrogateescape")
 
     def listdir(self, path: str) -> list[tuple[str, FileAttributes]]:
-        """Return the names and attributes of the entries of a directory, sorted by name. Links are not followed."""
+        """Return the names and attributes of a directory's entries, sorted by name. Links are not followed."""
         handle = self._call(_OPENDIR, encode_string(path), _HANDLE, path).text()
         found: list[tuple[str, FileAttributes]] = []
         waiting: set[int] = set()
@@ -328,7 +325,7 @@ class SftpSession:
         self._call(_RENAME, encode_string(old) + encode_string(new), _STATUS, new)
 
     def space(self, path: str) -> tuple[int, int] | None:
-        """Return the free bytes and inodes of a file system for this user; None if the server cannot tell."""
+        """Return the free bytes and inodes available to this user, or None if the server does not report them."""
         if b"statvfs@openssh.com" not in self._extensions:
             return None
         body = self._call(_EXTENDED, encode_string("statvfs@openssh.com") + encode_string(path), _EXTENDED_REPLY, path)
@@ -448,7 +445,7 @@ class SftpSession:
             self._send(_CLOSE, reads.handles.pop(path))
 
     def write(self, path: str, pieces: t.Iterable[bytes]) -> None:
-        """Write a new file with mode 0600, and flush it to the disk if the server can."""
+        """Write a new file with mode 0600, and sync it to disk if the server supports this."""
         handle = encode_string(
             self._call(_OPEN, encode_string(path) + struct.pack(">III", 0x1A, 4, 0o600), _HANDLE, path).text()
         )

@@ -54,7 +54,7 @@ _AGAIN = "then rerun. Data already transferred is kept and will be verified befo
 
 @dataclass(frozen=True)
 class SshTarget:
-    """Where to connect, as whom, and which host key is expected. Times in seconds."""
+    """The host to connect to, the user to log in as, and the expected host key. Times are in seconds."""
 
     host: str
     user: str
@@ -68,7 +68,7 @@ class SshTarget:
 
     @property
     def place(self) -> str:
-        """The host, with the port unless it is 22, as several hosts may share an address."""
+        """The host and any non-default port, since several hosts may share an address."""
         return format_known_hosts_name(self.host, self.port)
 
     @property
@@ -141,7 +141,7 @@ class _BufferedSocket:
 
 
 class SshConnection:
-    """The steps from a TCP connection to an SFTP session, each with its own errors."""
+    """Takes a TCP connection through the steps to an SFTP session, reporting errors separately for each step."""
 
     def __init__(self, library: t.Any, target: SshTarget) -> None:
         self.library = library
@@ -230,7 +230,7 @@ class SshConnection:
         )
 
     def open_sftp(self) -> SftpSession:
-        """Start the SFTP subsystem, and return its session. The connection ends with that session."""
+        """Start the SFTP subsystem and return the session. Closing the session also closes the connection."""
         target = self.target
         channel = None
         deadline = time.monotonic() + self.target.connect_timeout
@@ -281,7 +281,7 @@ class SshConnection:
 
 
 def _read_pinned_keys(library: t.Any, target: SshTarget) -> PinnedHostKeys:
-    """Return the host keys that are accepted."""
+    """Return the trusted host keys."""
     if not target.host_key and not target.known_hosts:
         raise Refused(
             f"No host key is configured for {target.label}.",

@@ -65,7 +65,7 @@ class _IncomingFile:
         self.noted = min(max(self.noted, end), self.size)
 
     def write(self, start: int, data: bytes) -> None:
-        """Write a piece. Any thread may do this."""
+        """Write a piece. This is safe to call from any thread."""
         written = 0
         with self._open() as file:
             while written < len(data):
@@ -140,7 +140,7 @@ class Transfer:
         self.error: Exception | None = None
 
     def run(self, name: str, link: ReconnectingLink, most: int) -> dict[str, str]:
-        """Fetch the missing data over at most ``most`` connections, and return each file's SHA-256 by path.
+        """Fetch the missing data over at most ``most`` connections, and return the SHA-256 hashes keyed by path.
 
         Raises OSError if the local disk fails, and ``DsmError`` if the source fails.
         """

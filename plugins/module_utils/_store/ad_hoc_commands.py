@@ -11,7 +11,7 @@ import shlex
 
 
 def format_store_command(module: str, **options: str) -> str:
-    """Return the command that runs a module of this collection with these options."""
+    """Return the command that runs one of this collection's modules with the given options."""
     arguments = " ".join(f"{name}={_quote_value(value)}" for name, value in options.items())
     return f"ansible -i inventory dsm_store -b -m kmsops.fortanix_dsm.{module} -a {shlex.quote(arguments)}"
 

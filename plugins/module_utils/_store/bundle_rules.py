@@ -14,5 +14,5 @@ _PEM = b"-----BEGIN CMS-----"
 
 
 def is_encrypted(head: bytes) -> bool:
-    """Return whether a file with this beginning is CMS enveloped data, in PEM or DER. Other files are refused."""
+    """Return whether a file starts like CMS enveloped data in PEM or DER format. Other files are refused."""
     return head.lstrip().startswith(_PEM) or (head[:1] == b"\x30" and any(mark in head[:32] for mark in _ENVELOPED))

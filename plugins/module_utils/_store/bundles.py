@@ -66,7 +66,7 @@ def list_bundles(store: ClusterStore, part: str) -> list[Bundle]:
 
 
 def read_bundle_states(store: ClusterStore) -> dict[str, dict[str, str]]:
-    """Return the fingerprint of each generation -> part -> ``ok``, ``missing`` or ``failed``. Reads every byte."""
+    """Read all bundles and return each part's state (``ok``, ``missing`` or ``failed``), keyed by generation."""
     newest = {(bundle.fingerprint, part): bundle for part in PARTS for bundle in list_bundles(store, part)}
     generations = [generation.fingerprint for generation in store.identity.generations]
     return {
@@ -94,7 +94,7 @@ def _read_bundle_state(store: ClusterStore, bundle: Bundle | None) -> str:
 def select_bundles_to_copy(
     store: ClusterStore, part: str, listed: t.Iterable[str], *, only_repair: bool
 ) -> frozenset[str]:
-    """Return which bundles to copy from another site: damaged ones and, unless ``only_repair``, missing ones."""
+    """Return the bundles to copy from another site: damaged ones and, unless ``only_repair`` is set, missing ones."""
     lacking = frozenset(listed) - {
         bundle.id for bundle in list_bundles(store, part) if _read_bundle_state(store, bundle) == "ok"
     }
@@ -102,7 +102,7 @@ def select_bundles_to_copy(
 
 
 def write_bundle(store: ClusterStore, bundle: Bundle, data: bytes) -> None:
-    """Store a bundle under its id. Raises :class:`Unreadable` (CORRUPT)."""
+    """Store a bundle under its ID. Raises :class:`Unreadable` (CORRUPT)."""
     if len(data) != bundle.bytes or hashlib.sha256(data).hexdigest() != bundle.sha256:
         raise Unreadable(
             f"Bundle {bundle.part} {bundle.id} in the other store has changed since it was stored.",

@@ -99,7 +99,7 @@ def _items_fit(items: list[t.Any], form: t.Any, exact: bool) -> bool:
 
 
 def check_format(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[DocumentProblem]:
-    """Return all deviations from a format. Unless ``exact``, keys of objects may be missing, null or unknown."""
+    """Return all deviations from a format. Unless ``exact`` is set, object keys may be missing, null or unknown."""
     if fits_format(value, form, exact):
         return []
     shape = type(form)
@@ -121,7 +121,7 @@ def check_format(value: t.Any, form: t.Any, where: str, exact: bool = True) -> l
 
 
 def _check_object(value: dict[str, t.Any], form: dict[str, t.Any], where: str, exact: bool) -> list[DocumentProblem]:
-    """Return the unknown and missing keys of an object, and the deviations of its values."""
+    """Return an object's unknown keys, missing keys and invalid values."""
     found: list[DocumentProblem] = []
     if exact:
         found += [DocumentProblem("UNKNOWN_KEY", f"{where}.{key} is unknown") for key in value if key not in form]
@@ -133,7 +133,7 @@ def _check_object(value: dict[str, t.Any], form: dict[str, t.Any], where: str, e
 
 
 def require_conditions(what: str, *conditions: tuple[object, str, str]) -> None:
-    """Raise :class:`InvalidDocumentError` with the code and the message of each condition that is false."""
+    """Raise :class:`InvalidDocumentError` with the code and message of each failed condition."""
     failed = [DocumentProblem(code, f"{what}: {message}") for holds, code, message in conditions if not holds]
     if failed:
         raise InvalidDocumentError(failed)
@@ -157,7 +157,7 @@ class DocumentFormat(t.NamedTuple):
     def parse(self, data: bytes, what: str, **place: str) -> tuple[dict[str, t.Any], str]:
         """Return the fields and the checksum. Raises :class:`InvalidDocumentError`.
 
-        :param place: values that follow from where the file was found
+        :param place: the values implied by the file's location
         """
         value = parse_json_object(data, what)
         stated = value.pop("checksum", None)

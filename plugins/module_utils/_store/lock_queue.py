@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Makes jobs that add or delete backups wait for each other, according to the private option ``if_locked``."""
+"""Serialises jobs that add or delete backups, as specified by the private ``if_locked`` option."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _POLL_SECONDS = 2
 
 @contextlib.contextmanager
 def lock_in_turn(store: ClusterStore, job: str, if_locked: IfLocked, write: bool) -> t.Iterator[None]:
-    """Hold the lock of a store like :meth:`ClusterStore.locked`. Raises :class:`Refused` (LOCKED)."""
+    """Lock a store as :meth:`ClusterStore.locked` does, waiting if requested. Raises :class:`Refused` (LOCKED)."""
     with contextlib.ExitStack() as held:
         only_looks = if_locked == "look" and not write
         busy = None if only_looks else _try_lock(store, write, held)

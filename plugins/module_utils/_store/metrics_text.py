@@ -14,7 +14,7 @@ from typing import Mapping
 
 
 def format_gauges(prefix: str, help_: Mapping[str, str], clusters: Mapping[str, Mapping[str, float]]) -> str:
-    """Return gauges with their help, in the order of ``help_``; one sample for each cluster that has a value."""
+    """Format gauges with their help text, in the order of ``help_``. Each cluster with a value gets one sample."""
     lines = []
     for name, text in help_.items():
         samples = {cluster: known[name] for cluster, known in clusters.items() if name in known}

@@ -18,7 +18,7 @@ ONE_NAME = [("cluster_id", "fingerprint")]
 
 
 def build_store_spec(*groups: str) -> dict[str, t.Any]:
-    """Return the options of the doc fragment ``store`` and of its variations: ``cluster``, ``new``, ...."""
+    """Return the options of the ``store`` doc fragment and its variants, such as ``cluster`` and ``new``."""
     options: dict[str, dict[str, t.Any]] = {
         "cluster": {"cluster_id": {"type": "str"}, "fingerprint": {"type": "str"}},
         "new": {"new_cluster": {"type": "bool", "default": False}},
@@ -34,7 +34,7 @@ def build_store_spec(*groups: str) -> dict[str, t.Any]:
 
 
 def build_transfer_spec() -> dict[str, t.Any]:
-    """Return the options of the doc fragment ``transfer``."""
+    """Return the options of the ``transfer`` doc fragment."""
     return {
         "headroom": {"type": "float", "default": 0.1},
         "workers": {"type": "int", "default": 8},
@@ -45,7 +45,7 @@ def build_transfer_spec() -> dict[str, t.Any]:
 
 
 def build_login_spec() -> dict[str, t.Any]:
-    """Return the options of an SSH login."""
+    """Return the SSH login options."""
     return {
         "port": {"type": "int", "default": 22},
         "key_file": {"type": "path", "no_log": False},
@@ -56,7 +56,7 @@ def build_login_spec() -> dict[str, t.Any]:
 
 
 def build_bucket_spec() -> dict[str, t.Any]:
-    """Return the options of a bucket."""
+    """Return the bucket options."""
     return {
         "type": {"type": "str", "choices": ["s3", "azure"], "required": True},
         "name": {"type": "str", "required": True},
@@ -70,17 +70,17 @@ def build_bucket_spec() -> dict[str, t.Any]:
 
 
 def read_cluster_options(params: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Return the cluster that the options name, as arguments of :class:`ClusterStore`."""
+    """Return the :class:`ClusterStore` arguments for the cluster selected by the options."""
     return {name: params.get(name) or "" for name in ONE_NAME[0]}
 
 
 def open_chosen_store(params: t.Mapping[str, t.Any]) -> ClusterStore:
-    """Return the part of the store that the options name. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER)."""
+    """Open the cluster directory selected by the options. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER)."""
     return ClusterStore.require(params["store"], **read_cluster_options(params))
 
 
 def build_progress_logger(module: str) -> t.Callable[[str], None]:
-    """Log the progress of a transfer (``journalctl -t kmsops-...``): a module returns its result only at the end."""
+    """Log transfer progress to the journal (``journalctl -t kmsops-...``), since results arrive only at the end."""
 
     def say(line: str) -> None:
         syslog.openlog(f"kmsops-{module.replace('_', '-')}", syslog.LOG_PID, syslog.LOG_DAEMON)

@@ -82,7 +82,7 @@ def unpack_backups(result: Result) -> Result:
 
 
 def list_backups_for_plans(cluster_id: str, entries: t.Iterable[BackupEntry]) -> list[dict[str, t.Any]]:
-    """Return the published backups as :func:`unpack_backups` would, for a plan that is made on the store itself."""
+    """Return the published backups in :func:`unpack_backups` format, for planning on the store itself."""
     return _expand_runs(pack_backups(cluster_id, entries))
 
 

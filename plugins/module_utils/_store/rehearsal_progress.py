@@ -10,7 +10,7 @@ import typing as t
 
 
 class RunningRehearsal(t.NamedTuple):
-    """A rehearsal whose record has not ended, and whose step is not overdue."""
+    """A rehearsal that has not ended and whose current step is not overdue."""
 
     record: str  # its ID
     step: str  # the step's name in the record; empty before the first step

@@ -157,7 +157,7 @@ def _read_origin(event: Event) -> dict[str, Any]:
 
 
 def format_replication_report(result: Mapping[str, Any]) -> list[str]:
-    """Format a run's result: each backup and bundle, the freshness of each site, and any notes.
+    """Format a replication result: each backup and bundle, each site's freshness, and any notes.
 
     :param result: the result of the ``backup_replicate`` module
     """

@@ -28,7 +28,7 @@ from .store import ClusterStore
 
 
 class SiteBackup(NamedTuple):
-    """One backup at one site: id, time of publication there (UTC, None if unknown), and its last verdict."""
+    """A backup at one site: its ID, its publication time there (UTC, or None if unknown) and its last verdict."""
 
     id: str
     published_at: str | None
@@ -53,9 +53,9 @@ class SiteStatus(NamedTuple):
 def build_site_status(
     name: str, looked_at: str, copies: Sequence[SiteBackup], missing: Sequence[SiteBackup] = ()
 ) -> SiteStatus:
-    """Return the status of a site.
+    """Return a site's status.
 
-    ``copies``: oldest first. ``missing``: its good copies that this store should have.
+    ``copies`` is ordered oldest first. ``missing`` lists the site's good copies that this store should have.
     """
     good = [copy for copy in copies if copy.verdict == "ok"]
     last = copies[-1] if copies else None
@@ -80,7 +80,7 @@ def record_other_site(store: ClusterStore, found: SiteStatus) -> None:
 
 
 def read_other_site(store: ClusterStore) -> SiteStatus | None:
-    """Return the stored status of the other site; None if there is none or it cannot be read."""
+    """Return the other site's saved status, or None if it is missing or unreadable."""
     try:
         value = parse_json_object(read_bytes(os.path.join(store.path, "other.json")), "other.json")
         return SiteStatus(**value) if value.pop("checksum") == hash_json(value) and value.pop("schema") == 1 else None
@@ -89,7 +89,7 @@ def read_other_site(store: ClusterStore) -> SiteStatus | None:
 
 
 def list_site_statuses(store: ClusterStore, entries: Iterable[BackupEntry] = ()) -> list[dict[str, Any]]:
-    """Return the status of this site, where equal backups count once, and the stored status of the other site."""
+    """Return this site's status, counting identical backups once, and the other site's saved status."""
     copies = []
     for equal in group_published_backups(entries or store.entries()):
         best = min(equal, key=lambda entry: entry.verdict != "ok")
@@ -100,7 +100,7 @@ def list_site_statuses(store: ClusterStore, entries: Iterable[BackupEntry] = ())
 
 
 def check_replication_lag(other: SiteStatus | None, now: float, max_lag: float) -> list[DocumentProblem]:
-    """Check whether this store lags the other site by more than ``max_lag`` (s): NOT_REPLICATED, UNSEEN or BEHIND."""
+    """Check that this store is within ``max_lag`` seconds of the other site (NOT_REPLICATED, UNSEEN, BEHIND)."""
     if other is None:
         return [DocumentProblem("NOT_REPLICATED", "this store has never replicated from the other store")]
     found = []

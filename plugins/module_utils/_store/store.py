@@ -50,7 +50,7 @@ _IF_EMPTY = (
 
 
 def list_directory(*path: str) -> list[str]:
-    """Return the sorted names in a directory, which may be missing."""
+    """Return the sorted names in a directory, which need not exist."""
     try:
         return sorted(os.listdir(os.path.join(*path)))
     except (FileNotFoundError, NotADirectoryError):
@@ -58,7 +58,7 @@ def list_directory(*path: str) -> list[str]:
 
 
 def _explain_missing_store(root: str, error: OSError) -> Refused:
-    """Return the refusal for a store that cannot be listed. The detail ``is_new`` says that it was never set up."""
+    """Return the refusal for a store that cannot be listed. The ``is_new`` detail means it was never set up."""
     has_traces = os.path.lexists(root) or os.path.lexists(SETTINGS_DIRECTORY)
     if isinstance(error, FileNotFoundError) and not has_traces:
         return Refused(f"The store {root} has not been set up yet.", "STORE_MISSING", _IF_EMPTY, is_new=True)
@@ -66,7 +66,7 @@ def _explain_missing_store(root: str, error: OSError) -> Refused:
 
 
 def read_store_identities(root: str) -> dict[str, store_identity.StoreIdentity]:
-    """Return the clusters in a store, by cluster id. Raises :class:`Refused` (STORE_MISSING) or :class:`Unreadable`."""
+    """Return a store's clusters, keyed by ID. Raises :class:`Refused` (STORE_MISSING) or :class:`Unreadable`."""
     try:
         names = sorted(os.listdir(root))
     except OSError as error:
@@ -105,9 +105,9 @@ class ClusterStore:
     # -- the cluster ------------------------------------------------------------------------------------------------
     @classmethod
     def find(cls, root: str, *, cluster_id: str = "", fingerprint: str = "") -> ClusterStore | None:
-        """Return the cluster with this id, or with this fingerprint in any generation; by default the only one.
+        """Find a cluster by its ID or by any generation's fingerprint. If neither is given, use the only cluster.
 
-        Returns None if there is no such cluster.
+        Return None if there is no such cluster.
         """
         known = read_store_identities(root)
         for name, identity in known.items():
@@ -145,9 +145,9 @@ class ClusterStore:
         new_cluster: bool,
         create: bool,
     ) -> ClusterStore:
-        """Open the cluster with ``fingerprint``, and add that to ``store.json`` (on disk only with ``create``).
+        """Open the cluster with ``fingerprint`` and add it to ``store.json``, which is saved only with ``create``.
 
-        A new cluster needs an empty store or ``new_cluster``. Raises :class:`Refused` (ANOTHER_CLUSTER, ...).
+        A new cluster requires an empty store or ``new_cluster``. Raises :class:`Refused` (ANOTHER_CLUSTER, ...).
         """
         if not SHA256.match(fingerprint):
             message = f"{fingerprint!r} is not a valid fingerprint: expected 64 lower-case hex digits."
@@ -179,7 +179,7 @@ class ClusterStore:
         return store
 
     def _adding(self, fingerprint: str) -> events.Event | None:
-        """Return the event that made a cluster a generation of this one."""
+        """Return the event that added the given fingerprint as a generation of this cluster."""
         added = filter(events.adds_generation, self.ledger.chain().summary.rare_events)
         return next((event for event in added if event.data.get("fingerprint") == fingerprint), None)
 
@@ -188,7 +188,7 @@ class ClusterStore:
         write_to_store(os.path.join(self.path, "store.json"), store_identity.dump_identity(self.identity))
 
     def delete_if_empty(self) -> bool:
-        """Delete ``store.json`` if the cluster has no other files. Returns whether it did. Requires the lock."""
+        """Delete ``store.json`` if the cluster has no other files, and return whether it did. Requires the lock."""
         if not set(os.listdir(self.path)) <= {"store.json", "incoming"} or list_directory(self.incoming_path):
             return False
         remove_tree(self.incoming_path)
@@ -196,12 +196,12 @@ class ClusterStore:
         return True
 
     def free(self) -> tuple[int, int]:
-        """Return the free bytes and inodes of the file system for this user."""
+        """Return the free bytes and inodes available to this user."""
         found = os.statvfs(self.path if os.path.isdir(self.path) else self.root)
         return found.f_bavail * found.f_frsize, found.f_favail if found.f_files else 1 << 62
 
     def capacity(self) -> int:
-        """Return the bytes that the file system could hold if it were empty."""
+        """Return the file system's total capacity in bytes."""
         found = os.statvfs(self.path if os.path.isdir(self.path) else self.root)
         return found.f_blocks * found.f_frsize
 
@@ -213,7 +213,7 @@ class ClusterStore:
         return self.path_of(backup_id, "data")
 
     def has_manifest(self, backup_id: str) -> bool:
-        """Return whether there is a manifest, good or bad."""
+        """Return whether a backup has a manifest, valid or not."""
         return os.path.lexists(self.path_of(backup_id, MANIFEST))
 
     def backup_names(self) -> list[str]:
@@ -226,12 +226,12 @@ class ClusterStore:
         return list(filter(BACKUP_ID.match, list_directory(self.repairs_path)))
 
     def find_highest_id(self) -> str:
-        """Return the highest backup id that was ever used here, according to the directories and the event log."""
+        """Return the highest backup ID ever used here, according to the directories and the event log."""
         used = [*self.backup_names(), *self.incoming(), self.ledger.state().highest_id]
         return max(filter(BACKUP_ID.match, used), default="")
 
     def entries(self, names: t.Sequence[str] = (), document: str = MANIFEST) -> list[BackupEntry]:
-        """Return directories of ``backups/``, by default all in the order of their ids."""
+        """Return the given entries in ``backups/``, or by default all entries in ID order."""
         found = [self._read(name, document) for name in names or self.backup_names()]
         state = self.ledger.state()
         damaged = bool(self.ledger.chain().problems)
@@ -407,7 +407,7 @@ class ClusterStore:
     def annotate_backup(
         self, backup_id: str, state: str, annotation: pins.Annotation, write: bool
     ) -> tuple[pins.BackupNotes, pins.BackupNotes]:
-        """Pin, unpin, release or annotate a backup, also during a transfer. Returns the notes before and after."""
+        """Pin, unpin, release or annotate a backup, even during a transfer. Return the notes before and after."""
         with self.reading(backup_id):
             if not self._has(backup_id) or self._read(backup_id, MANIFEST).state == "removing":
                 self.require_manifest(backup_id)

@@ -20,7 +20,7 @@ _DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/store", {"cluster_id": str, "gen
 
 @dataclass(frozen=True)
 class Generation:
-    """One generation of the cluster: a restored cluster has a new Kubernetes CA and so a new fingerprint."""
+    """One generation of a cluster. A restored cluster has a new Kubernetes CA, and therefore a new fingerprint."""
 
     generation: int
     fingerprint: str
@@ -33,17 +33,17 @@ class Generation:
 
 @dataclass(frozen=True)
 class StoreIdentity:
-    """The content of ``store.json``: the ID of a cluster is the beginning of its first fingerprint."""
+    """The contents of ``store.json``. A cluster's ID is a prefix of its first fingerprint."""
 
     cluster_id: str
     generations: tuple[Generation, ...]
 
     def generation_of(self, fingerprint: str) -> Generation | None:
-        """Return the generation with this fingerprint; None if the fingerprint is of another cluster."""
+        """Return the generation with this fingerprint, or None if the fingerprint belongs to another cluster."""
         return next((generation for generation in self.generations if generation.fingerprint == fingerprint), None)
 
     def with_generation(self, fingerprint: str, **facts: Any) -> StoreIdentity:
-        """Return the identity with one more generation (unchanged if it is known)."""
+        """Return the identity with a generation added, unless it is already known."""
         if self.generation_of(fingerprint):
             return self
         added = Generation(generation=len(self.generations) + 1, fingerprint=fingerprint, **facts)
@@ -55,7 +55,7 @@ def dump_identity(identity: StoreIdentity) -> bytes:
 
 
 def parse_identity(data: bytes, directory: str) -> StoreIdentity:
-    """Parse ``store.json`` of the cluster directory with this name. Raises :class:`InvalidDocumentError`."""
+    """Parse the ``store.json`` in the named cluster directory. Raises :class:`InvalidDocumentError`."""
     value, _checksum = _DOCUMENT.parse(data, "store.json", cluster_id=directory)
     found = tuple(Generation(**dict(fields, members=tuple(fields["members"]))) for fields in value["generations"])
     numbers = list(range(1, len({generation.fingerprint for generation in found}) + 1))
@@ -90,7 +90,7 @@ def format_id_time(seconds: int) -> str:
 def check_store_owner(
     identities: Mapping[str, StoreIdentity], fingerprint: str, *, may_create: bool
 ) -> Sequence[DocumentProblem]:
-    """Return why a store with ``identities`` must reject backups from the cluster with ``fingerprint``, if it must."""
+    """Check whether a store containing ``identities`` may accept backups from the cluster with ``fingerprint``."""
     if any(identity.generation_of(fingerprint) for identity in identities.values()) or may_create or not identities:
         return ()
     known = ", ".join(

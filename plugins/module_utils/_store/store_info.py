@@ -28,7 +28,7 @@ _HEADING = ("BACKUP", "BYTES", "STATE", "VERDICT", "SNAPSHOT STARTED", "PIN", "D
 def read_store_info(
     root: str, cluster_id: str, fingerprint: str, details: bool = True, require: t.Sequence[str] = ()
 ) -> dict[str, t.Any]:
-    """Return values of ``backup_info``. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER) or ``Unreadable``."""
+    """Return the ``backup_info`` results. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER) or ``Unreadable``."""
     found: dict[str, list[t.Any]] = {"clusters": [], "backups": [], "incoming": [], "sites": []}
     for store in _open_stores(root, cluster_id, fingerprint):
         entries = store.entries()
@@ -43,12 +43,12 @@ def read_store_info(
 
 
 def read_packed_store_info(root: str, cluster_id: str, fingerprint: str) -> dict[str, t.Any]:
-    """Like :func:`read_store_info`, with the backups in the form that only plans read."""
+    """Like :func:`read_store_info`, but with the backups packed for the planner."""
     return pack_store_info(_open_stores(root, cluster_id, fingerprint))
 
 
 def pack_store_info(stores: t.Sequence[ClusterStore]) -> dict[str, t.Any]:
-    """Like :func:`read_packed_store_info`, for open stores, whose event logs need not be parsed again."""
+    """Like :func:`read_packed_store_info`, but for stores that are already open, to avoid reparsing their logs."""
     runs = [
         run for store in stores for run in packed_catalogue.pack_backups(store.identity.cluster_id, store.entries())
     ]

@@ -63,7 +63,7 @@ def check_published_completeness(
 def check_completeness(
     directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None
 ) -> CompletenessResult:
-    """Read the files of a backup to their ends. Raises :class:`Unreadable` if the disk fails."""
+    """Read each of a backup's files to the end. Raises :class:`Unreadable` on a disk error."""
     backup = _BackupFiles(directory, paths, remark)
     for path in sorted(backup.sizes):
         try:
@@ -94,7 +94,7 @@ class _BackupFiles:
         self._not_checked: set[str] = set()
 
     def read(self, path: str) -> None:
-        """Read one file. The first part of a split archive comes before the others."""
+        """Read one file. The first part of a split archive must be read before the other parts."""
         table = path.rpartition("-")[0]
         if f"{table}-{sstable.CONTENTS}" in self.sizes or f"{table}-{_DIGEST}" in self.sizes:
             self._read_component(path, table)
@@ -136,7 +136,7 @@ class _BackupFiles:
             self._remark(f"{posixpath.basename(path)}: the {reading.kind} data is complete, but extra bytes follow it.")
 
     def _gap(self, path: str) -> str:
-        """If this is the first remaining part of a split file in any format, describe what is missing; otherwise ""."""
+        """Describe any missing parts if this is the first remaining part of a split file, in any format."""
         series = self._series.get(path)
         if path.endswith(".zip"):
             is_alone = f"{path[:-2]}01" not in self.sizes and not archive_reader.detect_archive_format(self._head(path))
@@ -168,7 +168,7 @@ class _BackupFiles:
             return archive_reader.check_archive(file, self.budget)
 
     def _is_note(self, path: str) -> bool:
-        """Return whether a file only describes the others: a checksum file, a signature, or a short text."""
+        """Return whether a file is only metadata: a checksum file, a signature or a short text file."""
         is_short = 0 < self.sizes[path] <= sidecar_files.LARGEST_NOTE
         return self._is_sidecar(path) or (is_short and not _NOT_IN_TEXT.search(self._head(path)))
 
@@ -184,7 +184,7 @@ class _BackupFiles:
 
 
 def _find_later_parts(series: t.Iterable[split_files.FileSeries]) -> dict[str, list[str]]:
-    """Map each file that is named like the first part of a split file to its later parts, in order.
+    """Map the first part of each apparent split file to its later parts, in order.
 
     Each list stops at the first missing part, because a plain tar has no checksum that would reveal the gap.
     """

@@ -39,7 +39,7 @@ class ArchiveResult(t.NamedTuple):
 
 
 def detect_archive_format(head: bytes) -> str:
-    """Return the kind of archive that begins with these bytes; '' if it is none."""
+    """Identify an archive format from a file's first bytes. Return an empty string if it is not an archive."""
     if _is_tar(head):
         return "tar"
     if head.startswith(compression_frames.SKIPPABLE):
@@ -48,7 +48,7 @@ def detect_archive_format(head: bytes) -> str:
 
 
 def check_archive(file: t.BinaryIO, budget: UnpackBudget) -> ArchiveResult:
-    """Read a file to its end. Raises :class:`UnpackLimitError`, and ``OSError`` if the disk fails."""
+    """Read a file to the end. Raises :class:`UnpackLimitError`, or ``OSError`` on a disk error."""
     stream = FileStream(file)
     kind = detect_archive_format(stream.peek(HEAD))
     if not kind:
@@ -72,7 +72,7 @@ def check_archive(file: t.BinaryIO, budget: UnpackBudget) -> ArchiveResult:
 
 
 def _read_content(stream: Stream, budget: UnpackBudget, layers: int) -> str:
-    """Read a stream and its nested content. Return why part of it could not be checked, or ""."""
+    """Read a stream and its nested content. Return the reason why any part could not be checked, if there is one."""
     kind = detect_archive_format(stream.peek(HEAD))
     if kind == "tar":
         why = _read_tars(stream, budget)
@@ -129,7 +129,7 @@ class _TarHeader(tarfile.TarInfo):
 
 
 def _read_tars(stream: Stream, budget: UnpackBudget) -> str:
-    """Read a tar archive, and those that were appended to it."""
+    """Read a tar archive and any further archives appended to it."""
     while _is_tar(stream.peek(HEAD)):
         _read_tar(stream, budget)
         stream.skip_zeros()
@@ -147,7 +147,7 @@ def _read_tar(stream: t.Any, budget: UnpackBudget) -> None:
 
 
 def _read_zip(file: t.BinaryIO, budget: UnpackBudget) -> str:
-    """Read the central directory and every readable member. Return why any member is unreadable, or ""."""
+    """Read the central directory and all readable members. Return the reason if any member is unreadable."""
     with zipfile.ZipFile(file) as archive:
         members = archive.infolist()
         reasons = [_read_zip_member(archive, member, budget) for member in members]

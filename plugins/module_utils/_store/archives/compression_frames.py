@@ -26,7 +26,7 @@ _CHECKSUM = 4
 
 
 class Frame(t.NamedTuple):
-    """A frame whose header was read. ``obstacle``: why it cannot be unpacked here, or ""."""
+    """A frame whose header has been read. ``obstacle`` is the reason, if any, why it cannot be unpacked here."""
 
     header: bytes
     rest: t.Iterator[bytes]
@@ -50,7 +50,7 @@ def strip_skippable_frames(head: bytes) -> bytes:
 
 
 def read_zstd_frame(stream: Stream, budget: UnpackBudget) -> Frame:
-    """Read the header of the frame that comes next."""
+    """Read the next zstd frame's header."""
     start = _read_exactly(stream, 5)
     flags = start[4]
     is_one_segment = bool(flags & 0x20)
@@ -94,7 +94,7 @@ def _read_zstd_block_header(stream: Stream) -> bytes:
 
 
 def read_lz4_frame(stream: Stream, budget: UnpackBudget) -> Frame:
-    """Read the header of the frame that comes next."""
+    """Read the next lz4 frame's header."""
     start = _read_exactly(stream, 6)
     flags = start[4]
     content_size = _read_exactly(stream, 8 if flags & 0x08 else 0)

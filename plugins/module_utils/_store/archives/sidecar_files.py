@@ -69,7 +69,7 @@ _ALGORITHMS = {32: "md5", 40: "sha1", 56: "sha224", 64: "sha256", 96: "sha384", 
 
 
 class ChecksumLine(NamedTuple):
-    """One line of a checksum file: ``name`` is empty where it has none."""
+    """One line of a checksum file. ``name`` is empty if the line has no file name."""
 
     algorithm: str
     value: str
@@ -77,7 +77,7 @@ class ChecksumLine(NamedTuple):
 
 
 def find_exclude_pattern(name: str, patterns: tuple[str, ...]) -> str:
-    """Return the pattern that matches a name, ignoring case; '' if none does."""
+    """Return the pattern that matches a name, ignoring case, or an empty string."""
     if not patterns or not _compile_patterns(patterns).match(name.lower()):
         return ""
     return next(pattern for pattern in patterns if fnmatch.fnmatchcase(name.lower(), pattern.lower()))
@@ -89,12 +89,12 @@ def _compile_patterns(patterns: tuple[str, ...]) -> Pattern[str]:
 
 
 def is_checksum_file(name: str, size: int) -> bool:
-    """Return whether a file is a checksum file, by its name and size (bytes)."""
+    """Return whether a file is a checksum file, judging by its name and its size in bytes."""
     return size <= LARGEST_SUMS and _SUMS.search(name) is not None
 
 
 def is_sidecar(name: str, size: int) -> bool:
-    """Return whether a file is a checksum file, a signature, or an empty marker that other files are complete."""
+    """Return whether a file is a checksum file, a signature or an empty completion marker."""
     if size > LARGEST_SIGNATURE:
         return is_checksum_file(name, size)
     return is_checksum_file(name, size) or bool(_SIGNATURE.search(name)) or (not size and bool(_MARKER.search(name)))
@@ -107,15 +107,15 @@ def find_sidecar_subject(name: str) -> str:
 
 
 def find_signed_file(name: str) -> str:
-    """Return the file that a signature belongs to; '' if ``name`` is not a signature."""
+    """Return the name of the signed file, or an empty string if ``name`` is not a signature."""
     bare = _SIGNATURE.sub("", name)
     return "" if bare == name else bare
 
 
 def match_sidecars_to_deliveries(sidecars: Iterable[str], deliveries: Collection[str]) -> dict[str, list[str]]:
-    """For each delivery, the checksum files and signatures in its directory that may belong to it, best matches first.
+    """Return each delivery's candidate checksum files and signatures from its directory, best match first.
 
-    Names are not enough: ``backup.md5`` may be for ``backup.tar.gz``, and ``all.sha256`` for any file.
+    Names alone are not conclusive: ``backup.md5`` may cover ``backup.tar.gz``, and ``all.sha256`` may cover any file.
     """
     found: dict[str, list[str]] = {name: [] for name in deliveries}
     lists = []
@@ -158,7 +158,7 @@ def parse_checksum_file(data: bytes) -> list[ChecksumLine]:
 
 
 def _decode_text(data: bytes) -> str:
-    """Decode a checksum file: PowerShell writes UTF-16 with a byte order mark."""
+    """Decode a checksum file, allowing for PowerShell's UTF-16 with a byte-order mark."""
     if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         return data.decode("utf-16", "replace")
     return data.decode("utf-8-sig", "surrogateescape")
@@ -167,11 +167,11 @@ def _decode_text(data: bytes) -> str:
 def match_checksums_to_files(
     path: str, sums: Iterable[ChecksumLine], files: Collection[str]
 ) -> dict[str, set[tuple[str, str]]]:
-    """Return the pairs (algorithm, value) that the checksum file at ``path`` has for each of ``files``.
+    """Return the ``(algorithm, value)`` pairs listed for each of ``files`` in the checksum file at ``path``.
 
-    ``files`` are absolute paths. Names are relative to the directory of the checksum file. If there is no such file,
-    the checksum file may come from another host or root directory: then the parent directory must have the same name,
-    too, unless the checksum file is named after the file.
+    ``files`` are absolute paths, and the listed names are relative to the checksum file's directory. If a listed file
+    does not exist, the checksums may come from another host or root directory. In that case, the parent directory's
+    name must also match, unless the checksum file is named after the file.
     """
     directory = posixpath.dirname(path)
     subject = find_sidecar_subject(posixpath.basename(path))

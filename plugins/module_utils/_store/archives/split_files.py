@@ -31,7 +31,7 @@ _END_SIZE, ZIP_TAIL = 22, 22 + 0xFFFF
 
 
 class FileSeries(t.NamedTuple):
-    """Files whose paths differ only in a counter at their end."""
+    """Files whose paths differ only in a trailing counter."""
 
     stem: str
     by_number: dict[int, str]  # in their order
@@ -77,7 +77,7 @@ class FileSeries(t.NamedTuple):
         )
 
     def describe_gap(self) -> str:
-        """Describe a part that the file names show to be missing, or return ""."""
+        """Describe any missing part that is evident from the file names, or return an empty string."""
         if min(self.by_number) > 1:
             return f"the parts before {self.paths[0]} are missing"
         for number, path in list(self.by_number.items())[:-1]:
@@ -119,7 +119,7 @@ def find_file_series(paths: t.Collection[str]) -> list[FileSeries]:
 
 
 def _parse_counter(counter: str) -> int:
-    """Return the number of a part. ``aa`` is 1."""
+    """Convert a counter to a part number, where ``aa`` is 1."""
     if counter.isdigit():
         return int(counter)
     high, low = (ord(letter) - ord("a") for letter in counter)

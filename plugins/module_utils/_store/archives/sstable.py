@@ -21,7 +21,7 @@ _NEVER_EMPTY = frozenset(
 
 
 def find_toc_path(path: str) -> str:
-    """Return the path of the ``TOC.txt`` that must list this file if it is empty; '' if it must not be empty."""
+    """Return the path of the ``TOC.txt`` that must list this file if it is empty, or "" if it may not be empty."""
     table, dash, component = path.rpartition("-")
     return "" if not dash or "/" in component or component in _NEVER_EMPTY else f"{table}-{CONTENTS}"
 
@@ -32,9 +32,9 @@ def parse_toc(contents: bytes) -> list[str]:
 
 
 def toc_lists_all_files(contents: str, sizes: Mapping[str, int]) -> bool:
-    """Return whether a ``TOC.txt`` has the size it would have with one line for each file in its table.
+    """Return whether a ``TOC.txt`` is the right size to list every file in its table.
 
-    :param sizes: file path -> size in bytes
+    :param sizes: file sizes in bytes, keyed by path
     """
     table = contents[: -len(CONTENTS)]
     return sizes.get(contents) == sum(len(path) - len(table) + 1 for path in sizes if path.startswith(table))

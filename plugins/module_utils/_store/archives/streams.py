@@ -27,7 +27,7 @@ class NotCheckableError(Exception):
 
 
 class UnpackLimitError(Exception):
-    """A backup unpacks to more than its limit."""
+    """A backup's unpacked size exceeds the limit."""
 
 
 class UnpackBudget:
@@ -46,7 +46,7 @@ class UnpackBudget:
             raise UnpackLimitError
 
     def count_pieces(self, pieces: t.Iterable[bytes]) -> t.Iterator[bytes]:
-        """Yield pieces as long as the budget lasts."""
+        """Yield pieces until the budget is exhausted."""
         for piece in pieces:
             self.spend(len(piece))
             yield piece

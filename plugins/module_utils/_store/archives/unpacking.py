@@ -39,7 +39,7 @@ Pieces = t.Generator[bytes, None, None]
 
 
 def unpack_streams(kind: str, stream: Stream, budget: UnpackBudget) -> Pieces:
-    """Yield the content of all streams that come next. Other bytes after them are left in ``stream``."""
+    """Yield the content of all consecutive streams, leaving any trailing bytes in ``stream``."""
     if kind in _FRAMES:
         yield from _unpack_with_program(kind, _read_frames(kind, stream, budget))
         return

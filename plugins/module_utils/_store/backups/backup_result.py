@@ -14,7 +14,7 @@ from .node_compatibility import BackupNodePair, SealingFacts, list_node_pairs
 
 
 def read_sealing_facts(manifest: Manifest) -> SealingFacts:
-    """Return the facts from a manifest."""
+    """Extract the sealing facts from a manifest."""
     written = read_file_times([(file.path, file.mtime) for file in manifest.files], manifest.source.get("clock_skew"))
     oldest = int(written.earliest) if written else None
     attested = manifest.snapshot_source == "attested"

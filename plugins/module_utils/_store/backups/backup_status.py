@@ -32,7 +32,7 @@ FOREIGN = ("FOREIGN", "NEWER_SCHEMA", "UNKNOWN_SCHEMA")
 
 @dataclass
 class BackupEntry:
-    """One directory of ``backups/``."""
+    """A directory in ``backups/``."""
 
     id: str
     state: str  # published, incomplete (no manifest), failed (unusable manifest) or removing
@@ -49,7 +49,7 @@ class BackupEntry:
 
     @property
     def arrival(self) -> dict[str, t.Any]:
-        """The first publication of its content, with the keys of a manifest."""
+        """The first publication of this backup's content, described with the same keys as a manifest."""
         return {"sequence": self.first[0], "published_at": self.first[1]}
 
     @functools.cached_property
@@ -65,7 +65,7 @@ class BackupEntry:
 
     @property
     def not_checked(self) -> str:
-        """Why a verified backup is not known to be complete, or "" for any other backup."""
+        """The reason why a verified backup is not known to be complete. Empty for all other backups."""
         if self.verdict != "ok" or self.manifest is None:
             return ""
         # Not every recorded verdict includes this. The manifest records what was checked when the backup arrived.
@@ -119,7 +119,7 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
 
 
 def _list_suspicions(manifest: Manifest, state: EventLogState) -> t.Sequence[DocumentProblem]:
-    """Return why a backup is currently suspect. Earlier releases published audit log backups as ordinary backups."""
+    """Return the reasons why a backup is suspect. Earlier releases published audit log backups as ordinary ones."""
     found = manifest.suspect
     if is_audit_log(manifest.source["path"]) and "AUDIT_LOG" not in manifest.accepted:
         found = (*found, DocumentProblem("AUDIT_LOG", "its name indicates that it contains only the audit log"))
@@ -127,7 +127,7 @@ def _list_suspicions(manifest: Manifest, state: EventLogState) -> t.Sequence[Doc
 
 
 def compute_entry_positions(entries: t.Iterable[BackupEntry]) -> dict[int, BackupPosition]:
-    """Return the position of each backup, by the number of its first copy."""
+    """Return each backup's position, keyed by the sequence number of its first copy."""
     last_copy_first = sorted(entries, key=lambda entry: entry.id, reverse=True)
     first_copies = {entry.first[0]: entry for entry in last_copy_first}
     return backup_time.compute_backup_positions(map(_build_arrival, first_copies.values()))
@@ -152,7 +152,7 @@ def group_equal_backups(entries: t.Iterable[BackupEntry]) -> list[list[BackupEnt
 
 
 def group_published_backups(entries: t.Iterable[BackupEntry]) -> list[list[BackupEntry]]:
-    """Like :func:`group_equal_backups`, but only for published backups that count.
+    """Like :func:`group_equal_backups`, but only for published backups that can be relied on.
 
     Suspect backups and backups that a former production cluster delivered after its replacement are excluded.
     """
@@ -177,9 +177,9 @@ def list_distinct_backups(entries: t.Iterable[BackupEntry]) -> list[BackupEntry]
 
 
 def describe_unchecked_backups(reasons: t.Iterable[str]) -> str:
-    """Return how many backups are not known to be complete, and why; "" if none.
+    """Describe how many backups are not known to be complete, and why. Return an empty string if there are none.
 
-    :param reasons: :attr:`Entry.not_checked` of each backup
+    :param reasons: each backup's :attr:`BackupEntry.not_checked`
     """
     given = [reason for reason in reasons if reason]
     if not given:

@@ -111,10 +111,10 @@ def read_record_time(backup_id: str, record: BackupRecord) -> BackupTime:
 
 
 def read_file_times(files: t.Sequence[tuple[str, float]], clock_skew: int | None) -> BackupTime | None:
-    """Return when the first and the last file of a backup were written, or None if its source reports no times.
+    """Return when a backup's first and last files were written, or None if its source does not report times.
 
-    :param files: the path and the modification time of each file
-    :param clock_skew: seconds by which the clock of the source is ahead
+    :param files: each file's path and modification time
+    :param clock_skew: how far the source's clock is ahead, in seconds
     """
     times = [mtime - (clock_skew or 0) for _path, mtime in files if mtime]
     if not times:
@@ -175,7 +175,7 @@ def read_arrival(backup: Described) -> BackupArrival:
 
 
 def compute_backup_positions(arrivals: t.Iterable[BackupArrival]) -> dict[int, BackupPosition]:
-    """Return each backup's position by its number, ordered by latest possible time and then by arrival.
+    """Return each backup's position, keyed by sequence number. The order is by latest possible time, then arrival.
 
     Arrival order also applies where times are unreliable. A requested backup is newer than every backup already in the
     store, and times from before and after the store's clock was set back cannot be compared.

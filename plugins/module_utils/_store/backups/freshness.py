@@ -36,13 +36,13 @@ def parse_backup_schedule(text: str | None) -> CronSchedule | None:
 
 
 def find_last_due_time(schedule: CronSchedule, now: float, grace: float) -> float | None:
-    """Return the last scheduled time whose ``grace`` (s) ended before ``now``; None if there is none."""
+    """Return the last scheduled time that is more than ``grace`` seconds before ``now``, or None."""
     due = schedule.find_last_firing(datetime.fromtimestamp(now - grace, tz=timezone.utc))
     return due.timestamp() if due is not None else None
 
 
 def count_due_backups(schedule: CronSchedule, since: float, until: float, enough: int) -> int:
-    """Return the number of backups due between two times (s), capped at ``enough``."""
+    """Return the number of backups due between two times in seconds, capped at ``enough``."""
     start, end = (datetime.fromtimestamp(moment, tz=timezone.utc) for moment in (since, until))
     return schedule.count_firings(start, end, enough)
 

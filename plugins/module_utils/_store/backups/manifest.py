@@ -75,7 +75,7 @@ _share_sealed_copy = functools.lru_cache(maxsize=256)(SealedKeyCopy)
 
 @dataclass
 class Manifest:
-    """The content of ``manifest.json``; times are UTC text, sizes bytes, hashes lower-case hex."""
+    """The contents of ``manifest.json``. Times are UTC strings, sizes are in bytes and hashes are lower-case hex."""
 
     cluster_id: str
     fingerprint: str
@@ -119,7 +119,7 @@ class Manifest:
         return self.files[0] if len(self.files) == 1 and "/" not in self.files[0].path else None
 
     def as_dict(self) -> dict[str, Any]:
-        """Return the document without its checksum, as it is returned to playbooks and hashed."""
+        """Return the document without its checksum, in the form used for hashing and for playbooks."""
         value = {name: getattr(self, name) for name in _FORM}
         value.update({name: [dict(vars(item)) for item in value[name]] for name in ("sealed_for", "files")})
         if self.suspect:
@@ -130,7 +130,7 @@ class Manifest:
 
 
 def check_relative_path(path: str) -> str | None:
-    """Return why ``path`` is not a safe relative path, or None."""
+    """Return the reason why ``path`` is not a safe relative path, or None."""
     for pattern, why in _BAD_PATHS:
         if pattern.search(path):
             return why
@@ -138,12 +138,12 @@ def check_relative_path(path: str) -> str | None:
 
 
 def dump_manifest(manifest: Manifest) -> bytes:
-    """Return the bytes of ``manifest.json``."""
+    """Serialise a manifest for ``manifest.json``."""
     return _DOCUMENT.dump(manifest.as_dict())
 
 
 def parse_manifest(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
-    """Parse a manifest. ``cluster_id`` and ``backup_id`` say where it was found.
+    """Parse a manifest. ``cluster_id`` and ``backup_id`` identify where it was found.
 
     Raises :class:`InvalidDocumentError`.
     """

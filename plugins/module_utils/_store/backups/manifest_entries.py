@@ -16,7 +16,7 @@ from typing import Iterable
 
 @dataclass(frozen=True)
 class FileEntry:
-    """One stored file: path relative to ``data/``, size in bytes, source's mtime (s since the epoch), SHA-256 (hex)."""
+    """A stored file: its path relative to ``data/``, size in bytes, source mtime (epoch seconds) and hex SHA-256."""
 
     path: str
     size: int

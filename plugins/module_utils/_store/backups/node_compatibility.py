@@ -69,7 +69,7 @@ def read_recorded_sealing_facts(backup_id: str, backup: BackupRecord) -> Sealing
 def classify_pair(
     copy: SealingFacts, node: str, *, platform_id: str = "", version: str = "", proved: Container[tuple[str, str]] = ()
 ) -> BackupNodePair:
-    """Classify a backup and node pair. ``platform_id`` and ``version`` are the node's current values, or "" if unknown.
+    """Classify a backup and node pair. ``platform_id`` and ``version`` are the node's current values, if known.
 
     :param proved: (backup ID, node) pairs proved by a rehearsal. A proof overrides doubts, but not contradictions.
     """
@@ -108,7 +108,7 @@ def describe_release_mismatch(node: str, evidence: DecryptionEvidence) -> Docume
 
 
 def list_node_pairs(copy: SealingFacts, proved: Container[tuple[str, str]] = ()) -> list[BackupNodePair]:
-    """Classify a backup with each node that it was sealed for."""
+    """Classify a backup against each node that it was sealed for."""
     return [classify_pair(copy, sealed.node, proved=proved) for sealed in copy.sealed_for]
 
 

@@ -116,7 +116,7 @@ def _describe_header_change(new: BackupShape, before: t.Sequence[BackupShape]) -
 
 
 def is_bloated(size: int, before: t.Sequence[BackupShape]) -> bool:
-    """Return whether a delivery is far larger than the backups before it."""
+    """Return whether a delivery is far larger than the preceding backups."""
     return bool(before) and size > BLOATED * max(shape.size for shape in before)
 
 
@@ -151,7 +151,7 @@ def is_cleared_with(suspect: Record, cleared: Record, is_older: bool) -> bool:
 
 
 def describe_suspicion(problems: t.Iterable[DocumentProblem]) -> str:
-    """Return the reasons for a suspicion as a part of a sentence."""
+    """Describe the reasons for suspicion as a clause."""
     return ", and ".join(problem.message for problem in problems)
 
 
@@ -161,7 +161,7 @@ def is_in_doubt(problems: t.Iterable[DocumentProblem]) -> bool:
 
 
 def format_suspect_remedy(root: str, cluster_id: str, backup_id: str, problems: t.Iterable[DocumentProblem]) -> str:
-    """Return what to do about a suspect backup."""
+    """Return the suggested fix for a suspect backup."""
     clear = format_store_command(
         "backup_pin", state="cleared", store=root, cluster_id=cluster_id, id=backup_id, who=YOUR_NAME, why="checked"
     )

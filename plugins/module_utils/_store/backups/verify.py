@@ -61,7 +61,10 @@ _REMEDIES = {
 
 
 class VerifyOptions(t.NamedTuple):
-    """The options of the module ``backup_verify``. Its ``slice`` is ``turn`` (0 for auto) of ``turns``."""
+    """The ``backup_verify`` module's options.
+
+    Its ``slice`` option is split into ``turn`` (0 for auto) and ``turns``.
+    """
 
     ids: t.Sequence[str]
     newest: bool
@@ -83,7 +86,7 @@ class VerifyOptions(t.NamedTuple):
 
 @dataclass
 class BackupVerdict:
-    """The result for one backup, see ``verdicts`` of the module."""
+    """The result for one backup, as documented in the module's ``verdicts``."""
 
     id: str
     reasons: list[DocumentProblem] = field(default_factory=list)
@@ -114,12 +117,12 @@ class BackupVerdict:
 
 
 def check_files_against_manifest(data: str, manifest: Manifest) -> list[DocumentProblem]:
-    """Return how the files of a new copy differ from its manifest in presence, size and SHA-256."""
+    """Compare a new copy with its manifest, and return any differences in file names, sizes or SHA-256 hashes."""
     return list(_list_differences(data, manifest, BackupVerdict(manifest.id)))
 
 
 def _list_differences(data: str, manifest: Manifest, verdict: BackupVerdict) -> t.Iterator[DocumentProblem]:
-    """Yield how a directory differs from a manifest. For a partial verdict, the files are not read."""
+    """Yield the differences between a directory and a manifest. For a partial verdict, the files are not read."""
     wanted = {item.path: item for item in manifest.files}
     try:
         for name, status in _walk_files(data):
@@ -160,7 +163,7 @@ def _hash_from_disk(path: str, verdict: BackupVerdict) -> str:
 
 
 class Verification:
-    """One verification run. It may take hours while other runs prune and repair, so each backup is looked up late."""
+    """One verification run. Backups are looked up just before use, as other runs may prune or repair them meanwhile."""
 
     def __init__(self, store: ClusterStore, request: VerifyOptions, write: bool) -> None:
         self.store = store
@@ -187,7 +190,7 @@ class Verification:
         self._check_unread(entries)
 
     def _audit_checkpoint(self) -> None:
-        """Renew the event log's checkpoint. If the old one was wrong, fail this run so that a person is told."""
+        """Renew the event log's checkpoint. If the old one was wrong, fail this run to alert an operator."""
         log = self.store.ledger
         if log.audit_checkpoint(self.write):
             return
@@ -200,7 +203,7 @@ class Verification:
         )
 
     def _check_newest(self, entries: t.Sequence[BackupEntry]) -> None:
-        """Add the reasons why the newest backup is missing, too old, incomplete or suspect."""
+        """Add a reason if the newest backup is missing, too old, incomplete or suspect."""
         suspect = list_latest_suspects(entries)
         for code, message in self._problems(entries):
             has_only_suspects = code == "NO_BACKUP" and suspect
@@ -210,7 +213,7 @@ class Verification:
             self._doubt_suspects(suspect)
 
     def _check_event_log(self, entries: t.Sequence[BackupEntry]) -> None:
-        """Add the reasons why the event log is damaged, or differs from the store. A damaged one is not written to."""
+        """Add a reason if the event log is damaged or disagrees with the store. A damaged log is never written to."""
         log = self.store.ledger
         damage = [Reason("LEDGER_BROKEN", problem.message, log.remedy, hard=False) for problem in log.chain().problems]
         if damage:
@@ -258,7 +261,7 @@ class Verification:
             self._doubt("NO_BACKUP", "all selected backups were pruned before they could be read")
 
     def _check_unread(self, entries: t.Sequence[BackupEntry]) -> None:
-        """Add a reason if a backup that failed earlier was not due, so that only its sizes were compared."""
+        """Add a reason if a previously failed backup was not due for rereading, so only its sizes were checked."""
         unread = {verdict.id for verdict in self.verdicts if verdict.partial and not verdict.reasons}
         if failed := [entry.id for entry in entries if entry.id in unread and not entry.usable]:
             self._doubt(
@@ -270,7 +273,7 @@ class Verification:
         self.reasons.add(code, f"{message}.", remedy or _REMEDIES[code], hard=code == "NO_BACKUP")
 
     def _doubt_suspects(self, suspect: t.Sequence[BackupEntry]) -> None:
-        """The newest backups are suspect, so a failover would take an older one."""
+        """Report that the newest backups are suspect, so a failover would use an older backup."""
         newest = suspect[-1]
         others = f" (as well as {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
         message = f"the newest backup {newest.id} is suspect{others}: {suspects.describe_suspicion(newest.suspect)}"
@@ -281,7 +284,7 @@ class Verification:
         )
 
     def _problems(self, entries: t.Sequence[BackupEntry]) -> t.Iterator[DocumentProblem]:
-        """Yield the problems with age, size and provenance of the newest backup, its parts, and the other site."""
+        """Yield problems with the newest backup's age, size, provenance and parts, and with the other site."""
         request = self.request
         latest = freshness.list_newest_manifests(entries)
         now = time.time()
@@ -328,7 +331,7 @@ class Verification:
             self._doubt("UNRECORDED", f"the event log has no record of {_format_first_names(unknown)}")
 
     def _due(self, entries: t.Sequence[BackupEntry]) -> set[str]:
-        """Return the IDs in this slice: either a fixed share, or the least recently read share plus unverified backups.
+        """Return the IDs in this slice: a fixed share, or the least recently read share plus unverified backups.
 
         In the second case, also advance :attr:`turn`.
         """
@@ -344,7 +347,7 @@ class Verification:
         return unverified.union(queue[: math.ceil(len(entries) / turns)])
 
     def _verify(self, name: str, due: bool) -> bool:
-        """Verify one backup. Returns false if it was pruned in the meantime."""
+        """Verify one backup. Return False if it has been pruned in the meantime."""
         verdict = BackupVerdict(name)
         known = self.store.ledger.chain().count
         started = time.monotonic()
@@ -367,7 +370,7 @@ class Verification:
         return True
 
     def _append(self, records: t.Iterator[events.Record]) -> None:
-        """Record events. If that fails, the other backups are still read."""
+        """Record events. A failure does not stop the remaining backups from being verified."""
         try:
             self.store.ledger.append_all(self.request.run_id, records)
         except (OSError, DsmError) as error:
@@ -431,7 +434,7 @@ class Verification:
         self._unchanged_since = time.monotonic()
 
     def _summarize_unchanged(self) -> t.Iterator[events.Record]:
-        """Yield one event for the unchanged verdicts, without those that another run has overruled since."""
+        """Yield a single event for the unchanged verdicts, excluding any that another run has since overruled."""
         stored = self.store.ledger.state().backups
         intact = {name for name in self._unchanged if stored.get(name, {}).get("verdict") == "ok"}
         data = build_unchanged_data(intact, stored)
@@ -441,7 +444,7 @@ class Verification:
     def _is_repeated(self, subject: str, data: t.Mapping[str, t.Any]) -> bool:
         """Return whether this run already recorded the verdict.
 
-        In a rotation, every read counts to advance the queue.
+        When verifying in rotation, every read is recorded so that the queue advances.
         """
         last = self.store.ledger.chain().summary.last_verdicts.get(subject)
         if last is None or self.request.turns > 1:
@@ -453,7 +456,7 @@ class Verification:
         return "verified", subject, {**data, **rotation}
 
     def results(self, accept: t.Sequence[str], report_only: bool) -> dict[str, t.Any]:
-        """Return the module's results. Raises with all reasons if anything failed, unless ``report_only``."""
+        """Return the module's results. If anything failed, raise an error instead unless ``report_only`` is set."""
         (standing, accepted) = split_by_acceptance(self.reasons, accept)
         entries = self.store.entries()
         verdicts = [verdict.as_dict() for verdict in self.verdicts]
@@ -509,7 +512,7 @@ class Verification:
         return f"{intact}. {newest.capitalize()} is {freshness.format_age(ages[0])} old." if ages else f"{intact}."
 
     def _not_checked(self) -> str:
-        """Return a sentence about the backups that are not known to be complete; "" if there is none."""
+        """Describe the backups that are not known to be complete, or return an empty string if there are none."""
         return describe_unchecked_backups([verdict.not_checked for verdict in self.verdicts if not verdict.reasons])
 
 

@@ -56,11 +56,11 @@ class CheckedChain:
         return file.read(len(line)) == line
 
     def read_on(self, file: t.BinaryIO, end: float = math.inf) -> None:
-        """Add the lines that follow in a file, up to the offset ``end``."""
+        """Add the file's subsequent lines, up to offset ``end``."""
         self.add_lines(itertools.takewhile(lambda _line: self.size < end, read_lines(file, self.size)))
 
     def add_lines(self, lines: t.Iterable[bytes]) -> None:
-        """Check and add the lines that follow, up to a damaged one."""
+        """Validate and add further lines, stopping at the first damaged line."""
         self.problems = ()
         self.torn = 0
         for line in lines:
@@ -91,7 +91,7 @@ class CheckedChain:
             raise build_changed_error()
 
     def stream_events(self) -> t.Iterator[Event]:
-        """Like :meth:`stream_lines`, for their events."""
+        """Like :meth:`stream_lines`, but yield the parsed events."""
         try:
             yield from (Event(**json.loads(line)) for line in self.stream_lines())
         except (ValueError, TypeError):

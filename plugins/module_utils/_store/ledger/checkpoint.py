@@ -30,7 +30,7 @@ _CHAIN = "chain.json"
 
 
 def read_checkpoint(path: str, open_log: OpenLog) -> CheckedChain | None:
-    """Return the saved chain, which may not match the log, or None if it is missing, damaged or another version."""
+    """Return the saved chain, or None if it is missing, damaged or from another version. It may not match the log."""
     if not os.path.isfile(path):
         return None
     # A damaged ZIP file raises errors of a dozen types.

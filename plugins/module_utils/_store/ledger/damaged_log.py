@@ -25,7 +25,7 @@ class LostEvent(NamedTuple):
 
 
 class DamagedLog:
-    """An event is intact if its own hash is right. An unfinished last line is ignored.
+    """A damaged event log. An event is intact if its own hash is correct. An incomplete last line is ignored.
 
     Raises :class:`InvalidDocumentError` (NEWER_RELEASE) if the apparent damage may be events of a newer release.
     """
@@ -48,13 +48,13 @@ class DamagedLog:
         self.kept = len(self._offsets)
 
     def stream_intact_events(self) -> Iterator[Event]:
-        """Yield the intact events in the order of their numbers."""
+        """Yield the intact events in sequence order."""
         for number in sorted(self._offsets):
             self._file.seek(self._offsets[number])
             yield Event(**json.loads(self._file.readline()))
 
     def _note_line(self, line: bytes) -> bool:
-        """Note the line that was just read, and return whether it is intact."""
+        """Record the line that was just read, and return whether it is intact."""
         try:
             value = json.loads(line)
             number = int(value["sequence"])

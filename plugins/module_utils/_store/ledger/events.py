@@ -103,7 +103,7 @@ STATE_KINDS = frozenset(KINDS) - {"observed_members", "backup_started", "shipped
 
 
 class Event(NamedTuple):
-    """One event; ``time`` is UTC text, ``hash`` the SHA-256 of all other fields in canonical form."""
+    """One event. ``time`` is a UTC string, and ``hash`` is the SHA-256 of all other fields in canonical form."""
 
     sequence: int
     time: str
@@ -130,7 +130,7 @@ _EVENT = {**dict.fromkeys(Event._fields, str), "sequence": int, "time": TIME, "k
 
 
 def link_event(head: Event | None, **fields: Any) -> Event:
-    """Return the event that follows ``head`` (None: the first), without checking its fields."""
+    """Build the event that follows ``head``, or the first event if ``head`` is None. Fields are not validated."""
     fields.update(sequence=head.sequence + 1 if head else 1, previous=head.hash if head else GENESIS)
     return Event(hash=hash_json(fields), **fields)
 
@@ -138,7 +138,7 @@ def link_event(head: Event | None, **fields: Any) -> Event:
 def build_event(
     head: Event | None, *, time: str, run_id: str, kind: str, subject: str, data: Mapping[str, Any]
 ) -> Event:
-    """Like :func:`link_event`, for a new event. Raises :class:`InvalidDocumentError`."""
+    """Like :func:`link_event`, but validate the new event. Raises :class:`InvalidDocumentError`."""
     # Validate the data as it will be read back, because Ansible passes subclasses of the JSON types.
     data = json.loads(encode_canonical_json(dict(data)))
     found = check_event(kind, subject, data) + check_format(time, TIME, "time")
@@ -148,7 +148,7 @@ def build_event(
 
 
 def check_event(kind: str, subject: str, data: Mapping[str, Any]) -> list[DocumentProblem]:
-    """Return why an event is invalid: unknown kind, no subject, or missing or malformed values in its data."""
+    """Check an event for an unknown kind, a missing subject, and missing or malformed data."""
     if kind not in KINDS:
         return [DocumentProblem("WRONG_VALUE", f"kind {kind!r} is unknown; kinds are {', '.join(KINDS)}")]
     wrong = [problem.message for problem in check_format(data, KINDS[kind].form, "data", False)]
@@ -184,7 +184,7 @@ def _select_well_formed(data: Mapping[str, Any], form: Mapping[str, Any]) -> dic
 
 
 def parse_event_lines(lines: Iterable[bytes]) -> Iterator[Event]:
-    """Yield the events of the complete lines of a log. Raises :class:`InvalidDocumentError` at a damaged one."""
+    """Yield the event from each complete line of a log. Raises :class:`InvalidDocumentError` at a damaged line."""
     head = None
     for line in lines:
         if not line.endswith(b"\n"):
@@ -194,7 +194,7 @@ def parse_event_lines(lines: Iterable[bytes]) -> Iterator[Event]:
 
 
 def parse_event_line(line: bytes, head: Event | None) -> Event:
-    """Return the event of a complete line that follows ``head``. Raises :class:`InvalidDocumentError`."""
+    """Parse the complete line that follows ``head``. Raises :class:`InvalidDocumentError`."""
     number = head.sequence + 1 if head else 1
     what = f"event log line {number}"
     value = parse_json_object(line, what)
@@ -232,7 +232,7 @@ def find_repeated_event(
 
 
 def is_recovery(event: Event) -> bool:
-    """Return whether an event gives the cluster a new generation: restored, and not for a drill."""
+    """Return whether an event records a real recovery, which creates a new generation, rather than a drill."""
     return event.kind == "restored" and event.data.get("drill") is False
 
 
@@ -265,9 +265,9 @@ def build_shipped_data(manifest: Manifest) -> dict[str, Any]:
 
 
 def list_manifest_contradictions(manifest: Manifest, record: Mapping[str, Any]) -> list[str]:
-    """Return the names of the facts in which a manifest differs from the event log's ``record`` of the same backup.
+    """Return the fields in which a manifest differs from the event log's ``record`` of the same backup.
 
-    If the record has no checksum of the manifest, a repair may have replaced the manifest, and its source may differ.
+    If the record has no manifest checksum, a repair may have replaced the manifest, so its source may differ.
     """
     if record.get("manifest") and record["manifest"] == manifest.checksum:
         return []

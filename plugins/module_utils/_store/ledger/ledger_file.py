@@ -116,7 +116,7 @@ class LedgerFile:
         return hold_file_lock(self.path, fcntl.LOCK_EX, os.O_RDWR | os.O_CREAT)
 
     def append_all(self, run_id: str, records: t.Iterable[Record], write: bool = True) -> list[Event]:
-        """Append one event per record, either all or none.
+        """Append one event per record, as a single all-or-nothing write.
 
         If ``records`` is a generator, it runs while the file is locked, so it can act on the latest events.
         """
@@ -196,7 +196,7 @@ class LedgerFile:
         self._stamp = self._stamp_now()
 
     def _stamp_now(self) -> tuple[int, ...]:
-        """Return attributes that change with the file. Opening it refreshes the attribute cache of NFS."""
+        """Return attributes that change whenever the file does. Opening the file refreshes the NFS attribute cache."""
         try:
             with open(self.path, "rb") as file:
                 found = os.fstat(file.fileno())

@@ -34,7 +34,7 @@ DOUBT = "LEDGER_BROKEN"
 
 
 class StoreFacts(NamedTuple):
-    """Facts from the store other than the event log; ``names`` are all directories of backups, complete or not."""
+    """Evidence from the store outside the event log. ``names`` lists all backup directories, complete or not."""
 
     identity: StoreIdentity
     manifests: Sequence[Manifest]
@@ -56,7 +56,7 @@ class RepairedLog(NamedTuple):
 
 
 def repair_event_log(store: ClusterStore, run_id: str, write: bool) -> tuple[RepairedLog, str | None]:
-    """Repair the event log atomically. Also returns the path of the damaged file's copy, None without damage."""
+    """Repair the event log atomically. Also return the path of the damaged file's copy, or None if undamaged."""
     log = store.ledger
     log.distrust_checkpoint()
     damaged = bool(log.chain().problems)
@@ -105,9 +105,9 @@ def _keep_damaged_file(path: str, aside: str) -> None:
 def rebuild_event_log(
     damaged: DamagedLog, new: BinaryIO, evidence: StoreFacts, *, aside: str, time: str, run_id: str
 ) -> RepairedLog:
-    """Write the event log that replaces a damaged one, which is kept in a file named ``aside``.
+    """Write a replacement for a damaged event log. The damaged log is kept in the file named ``aside``.
 
-    Raises :class:`InvalidDocumentError` if it could not be read.
+    Raises :class:`InvalidDocumentError` if the result would be unreadable.
     """
     book = _LogBuilder(new, evidence, aside, time, run_id)
     gone = book.write(damaged)
@@ -116,7 +116,7 @@ def rebuild_event_log(
 
 
 class _LogBuilder:
-    """The new event log while it is written."""
+    """Builds the new event log."""
 
     def __init__(self, file: BinaryIO, evidence: StoreFacts, aside: str, time: str, run_id: str) -> None:
         self.state = EventLogState()
@@ -128,7 +128,7 @@ class _LogBuilder:
         self._run_id = run_id
 
     def write(self, damaged: DamagedLog) -> list[str]:
-        """Write the intact events and replacements for the lost ones. Returns the backups that are gone."""
+        """Write the intact events and replacements for the lost ones. Return the backups that no longer exist."""
         kept = damaged.stream_intact_events()
         lost = damaged.lost
         if not lost:
@@ -209,7 +209,7 @@ class _LogBuilder:
             self._add("restored", node, data)
 
     def _add_missing_joins(self, sealed_for: Sequence[Mapping[str, Any]]) -> None:
-        """Record when nodes joined, according to a backup, if the event log has no such event or another time."""
+        """Record nodes' join times from a backup, if the event log lacks them or has different times."""
         joins = dict(self.state.joins)
         for sealed in sealed_for:
             known = joins.get(normalise_name(sealed["node"]))
@@ -218,10 +218,10 @@ class _LogBuilder:
                 self._add("joined", sealed["node"], {**data, READ_FROM: self._aside})
 
     def _record_backups_again(self, last: int, sure: bool) -> list[str]:
-        """Record each backup again, as not verified. Returns the backups that are gone.
+        """Record each backup again as unverified, and return the backups that no longer exist.
 
-        :param last: line of the last lost event
-        :param sure: whether it is known when each node joined
+        :param last: the line number of the last lost event
+        :param sure: whether each node's join time is known
         """
         before = dict(self.state.backups)
         for manifest in self._evidence.manifests:

@@ -59,7 +59,7 @@ def draft_statement(
 
     :param began: the last event when the run began; empty if there was none, None if unknown
     :param reports: paths of additional files to sign
-    :param checksums: name -> SHA-256 of reports on other hosts
+    :param checksums: SHA-256 hashes of reports on other hosts, keyed by name
     """
     hashes, by_timers = _read_event_hashes(store)
     count = len(hashes) - 1
@@ -89,7 +89,7 @@ def draft_statement(
 
 
 def _count_signed(statements: t.Iterable[t.Mapping[str, t.Any]], hashes: t.Sequence[str]) -> int:
-    """Return how many events are covered by the statements that fit this event log."""
+    """Return the number of events covered by statements that match this event log."""
     signed: set[int] = set()
     for statement in statements:
         if _fits_log(statement, hashes):
@@ -133,7 +133,7 @@ def sign_statement(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -
 def write_signature(
     store: ClusterStore, statement: t.Mapping[str, t.Any], signature: str, write: bool
 ) -> tuple[str, bool]:
-    """Put a signed statement into the store. Returns its path, and whether it is new."""
+    """Save a signed statement in the store. Return its path and whether it is new."""
     if (
         statement.get("cluster") != store.identity.cluster_id
         or not _fits_log(statement, _read_event_hashes(store)[0])
@@ -153,7 +153,7 @@ def write_signature(
 
 
 def _read_event_hashes(store: ClusterStore) -> tuple[list[str], set[int]]:
-    """Return the hash of each event by its number, and the numbers of the timers' events. Keeps no events in memory."""
+    """Return the event hashes keyed by sequence number, and the numbers of timer events. Events are not retained."""
     hashes = [""]
     by_timers = set()
     try:
@@ -171,13 +171,13 @@ def _read_event_hashes(store: ClusterStore) -> tuple[list[str], set[int]]:
 
 
 def _fits_log(statement: t.Mapping[str, t.Any], hashes: t.Sequence[str]) -> bool:
-    """Return whether the log still has the event that a statement ends with."""
+    """Return whether the log still contains the last event covered by a statement."""
     count = statement.get("events")
     return isinstance(count, int) and 0 <= count < len(hashes) and statement.get("head") == hashes[count]
 
 
 def _build_ranges(numbers: t.Iterable[int]) -> list[list[int]]:
-    """Return ascending numbers as [first, last] of each range without gaps."""
+    """Collapse ascending numbers into contiguous ``[first, last]`` ranges."""
     rows: list[list[int]] = []
     for number in numbers:
         if rows and rows[-1][1] == number - 1:
@@ -192,7 +192,7 @@ def _build_file_name(statement: t.Mapping[str, t.Any]) -> str:
 
 
 def _read_statements(store: ClusterStore) -> tuple[dict[str, dict[str, t.Any]], str]:
-    """Return all statements by file name, and the SHA-256 of the newest file."""
+    """Return all statements keyed by file name, and the newest file's SHA-256."""
     found = {}
     data = b""
     for name in (name for name in list_directory(store.path, "evidence") if name.endswith(".json")):

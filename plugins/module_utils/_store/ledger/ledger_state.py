@@ -64,7 +64,7 @@ def fold_events(events: Iterable[Event]) -> EventLogState:
 
 
 class EventLogState:
-    """The state of a cluster. The module ``ledger`` documents its values as the result ``folded``."""
+    """A cluster's state. Its values are documented in the ``ledger`` module's ``folded`` result."""
 
     def __init__(self) -> None:
         self.version = ""
@@ -101,7 +101,7 @@ class EventLogState:
         self._newest = ""
 
     def apply(self, events: Iterable[Event]) -> EventLogState:
-        """Apply more events. Each kind that changes the state has a method."""
+        """Apply more events. Each kind of event that changes the state has its own handler method."""
         for event in map(sanitize_event, events):
             if event and event.kind != "no_room":
                 getattr(self, f"_on_{event.kind}")(event)
@@ -181,7 +181,7 @@ class EventLogState:
         return found
 
     def find_first_arrival(self, digest: str) -> tuple[int, str] | None:
-        """Return the number and the time of the first backup with this content, even if it was pruned."""
+        """Return the sequence number and time of the first backup with this content, even if it has been pruned."""
         return self._first_arrivals.get(digest) or self.past.find_first_arrival(digest)
 
     def is_cleared(self, backup: str) -> bool:
@@ -208,7 +208,7 @@ class EventLogState:
         return is_production and versions.releases_differ(cluster.get("version"), self.version)
 
     def rank(self, fingerprint: str | None, sequence: int) -> int:
-        """Return OWN, EARLIER or STRAY for a backup, by its cluster and the number of the event that recorded it."""
+        """Classify a backup as OWN, EARLIER or STRAY, based on its cluster and its event's sequence number."""
         own = self._generations.get(self.accepted_fingerprint or "")
         if own is None or fingerprint == self.accepted_fingerprint:
             return OWN
@@ -373,7 +373,7 @@ class EventLogState:
             self._home = dict(self._members)
 
     def _number_when_accepted(self, event: Event, generation: GenerationRecord, was_production: bool) -> int:
-        """Return the number that a generation has after an event ``accepted``."""
+        """Return a generation's number after an ``accepted`` event."""
         stated: int = event.data.get("generation") or 0
         current = generation["generation"]
         if not was_production:
@@ -475,8 +475,8 @@ class EventLogState:
     def _upgraded(self, member: str, event: Event) -> None:
         """Clear the recorded DSM version of a node's sealed master key after an upgrade of production.
 
-        An upgraded member gets a new copy of the master key. The event has the version of production, but this node may
-        not be upgraded yet, so the version of its newest copy is unknown.
+        An upgraded member gets a new copy of the master key. The event records production's version, but this node may
+        not have been upgraded yet, so the version of its newest copy is unknown.
         """
         joined = self.joins.get(member, {})
         if versions.releases_differ(joined.get("version"), event.data.get("version")):
@@ -529,8 +529,7 @@ class EventLogState:
 def list_skipped_deliveries(events: Iterable[Event], here: Container[str]) -> set[str]:
     """Return the keys of deliveries that were skipped for lack of space before a newer one was stored.
 
-    They are not transferred later, because they would take the space of newer ones. ``here``: keys of backups that
-    were stored.
+    They are never transferred later, as they would displace newer backups. ``here`` holds the stored backups' keys.
     """
     skipped = filter(None, (sanitize_event(event) for event in events if event.kind == "no_room"))
     return {event.subject for event in skipped if any(key in here for key in event.data.get("newer") or ())}

@@ -24,7 +24,7 @@ _PIECE = 256 << 10
 
 @contextlib.contextmanager
 def open_log(path: str) -> t.Iterator[t.BinaryIO]:
-    """Open an event log for reading. A missing one is empty. Raises :class:`Unreadable`."""
+    """Open an event log for reading. A missing log is treated as empty. Raises :class:`Unreadable`."""
     try:
         with contextlib.ExitStack() as opened:
             file: t.BinaryIO = io.BytesIO()
@@ -36,7 +36,7 @@ def open_log(path: str) -> t.Iterator[t.BinaryIO]:
 
 
 def read_lines(file: t.BinaryIO, offset: int = 0) -> t.Iterator[bytes]:
-    """Yield the lines from an offset on. The last one may be unfinished."""
+    """Yield lines starting at an offset. The last line may be incomplete."""
     file.seek(offset)
     while True:
         limit = max(LONGEST_LINE, SMALL_LOG - offset)
@@ -74,7 +74,7 @@ def compute_checksum(file: t.BinaryIO, size: int) -> int:
 
 
 def begins_with(file: t.BinaryIO, beginning: t.BinaryIO) -> bool:
-    """Return whether a file begins with the whole content of another."""
+    """Return whether a file begins with the entire contents of another file."""
     file.seek(0)
     size = beginning.seek(0, io.SEEK_END)
     return all(file.read(len(piece)) == piece for piece in read_pieces(beginning, size))

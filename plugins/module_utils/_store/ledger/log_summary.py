@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds, event by event, the event log summary that runs query. A checkpoint is a saved summary. No side effects."""
+"""Builds the event log summary incrementally. Runs query it, and a checkpoint saves it. No side effects."""
 
 from __future__ import annotations
 

@@ -59,26 +59,26 @@ class PastBackups:
             self._add(("delivery", record.get("key")), digest)
 
     def find_first_arrival(self, digest: str) -> tuple[int, str] | None:
-        """Return the number and the time of the first backup with this content."""
+        """Return the sequence number and time of the first backup with this content."""
         return min(((number, time) for number, time in self._list_values(("arrival", digest))), default=None)
 
     def find_pruned(self, name: str) -> PruneRecord:
-        """Return the record of a backup's deletion; empty if there is none, or if it was stored again."""
+        """Return a backup's deletion record. It is empty if the backup was never deleted or has been stored again."""
         records: list[PruneRecord] = self._list_values(("pruned", name))
         return records[-1] if records else {}
 
     def find_pruned_content(self, digest: str) -> str:
-        """Return the most recently pruned backup with this content, or "" unless it was good when pruned."""
+        """Return the most recently pruned backup with this content if it was good when pruned, or an empty string."""
         names: list[str] = self._list_values(("content", digest))
         return names[-1] if names else ""
 
     def find_pruned_delivery(self, key: str) -> str | None:
-        """Return the digest of a delivery whose backup was pruned while it was good; "" if that is unknown."""
+        """Return the digest of a delivery whose backup was good when pruned, or an empty string if unknown."""
         digests: list[str] = self._list_values(("delivery", key))
         return digests[-1] if digests else None
 
     def list_shipped_from(self, host: str, path: str) -> dict[str, t.Mapping[str, int]]:
-        """Return ``oldest_mtime`` and ``bytes`` of the backups that had this path at their source, by their ids."""
+        """Return ``oldest_mtime`` and ``bytes`` for each backup shipped from this path, keyed by backup ID."""
         return dict(self._list_values(("place", host, path)))
 
     def has_name_and_size(self, file_name: str, size: int) -> bool:
@@ -108,7 +108,7 @@ class PastBackups:
         return [json.loads(rest.partition(b"\n")[0][:-1]) for rest in page.split(beginning)[1:]]
 
     def _open_page(self, key: _Key) -> tuple[bytearray, bytes]:
-        """Return the page of a key, and the text with which its rows begin."""
+        """Return the page for a key, and the prefix of that key's rows."""
         beginning = b"\n[%s," % encode_canonical_json(key)
         number = zlib.crc32(beginning) % PAGES
         if number not in self._pages:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds and parses the single event that covers all backups found still intact on a reread. No side effects.
+"""Builds and parses the single event that covers all backups found to be still intact. No side effects.
 
 The event has the kind ``verified``, because releases up to 0.5 treat an unknown kind as damage. They ignore its
 subject.

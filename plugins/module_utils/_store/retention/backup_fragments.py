@@ -23,7 +23,7 @@ _RECENT = 10 * COMPARED
 class WholeBackupIndex:
     """An index of backups that may contain fragments.
 
-    A search compares only backups with the fragment's rarest file.
+    A search considers only the backups that contain the fragment's rarest file.
     """
 
     def __init__(self, manifests: t.Iterable[Manifest]) -> None:

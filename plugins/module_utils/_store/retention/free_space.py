@@ -25,14 +25,14 @@ def sum_disk_space(rooms: Iterable[DiskSpace]) -> DiskSpace:
 
 
 def add_headroom(size: int, headroom: float) -> int:
-    """Return the bytes that must be free for ``size`` bytes; ``headroom`` is a fraction of them."""
+    """Return the free space needed to store ``size`` bytes. ``headroom`` is a fraction of ``size``."""
     return size + math.ceil(size * headroom)
 
 
 def count_fitting_backups(newest_first: Sequence[tuple[int, int]], room: int, inodes: int, headroom: float) -> int:
-    """Return how many of these backups (bytes, files) fit into the store with headroom, counted from the newest.
+    """Return how many of these backups (bytes, files) fit in the store with headroom, starting from the newest.
 
-    Counting ends at the first one that does not fit, so that an older backup never takes the space of a newer one.
+    Counting stops at the first backup that does not fit, so that an older backup never displaces a newer one.
     """
     size = files = 0
     for number, (its_size, its_files) in enumerate(newest_first):

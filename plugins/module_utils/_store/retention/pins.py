@@ -34,7 +34,7 @@ _DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/notes", _FORM)
 
 @dataclass(frozen=True)
 class Annotation:
-    """A pin, release or note; ``at`` and ``until`` are UTC. A pin without ``until`` is valid until it is removed."""
+    """A pin, release or note. ``at`` and ``until`` are in UTC. A pin without ``until`` lasts until it is removed."""
 
     who: str
     at: str
@@ -119,12 +119,12 @@ def _read_pin_end(pin: Annotation) -> float:
 
 
 def dump_backup_notes(notes: BackupNotes, cluster_id: str, backup_id: str) -> bytes:
-    """Return the bytes of ``notes.json``."""
+    """Serialise the notes for ``notes.json``."""
     return _DOCUMENT.dump({"cluster_id": cluster_id, "id": backup_id, **notes.as_dict()})
 
 
 def parse_backup_notes(data: bytes, cluster_id: str, backup_id: str) -> BackupNotes:
-    """Return the notes about ``backup_id``. Raises :class:`InvalidDocumentError`."""
+    """Parse the notes for ``backup_id``. Raises :class:`InvalidDocumentError`."""
     value, _checksum = _DOCUMENT.parse(data, f"notes of {backup_id}", cluster_id=cluster_id, id=backup_id)
     pin, released = (value[name] and Annotation(**value[name]) for name in ("pin", "released"))
     return BackupNotes(pin, released, tuple(Annotation(**note) for note in value["notes"]))

@@ -149,9 +149,9 @@ def _keep_undated(
 def _keep_wholes_of_fragments(
     wholes: t.Mapping[str, str], order: t.Mapping[str, tuple[int, BackupPosition]]
 ) -> dict[str, t.Sequence[DocumentProblem]]:
-    """Return reasons to keep each backup until its later fragments are deleted, so that they never count as backups.
+    """Return reasons to keep each backup until its later fragments are deleted, so they are never taken for backups.
 
-    :param wholes: fragment ID -> ID of a backup that contains all its files
+    :param wholes: maps each fragment's ID to the ID of a backup that contains all its files
     """
     return {
         whole: [DocumentProblem("NEWEST", f"the later backup {part} is only a fragment of it")]
@@ -161,7 +161,7 @@ def _keep_wholes_of_fragments(
 
 
 def _keep_last_with_all_files(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[DocumentProblem]]:
-    """Return the reason to keep the last backup with the usual number of files, while the newest has fewer."""
+    """Return a reason to keep the last backup with the usual number of files, if the newest backup has fewer."""
     usable = {entry.id: entry for entry in oldest_first if entry.usable and entry.rank == oldest_first[-1].rank}
     manifests = [entry.manifest for entry in usable.values() if entry.manifest]
     fuller = [usable[manifest.id] for manifest in backup_fragments.list_fuller_backups(manifests)]
@@ -326,7 +326,7 @@ class PruneRun:
     def run(
         self, accept: t.Sequence[str], *, hold_large_expiry: bool = False, if_locked: IfLocked = "refuse"
     ) -> dict[str, t.Any]:
-        """Return the module's results. Raises LOCKED, LEDGER_BROKEN and LEDGER_ROLLED_BACK before any change."""
+        """Prune and return the results. LOCKED, LEDGER_BROKEN and LEDGER_ROLLED_BACK are raised before any change."""
         self.store.ledger.distrust_checkpoint()
         # Reading years of events is slow, so do it before locking the store to avoid delaying shipments.
         self.store.ledger.chain()
@@ -413,7 +413,7 @@ class PruneRun:
 
     @contextlib.contextmanager
     def guarded(self, name: str) -> t.Iterator[None]:
-        """Collect the error of a step."""
+        """Record any error raised by a step, and continue."""
         try:
             yield
         except DsmError as error:
@@ -457,7 +457,7 @@ class PruneRun:
                     self.before["incoming"].append(name)
 
     def _work_directories(self) -> dict[str, str]:
-        """Return the paths of unfinished transfers and repairs, and of data that a repair has replaced, by name."""
+        """Return the paths of unfinished transfers, unfinished repairs and replaced data, keyed by name."""
         store = self.store
         paths = {name: os.path.join(store.incoming_path, name) for name in store.incoming()}
         for name in store.repairs():
@@ -519,7 +519,7 @@ class PruneRun:
                     self.failures.append(reason)
 
     def _find_damage(self, entry: BackupEntry) -> DocumentProblem | None:
-        """Return how the bytes of a backup differ from its manifest. Each backup is read once in a run."""
+        """Return any differences between a backup and its manifest. Each backup is read only once per run."""
         if entry.manifest and entry.id not in self._damage:
             self._damage[entry.id] = check_files_against_manifest(self.store.data_path(entry.id), entry.manifest)
         for code, message in self._damage.get(entry.id, ()):
@@ -582,7 +582,7 @@ class PruneRun:
         sync_directory(self.store.path_of(name))
 
     def _erase(self, entry: BackupEntry, codes: t.Iterable[str]) -> None:
-        """Delete the data of an unpublished backup, record that, and delete the rest."""
+        """Delete an unpublished backup's data, record the deletion, and then delete its remaining files."""
         store = self.store
         manifest = entry.manifest
         size, _touched = _measure_directory(store.path_of(entry.id))
@@ -619,7 +619,7 @@ def _mark_distrusted(entry: BackupEntry, problem: DocumentProblem) -> BackupEntr
 
 
 def _refuse_if_a_staying_backup_failed(first: RetentionPlan, current: RetentionPlan) -> None:
-    """Raise :class:`Refused` (STAYING_FAILED) if a backup that the first plan keeps has failed since then."""
+    """Raise :class:`Refused` (STAYING_FAILED) if a backup kept by the first plan has since failed verification."""
     staying = {item.id for item in first.items if item.verdict != "failed" and item.id not in first.going}
     for item in current.items:
         if item.verdict == "failed" and item.id in staying:
@@ -637,7 +637,7 @@ def _format_verdict(item: RetentionItem) -> str:
 
 
 def _build_plan_result(plan: RetentionPlan) -> dict[str, t.Any]:
-    """Return a plan as results of the module."""
+    """Convert a plan to module results."""
     described = []
     rows = []
     for item in plan.items:

@@ -49,7 +49,7 @@ class RetentionItem(NamedTuple):
 
 
 class RetentionPolicy(NamedTuple):
-    """The options of the module ``backup_prune``. ``need_files``: inodes for the next backup."""
+    """The ``backup_prune`` module's options. ``need_files`` is the number of inodes needed for the next backup."""
 
     keep: int
     max_copies: int | None = None
@@ -188,7 +188,7 @@ def _list_history_candidates(items: Iterable[RetentionItem]) -> Iterator[retenti
 def _build_history_reasons(
     periods: Mapping[retention_history.Period, Sequence[str]],
 ) -> dict[str, list[DocumentProblem]]:
-    """Return the reasons for keeping each backup that represents a period, by backup ID.
+    """Return the reasons for keeping each backup that represents a period, keyed by backup ID.
 
     The least valuable backups come first: daily, then weekly, then monthly, each oldest first.
     """
@@ -199,7 +199,7 @@ def _build_history_reasons(
 
 
 def _list_protections(item: RetentionItem, floor_reasons: Sequence[DocumentProblem]) -> list[DocumentProblem]:
-    """Return why an item must be kept regardless of age. The planner's NEWEST is omitted if retention has a reason."""
+    """Return the reasons to keep an item regardless of age. The planner's NEWEST is omitted if redundant."""
     own_reasons = [*item.holds, *floor_reasons]
     if not own_reasons:
         return list(item.needed)
@@ -219,7 +219,7 @@ def _select_expendable(spare: list[RetentionItem], suspects_arrive: bool) -> lis
 def _find_next_expiry(
     items: Sequence[RetentionItem], ages: Mapping[str, float], policy: RetentionPolicy, now: float
 ) -> float | None:
-    """Return when the oldest of the items reaches ``max_age``; None if there is no such limit, or no item."""
+    """Return when the oldest item will reach ``max_age``, or None if there is no limit or there are no items."""
     if not policy.max_age or not items:
         return None
     highest_age = max(ages[item.id] for item in items)
@@ -227,7 +227,7 @@ def _find_next_expiry(
 
 
 def _sort_for_deletion(oldest_first: Sequence[RetentionItem], going: Container[str]) -> dict[str, RetentionItem]:
-    """Return the items to delete, by ID: failed items first, then the others, each oldest first."""
+    """Return the items to delete, keyed by ID. Failed items come first, and each group is sorted oldest first."""
     deleted = [item for item in oldest_first if item.id in going]
     deleted.sort(key=lambda item: item.verdict != "failed")
     return {item.id: item for item in deleted}
@@ -264,7 +264,7 @@ def _select_minimum_to_keep(newest_first: Sequence[RetentionItem], keep: int) ->
 def _compute_ages(
     newest_first: Sequence[RetentionItem], policy: RetentionPolicy, now: float
 ) -> tuple[dict[str, float], str]:
-    """Return each item's age relative to the newest verified item, and why deletion by age is suspended, if it is.
+    """Return each item's age relative to the newest verified item, and any reason to suspend deletion by age.
 
     An item starts to age when a newer backup supersedes it. That time is the second earliest among the item and all
     newer items, so a single backup with a slow clock has no effect. The item's own time is used if it is later.
@@ -325,7 +325,7 @@ def _list_reasons_to_stay(
 
 
 def _choose_to_free_space(spare: Sequence[RetentionItem], wanted: DiskSpace) -> list[RetentionItem]:
-    """Choose items that free the wanted space: failed copies, duplicates, suspect ones, fragments, then the oldest."""
+    """Choose items to delete for space, in order: failed copies, duplicates, suspects, fragments, then the oldest."""
     chosen = []
     for item in sorted(
         spare, key=lambda one: (one.verdict != "failed", not one.copy_of, not one.suspect, not one.part_of)
