@@ -54,11 +54,11 @@ def build_node_state(
     max_age: float = 0.0,
     **_more: t.Any,
 ) -> Answer:
-    """Return what runs on a node, and what each playbook does with it.
+    """Return what is running on a node, and what each playbook would do with it.
 
-    :param endpoints: nodes of production besides those that ``members`` and ``ledger`` name
-    :param version: the DSM release as a command on the node has printed it
-    :param max_age: seconds before ``now`` after which a node that only opens golden backups is prepared again
+    :param endpoints: any production nodes that are not listed in ``members`` or ``ledger``
+    :param version: the DSM version, as printed by a command on the node
+    :param max_age: the maximum age of the last preparation, in seconds, for a node that can decrypt only golden backups
     """
     host = host or name
     infos = {member_responses.read_inventory_host(report): report for report in members}
@@ -74,7 +74,10 @@ def build_node_state(
 
 
 def format_node_report(state: Result, recovery: Result | None = None) -> list[str]:
-    """Return the lines that describe a node. ``recovery``: a result of :func:`plan_recovery` for it."""
+    """Return the lines that describe a node.
+
+    :param recovery: the result of :func:`plan_recovery` for the node
+    """
     if not recovery or not recovery.get("reasons"):
         return list(state["lines"])
     refusal = f"fail_over refuses: {'; '.join(format_reasons(recovery['reasons']))}"
@@ -86,8 +89,8 @@ def plan_recovery(
 ) -> Answer:
     """Return the ``steps`` of a recovery, the IDs of the ``candidates`` to restore, and the ``reasons`` to refuse.
 
-    :param places: ``store``, ``store_path``, ``cluster_id`` and ``second_store``, unless they are given by name. The
-        first three only say where ``ledger`` and ``catalogue`` were read.
+    :param places: ``store``, ``store_path``, ``cluster_id`` and ``second_store``, if they are not passed as keyword
+        arguments. The first three only record where ``ledger`` and ``catalogue`` were read.
     """
     host = _read_host_name(state)
     seen = state["seen"]
@@ -136,7 +139,7 @@ def _list_candidate_backups(goal: Goal, site: Site, planned: Plan) -> list[str]:
 def list_preparation_steps(
     state: Result, _cluster: Result, folded: FoldedLog, _name: str, rejoin: bool = False, rotated_at: str = ""
 ) -> list[str]:
-    """Return the steps that are left until a node is a DR node. ``state`` has the cluster and the name, too."""
+    """Return the remaining steps to prepare a DR node. The cluster and the node name are taken from ``state``."""
     log = {"": {"known": True, "folded": folded}} if folded else {}
     site = _build_site(_add_results(state["seen"], ledger=log), rotated_at)
     since = max((backup.number for backup in site.backups), default=0) if rejoin else 0
@@ -158,10 +161,10 @@ def check_preparation(
     backups: Result | None = None,
     **wish: t.Any,
 ) -> list[Answer]:
-    """Return the reasons against preparing a node.
+    """Return the reasons why a node cannot be prepared.
 
     :param plan: the result of :func:`list_preparation_steps`
-    :param expected: the ``name``, ``address`` and ``serial`` that ``own``, the result of ``cluster_info``, must have
+    :param expected: the ``name``, ``address`` and ``serial`` to expect in ``own``, the node's ``cluster_info`` result
     :param backups: results of ``backup_config`` (``configured``), ``backup_ship`` (``look``) and ``canary``
     """
     rotated_at = str(wish.get("rotated_at") or "")
@@ -181,7 +184,9 @@ def check_preparation(
 
 
 def _check_backup_setup(known: Result) -> list[Reason]:
-    """Return why no golden backup could follow a join, going by the results that a playbook has collected."""
+    """Return the reasons why a golden backup could not be taken after a join, based on a playbook's
+    collected results.
+    """
     found = Reasons(Reason.from_dict(fields) for fields in known.get("config_problems") or ())
     sections = (known.get("configured") or {}).get("before") or {}
     if "backup" in sections and not sections["backup"]:
@@ -214,8 +219,8 @@ def plan_expansion(
 ) -> Answer:
     """Return whether a node can ``join`` the restored cluster, and whether it needs a ``reset`` first.
 
-    :param own: result of ``cluster_info`` on the node
-    :param joining: result of ``cluster_join`` in check mode
+    :param own: the node's ``cluster_info`` result
+    :param joining: the result of ``cluster_join`` in check mode
     """
     host = _read_host_name(state)
     infos = {**_select_new_reports(state, others), **_select_new_reports(state, recovery)}
@@ -237,10 +242,11 @@ def plan_replacement(
     joining: t.Any = None,
     accept: t.Any = (),
 ) -> Answer:
-    """Return the ``steps`` that replace a broken node, the ``datacenter`` of the new one, and the ``reasons``.
+    """Return the ``steps`` to replace a broken node, the new node's ``datacenter`` and any ``reasons`` to refuse.
 
     :param new: the ``name``, ``datacenter`` and DSM ``version`` of the new node
-    :param removal: result of ``cluster_remove`` in check mode, and ``joining`` that of ``cluster_join``
+    :param removal: the result of ``cluster_remove`` in check mode
+    :param joining: the result of ``cluster_join`` in check mode
     """
     # One release has the accepted codes in the place of ``joining``.
     has_codes_as_joining = bool(joining) and not isinstance(joining, t.Mapping)
@@ -268,12 +274,12 @@ def plan_replacement(
 
 
 def _read_reasons(result: Result | None) -> list[Reason]:
-    """Return the reasons for which a module has refused."""
+    """Return the reasons for a module's refusal."""
     return [Reason.from_dict(fields) for fields in (result or {}).get("reasons") or ()]
 
 
 def _all_have_labels(production: Result) -> bool:
-    """Return whether each node of a cluster has a data centre label."""
+    """Return whether every node in a cluster has a data centre label."""
     nodes = (production.get("cluster") or {}).get("nodes") or ()
     return all(node.get("datacenter") for node in nodes)
 
@@ -285,10 +291,10 @@ def check_recovery_abort(
     service_address: str = "",
     attested_by: str = "",
 ) -> list[Answer]:
-    """Return the reasons against cancelling the recovery on a node.
+    """Return the reasons why the recovery on a node cannot be cancelled.
 
-    :param own: result of ``cluster_info`` on the node
-    :param service: the endpoints of the service name, as ``health_info`` returns them
+    :param own: the node's ``cluster_info`` result
+    :param service: the service name's endpoints from ``health_info``
     """
     host = _read_host_name(state)
     site = _build_site(state["seen"])
@@ -305,7 +311,7 @@ def check_recovery_abort(
 def list_restorable_backups(
     backups: t.Iterable[Result], node: str, wanted: str = "latest", accept: t.Any = ()
 ) -> list[Result]:
-    """Return the backups that a node can decrypt, in the order in which to try them."""
+    """Return the backups that a node can decrypt, in the order in which they should be tried."""
     known = list(backups)
     records = [record for backup in reversed(known) for record in backup.get("sealed_for") or ()]
     sealed = next((record for record in records if record["node"] == node), {"platform_id": node, "version": ""})
@@ -320,7 +326,7 @@ def list_restorable_backups(
 
 
 def list_cluster_hosts(own: Result, hosts: t.Iterable[str], hostvars: t.Mapping[str, Result]) -> list[str]:
-    """Return the inventory hosts that the cluster of a node lists, by their names or addresses."""
+    """Return the inventory hosts that are members of a node's cluster, matched by name or address."""
     nodes = (own.get("cluster") or {}).get("nodes") or ()
     known = normalise_names(
         str(name) for node in nodes for name in (node.get("name"), *(node.get("addresses") or ())) if name
@@ -331,7 +337,7 @@ def list_cluster_hosts(own: Result, hosts: t.Iterable[str], hostvars: t.Mapping[
 
 
 def build_empty_clock_report(_readings: t.Any = None, _hosts: t.Any = None) -> Answer:
-    """Return no clock differences: role ``backup_ship`` measures them itself."""
+    """Return an empty clock report. The ``backup_ship`` role measures clock differences itself."""
     return {"sources": {}, "member": [], "unclear": []}
 
 
@@ -354,7 +360,9 @@ def _build_reports(
 
 
 def _add_release(info: Result, printed: str) -> Result:
-    """Return a result of ``cluster_info`` with the release that a command has printed, unless it has one."""
+    """Add the DSM version printed by a command to a ``cluster_info`` result, unless the result already has
+    a version.
+    """
     if not printed:
         return info
     return {
@@ -364,7 +372,7 @@ def _add_release(info: Result, printed: str) -> Result:
 
 
 def _select_new_reports(state: Result, witnesses: Result | None) -> dict[str, Result]:
-    """Return the results of ``cluster_info`` that filter ``dsm_witnesses`` has, and a state lacks."""
+    """Return the ``cluster_info`` results from the ``dsm_witnesses`` filter that are missing from ``state``."""
     answers = {
         member_responses.read_inventory_host(report): report for report in (witnesses or {}).get("answers") or ()
     }
@@ -372,7 +380,7 @@ def _select_new_reports(state: Result, witnesses: Result | None) -> dict[str, Re
 
 
 def _add_results(seen: Result, **results: t.Mapping[str, Result]) -> Answer:
-    """Return an observation with more results, by module and host."""
+    """Return a copy of an observation with additional results, keyed by module and host."""
     added = {module: {**seen["reports"].get(module, {}), **by_host} for module, by_host in results.items()}
     named = {fields[0] for fields in seen["hosts"]}
     hosts = [(host, "", "") for host in results.get("cluster_info", ()) if host not in named]
@@ -395,6 +403,6 @@ def _read_accepted_codes(codes: t.Any, attested_by: t.Any = "") -> frozenset[str
 
 
 def _list_reasons(found: Plan, others: t.Iterable[Reason] = (), accept: t.Iterable[str] = ()) -> list[Answer]:
-    """Return the refusals of a plan, and other reasons unless they are accepted."""
+    """Return a plan's refusals, plus any other reasons that have not been overridden."""
     refusals = [plan_wording.build_refusal_reason(refusal) for refusal in found.refusals]
     return [reason.as_dict() for reason in (*refusals, *split_by_acceptance(list(others), accept)[0])]

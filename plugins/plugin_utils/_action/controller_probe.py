@@ -33,7 +33,10 @@ def can_probe_in_thread(environment: t.Iterable[t.Any] | None) -> bool:
 
 
 def start_probe(arguments: t.Mapping[str, t.Any]) -> Future[Data]:
-    """Begin :func:`probe_endpoints`, with plain values as a module gets them."""
+    """Start :func:`probe_endpoints` in a thread.
+
+    The arguments are converted to plain values, as they are for a module.
+    """
     pool = ThreadPoolExecutor(max_workers=1)
     probe = pool.submit(probe_endpoints, json.loads(json.dumps(arguments, default=str)))
     pool.shutdown(wait=False)
@@ -41,7 +44,10 @@ def start_probe(arguments: t.Mapping[str, t.Any]) -> Future[Data]:
 
 
 def probe_endpoints(arguments: Data) -> Data:
-    """Return the result of the module. It is empty after any error, which the module then reports in its own turn."""
+    """Run the probe and return the module's result.
+
+    On any error, return an empty result so that the real module call reports the error.
+    """
     checked = ArgumentSpecValidator(health_info.ARGUMENT_SPEC).validate(arguments)
     if checked.error_messages:
         return {}

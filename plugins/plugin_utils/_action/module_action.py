@@ -74,7 +74,7 @@ _OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
 
 class ModuleAction(ActionBase):
-    """The action of each module that has a row in ``module_table.py``."""
+    """The action plugin shared by all modules listed in ``module_table.py``."""
 
     TRANSFERS_FILES = False
     _supports_check_mode = True
@@ -127,7 +127,7 @@ class ModuleAction(ActionBase):
         return result
 
     def _resolve_module(self) -> str:
-        """Return the name of the module, also if the task has one that ``meta/runtime.yml`` redirects."""
+        """Return the module's name, following any redirect in ``meta/runtime.yml``."""
         name = str(self._task.action).rpartition(".")[2]
         if name in MODULES:
             return name
@@ -136,7 +136,10 @@ class ModuleAction(ActionBase):
         return str(found.resolved_fqcn).rpartition(".")[2]
 
     def _fill_in_node_options(self, of_role: Data) -> None:
-        """Fill in each node option from the role, or else the node. ``module_defaults`` replace only our defaults."""
+        """Fill in each node option from the role, falling back to the node's variables.
+
+        ``module_defaults`` override only the collection's defaults.
+        """
         settings = Settings(self._vars, self._templar.template)
         for option, variable in self._handling.node_options.items():
             module_default = self._task.args.pop(option, None)
@@ -153,7 +156,7 @@ class ModuleAction(ActionBase):
         Stopwatch().note_vendor(whole_call if result.get("failed") else reported)
 
     def _report(self) -> Data:
-        """Return the state that a module reports, and keep it unless the module fails or runs in the background."""
+        """Return the state that a module reports, and cache it unless the module fails or runs asynchronously."""
         if self._variable(BEGINS_OBSERVATION):
             self._cache.note_observation(self._task._uuid)
         question = observation_reuse.build_report_cache_key(self._module, self._task.args)
@@ -183,7 +186,7 @@ class ModuleAction(ActionBase):
         return result
 
     def _note_unasked(self, problem: AccessProblem) -> Data:
-        """Note that the host could not be queried, and return the result that says so."""
+        """Record that the host could not be queried, and return the corresponding result."""
         self._cache.note_silence(self._host, problem)
         if self._module == "ledger":
             # The next plan must not count on a store that was lost since it was read.
@@ -191,7 +194,7 @@ class ModuleAction(ActionBase):
         return self._silence(problem)
 
     def _keep_catalogue(self, log: Data) -> None:
-        """Take the list of backups out of a result of ``ledger``, and keep it as if ``backup_info`` had run."""
+        """Extract the backup list from a ``ledger`` result, and cache it as if ``backup_info`` had run."""
         arguments = {"store": self._task.args.get("store"), "cluster_id": log["cluster_id"], "brief": True}
         listed = {**log.pop("catalogue"), "changed": False}
         self._cache.put(
@@ -200,7 +203,7 @@ class ModuleAction(ActionBase):
         log["has_listed"] = True
 
     def _probe(self) -> Data:
-        """Return what the endpoints answer to a host. If the task allows that, the controller asks them meanwhile."""
+        """Probe the endpoints from a host. If the task allows it, the controller probes them in parallel."""
         if self._variable(PROBES_FOR_STATUS):
             max_age = float(self._variable(REUSE) or 0)
             return status_probes.probe_unknown_endpoints(
@@ -224,7 +227,10 @@ class ModuleAction(ActionBase):
         return result
 
     def _probe_endpoints(self, endpoints: list[Data]) -> Data:
-        """Probe these endpoints, without a module call on the controller and without retrying an unreachable host."""
+        """Probe these endpoints.
+
+        The controller does so without a module call, and an unreachable host is not retried.
+        """
         needs_no_module = self._host == "localhost" and controller_probe.can_probe_in_thread(self._task.environment)
         arguments = {**self._task.args, "endpoints": endpoints}
         if needs_no_module and (answer := controller_probe.start_probe(arguments).result()):
@@ -237,7 +243,7 @@ class ModuleAction(ActionBase):
             return self._silence(_diagnose_error(error))
 
     def _known_report(self, question: str) -> Data:
-        """Return a result from what this run already knows, if the task allows that. Otherwise it is empty."""
+        """Return a cached result if the task allows it, otherwise an empty dictionary."""
         speaker = self._variable(SPOKEN_FOR_BY)
         if speaker and observation_reuse.share_healthy_cluster(self._cache, speaker, self._host):
             return self._not_queried(speaker)
@@ -279,7 +285,7 @@ class ModuleAction(ActionBase):
         return result
 
     def _use_firewall(self) -> Data:
-        """Run the module, unless the controller only asks for its own address."""
+        """Run the module, unless the controller only needs its own source address."""
         arguments = self._task.args
         asks_only_source = arguments.get("state") == "source" and set(arguments) == {"state", "address"}
         is_own_question = asks_only_source and self._host == "localhost" and self._connection.transport == "local"
@@ -304,7 +310,7 @@ class ModuleAction(ActionBase):
         return result
 
     def _list_backups(self) -> Data:
-        """Return the list of backups. If the task allows that, a brief one is reused while the log is the same."""
+        """Return the list of backups. If the task allows it, a brief list is reused until the event log changes."""
         arguments = self._task.args
         question = ""
         if arguments.get("brief"):
@@ -336,7 +342,7 @@ class ModuleAction(ActionBase):
         return result
 
     def _call(self, **more: t.Any) -> Data:
-        """Return the result of running the module on its host."""
+        """Run the module on its host and return the result."""
         arguments = self._add_api_ca({**self._task.args, **more}, self._handling)
         if failure := arguments.get(self._handling.recorded_failure):
             arguments[self._handling.recorded_failure] = mask_secrets(str(failure))
@@ -352,7 +358,7 @@ class ModuleAction(ActionBase):
         return result
 
     def _add_api_ca(self, arguments: Data, handling: ModuleHandling) -> Data:
-        """Return the arguments of a module, with the contents of ``dsm_api_ca`` if it needs them."""
+        """Add the contents of ``dsm_api_ca`` to a module's arguments if the module needs them."""
         if not arguments.get("ca_path") and not handling.gets_api_ca:
             return arguments
         given = Settings(self._vars, self._templar.template).read_for_play(["dsm_api_ca"]).get("dsm_api_ca")
@@ -364,7 +370,7 @@ class ModuleAction(ActionBase):
 
 
 def _diagnose_error(error: AnsibleError) -> AccessProblem:
-    """Return why a host could not be queried. An error that is not about the host is raised again."""
+    """Return the reason why a host could not be queried. Errors that are unrelated to the host are re-raised."""
     if isinstance(error, AnsibleConnectionFailure):
         return host_access.diagnose_connection(str(error))
     if problem := host_access.recognise_complaint(str(error)):
@@ -373,15 +379,15 @@ def _diagnose_error(error: AnsibleError) -> AccessProblem:
 
 
 def _strip_ansible_keys(result: t.Mapping[str, t.Any]) -> Data:
-    """Return what a module reported, without what Ansible adds."""
+    """Return a module's result without the keys that Ansible adds."""
     return {key: value for key, value in result.items() if key not in _OF_ANSIBLE}
 
 
 def _build_ca_options(arguments: t.Mapping[str, t.Any], host: str, path: str, by_default: bool) -> dict[str, t.Any]:
-    """Return the options that replace ``ca_path`` with the contents of the file, or none if it is not needed.
+    """Return the options that replace ``ca_path`` with the file's contents, or {} if the file is not needed.
 
     :param path: the file on the controller
-    :param by_default: whether the module gets the file even if its task names no CA
+    :param by_default: pass the file to the module even if the task does not specify a CA
     """
     named = arguments.get("ca_path")
     is_named_elsewhere = bool(named) and named == path and host != "localhost"

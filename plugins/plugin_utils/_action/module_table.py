@@ -45,7 +45,7 @@ class ModuleKind(enum.Enum):
 
 
 class ModuleHandling(t.NamedTuple):
-    """The row of one module."""
+    """The controller's handling of one module."""
 
     kind: ModuleKind
     node_options: t.Mapping[str, str] = {}
@@ -60,7 +60,10 @@ class ModuleHandling(t.NamedTuple):
 
     @property
     def gets_api_ca(self) -> bool:
-        """Whether it queries the API of its node, and so gets the contents of ``dsm_api_ca`` unless it has a CA."""
+        """Whether the module queries its node's API.
+
+        If so, it receives the contents of ``dsm_api_ca`` unless the task specifies a CA.
+        """
         return "ca_path" in self.node_options
 
 

@@ -55,29 +55,29 @@ WHOLE_RUN = ObservationWindow()
 
 
 class ObservationCache:
-    """The stored results, which all workers of an Ansible process share. Ages are measured with the monotonic clock."""
+    """A result cache shared by all workers of an Ansible process. Ages are measured with the monotonic clock."""
 
     def __init__(self, directory: str | None = None, clock: t.Callable[[], float] = time.monotonic) -> None:
         self.directory = directory or os.path.join(C.DEFAULT_LOCAL_TMP, "kmsops_observations")
         self._clock = clock
 
     def put(self, kind: str, host: str, result: dict[str, t.Any], question: str = "") -> None:
-        """Store a result. It replaces an older one of the same kind and host.
+        """Store a result, replacing any earlier result for the same module and host.
 
-        :param kind: name of the module
-        :param host: inventory name of the host that the module ran on
-        :param question: the digest of the arguments of the module
+        :param kind: the module name
+        :param host: the inventory name of the host that the module ran on
+        :param question: a digest of the module's arguments
         """
         known = self.last(kind, host)
         kept = {name: known[name] for name in _OPTIONAL if known.get(name) is not None and result.get(name) is None}
         self._write(kind, host, result={**result, **kept}, question=question)
 
     def last(self, kind: str, host: str) -> dict[str, t.Any]:
-        """Return the last result, however old it is, or an empty one."""
+        """Return the latest result regardless of its age, or {} if there is none."""
         return dict((self._read(kind, host) or {}).get("result") or {})
 
     def take(self, kind: str, host: str) -> dict[str, t.Any]:
-        """Return the last result or an empty one, and forget it."""
+        """Remove and return the latest result, or {} if there is none."""
         result = self.last(kind, host)
         self._write(kind, host)
         return result
@@ -85,7 +85,7 @@ class ObservationCache:
     def recall(self, kind: str, host: str, question: str | None, max_age: float) -> dict[str, t.Any] | None:
         """Return a result that is at most ``max_age`` seconds old and newer than the last change.
 
-        :param question: the digest of the arguments that the module must have had; any if None
+        :param question: the argument digest that the result must match, or None to match any arguments
         """
         report = self._read(kind, host)
         if report is None or question not in (None, report.get("question")) or self._clock() - report["at"] > max_age:
@@ -93,23 +93,23 @@ class ObservationCache:
         return dict(report["result"]) if report["at"] > max(self._changed(), self._changed(host)) else None
 
     def note_change(self, store: str = "") -> None:
-        """Note that a cluster or a store may have changed, so that earlier results count as outdated."""
+        """Record that a cluster or a store may have changed, which invalidates earlier results."""
         self._write("changed", store)
 
     def _changed(self, store: str = "") -> float:
         return float((self._read("changed", store) or {}).get("at", 0.0))
 
     def note_observation(self, task: str) -> None:
-        """Note that an observation of the site begins. The first host that a task asks sets the time."""
+        """Record the start of an observation of the site. The first host that the task queries sets the time."""
         if (self._read("observation", "") or {}).get("task") != task:
             self._write("observation", "", task=task)
 
     def note_silence(self, host: str, problem: AccessProblem) -> None:
-        """Note that a host could not be queried."""
+        """Record that a host could not be queried."""
         self._write("silent", host, result=problem._asdict())
 
     def silence(self, host: str, max_age: float) -> AccessProblem | None:
-        """Return why a host was unreachable, or None if it has responded since or ``max_age`` has passed."""
+        """Return the reason why a host was unreachable, or None if it has responded since or ``max_age`` has passed."""
         silent = self._read("silent", host)
         report = self._read("cluster_info", host)
         if silent is None or (report is not None and report["at"] >= silent["at"]):
@@ -140,7 +140,10 @@ class ObservationCache:
         return hashlib.sha256(os.fsencode(self.directory)).hexdigest()[:16]
 
     def build_testimony(self) -> dict[str, t.Any]:
-        """Return the option ``testimony``, with the valid results. ``outdated``: older than the last change."""
+        """Build the ``testimony`` option from the valid results.
+
+        Results that predate the last change are marked ``outdated``.
+        """
         changed = self._changed()
         found: dict[str, t.Any] = {"witnesses": {}, "health": {}, "ledger": None, "planned": self.last("plan", "")}
         found.update(process=self.process_name, time=time.time())
@@ -156,11 +159,11 @@ class ObservationCache:
         return found
 
     def window(self, expires: bool = True, just_observed: bool = False) -> ObservationWindow:
-        """Return the window for the first plan of a goal. It begins after the last change of a cluster.
+        """Return the window for a goal's first plan. The window starts after the most recent cluster change.
 
-        :param expires: whether only the results of the last :data:`MAX_AGE` seconds count
-        :param just_observed: whether the plan follows its observation. Ages are then taken at the beginning of that
-            observation, so that a slow host does not make the results of the others expire.
+        :param expires: include only results from the last :data:`MAX_AGE` seconds
+        :param just_observed: true if the plan directly follows an observation. Ages are then measured from the start of
+            that observation, so that a slow host does not cause other hosts' results to expire.
         """
         observation = self._read("observation", "") if just_observed else None
         moment = observation["at"] if observation else self._clock()
@@ -169,9 +172,9 @@ class ObservationCache:
         return ObservationWindow(results=max(oldest, self._changed()), silences=oldest)
 
     def collect_reports(self, window: ObservationWindow) -> ModuleReports:
-        """Return the last results by module and host.
+        """Return the latest results, keyed by module and host.
 
-        ``silent`` has the hosts that could not be queried, each with the fields of its ``AccessProblem``.
+        The ``silent`` key maps each host that could not be queried to the fields of its ``AccessProblem``.
         """
         found: dict[str, dict[str, t.Any]] = {kind: {} for kind in ModuleReports.__annotations__}
         for entry in self._entries():
@@ -191,11 +194,11 @@ class ObservationCache:
         return t.cast(ModuleReports, found)
 
     def _entries(self) -> list[dict[str, t.Any]]:
-        """Return all entries, the oldest first."""
+        """Return all entries, oldest first."""
         found = [json.loads(path.read_bytes()) for path in pathlib.Path(self.directory).glob("*.json")]
         return sorted(found, key=lambda entry: float(entry["at"]))
 
 
 def read_reported_fingerprint(host: str) -> str:
-    """Return the fingerprint of the cluster that a host has reported last in this run, or ""."""
+    """Return the cluster fingerprint that a host most recently reported in this run, or ""."""
     return str(ObservationCache().last("cluster_info", host).get("fingerprint") or "")

@@ -23,7 +23,10 @@ _ADDITIONS = ("timeout", "config_path", "secrets_path", "staging", "version_argv
 
 
 def build_cache_key(arguments: t.Mapping[str, t.Any]) -> str:
-    """Return a digest of the arguments that the answer of a module depends on. They can have secrets."""
+    """Return a digest of the arguments that affect a module's result.
+
+    They are hashed because they may contain secrets.
+    """
     essential = {name: value for name, value in arguments.items() if name not in _ADDITIONS and value not in (None, {})}
     return hashlib.sha256(json.dumps(essential, sort_keys=True, default=str).encode()).hexdigest()
 
@@ -43,7 +46,10 @@ def build_backup_list_cache_key(arguments: t.Mapping[str, t.Any], log: t.Mapping
 
 
 def appends_event(arguments: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a task appends an event to the log. It has to run, and returns the log as a read would."""
+    """Return whether a task appends an event to the log.
+
+    Such a task must always run, and also returns the updated log.
+    """
     return arguments.get("state") == "appended"
 
 
@@ -56,7 +62,7 @@ def is_log_of_cluster(log: t.Mapping[str, t.Any], arguments: t.Mapping[str, t.An
 
 
 def find_healthy_member(cache: ObservationCache, hosts: t.Iterable[str], max_age: float) -> str | None:
-    """Return the first of these hosts that has lately described a healthy cluster, or None."""
+    """Return the first of these hosts that recently reported a healthy cluster, or None."""
     for host in hosts:
         if member_responses.is_healthy_member(cache.recall("cluster_info", host, None, max_age) or {}):
             return host
@@ -64,7 +70,7 @@ def find_healthy_member(cache: ObservationCache, hosts: t.Iterable[str], max_age
 
 
 def share_healthy_cluster(cache: ObservationCache, speaker: str, host: str) -> bool:
-    """Return whether two hosts were healthy members of one cluster when they were last asked."""
+    """Return whether two hosts were healthy members of the same cluster when they were last queried."""
     reports = cache.collect_reports(WHOLE_RUN)["cluster_info"]
     both = [reports.get(speaker, {}), reports.get(host, {})]
     return all(map(member_responses.is_healthy_member, both)) and both[0]["fingerprint"] == both[1]["fingerprint"]

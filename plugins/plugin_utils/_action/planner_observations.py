@@ -213,7 +213,7 @@ def _find_closed_secrets(host: str, settings: Settings) -> list[VariableProblem]
 
 
 def _read_reports(window: ObservationWindow) -> ModuleReports:
-    """Return this run's results by module and host, with the store's catalogue unpacked."""
+    """Return this run's results, keyed by module and host, with the store's catalogue unpacked."""
     reports = ObservationCache().collect_reports(window)
     reports["backup_info"] = {host: unpack_backups(result) for host, result in reports["backup_info"].items()}
     return reports
@@ -411,7 +411,7 @@ def _find_second_store_group(task_vars: Variables, settings: Settings) -> str:
 
 
 def _check_host_identity(report: NodeReport, given: Variables) -> list[Reason]:
-    """Return why the responding host may not be the host that the inventory describes."""
+    """Return the reasons why the responding host may not be the one that the inventory describes."""
     if not report.get("host"):
         return []
     address = str(given.get("dsm_address") or "")

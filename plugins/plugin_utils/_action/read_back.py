@@ -34,7 +34,7 @@ OBSERVATION_OPTIONS = {
 
 
 def build_read_back_options(settings: Settings, host: str) -> Data:
-    """Return the options with which a node is observed. They can have secrets, so no task keeps them for another."""
+    """Return the options for observing a node. They may contain secrets, so they are never passed between tasks."""
     names = {**OWN_API, **OBSERVATION_OPTIONS}
     try:
         values = {option: settings.read_for_module(host, variable) for option, variable in names.items()}
@@ -52,7 +52,10 @@ def keep_node_state(cache: ObservationCache, host: str, state: Data, question: s
 
 
 def take_node_state(cache: ObservationCache, host: str, question: str) -> Data:
-    """Return what a step has just read back, once. It is empty if a cluster has changed since."""
+    """Remove and return the state that a step has just read back.
+
+    The result is empty if a cluster has changed since.
+    """
     kept = cache.recall("read_back", host, question, READ_BACK_SECONDS) or {}
     forget_node_state(cache, host)
     return dict(kept.get("state", {}))

@@ -51,7 +51,9 @@ def read_restore_choices(context: t.Any, host: str) -> RestoreChoices:
 
 
 def select_standing_choices(now: RestoreChoices, restored: RestoreChoices | None, starts_over: bool) -> dict[str, str]:
-    """Return the choices for role ``open_service``: those made for the restore, unless the role is given new ones.
+    """Return the choices for the ``open_service`` role.
+
+    The choices made for the restore apply unless the role is given new ones.
 
     :param now: the choices that ``open_service`` sees
     :param restored: the choices that ``dr_restore`` saw earlier in this command, or None if it has not run

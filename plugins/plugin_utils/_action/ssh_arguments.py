@@ -19,7 +19,7 @@ _SECONDS_FOR_TWO_LOGINS = 10
 
 
 def allow_time_for_jump_host(connection: t.Any) -> None:
-    """Raise a short time limit if it has to cover the login on a jump host, too."""
+    """Increase a short connection timeout if it must also cover the login to a jump host."""
     if connection.transport != "ssh":
         return
     arguments = (connection.get_option(name) or "" for name in ("ssh_args", "ssh_common_args", "ssh_extra_args"))

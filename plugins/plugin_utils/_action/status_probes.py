@@ -60,7 +60,10 @@ def _probe_from_member(
 
 
 def _recall_silent_endpoints(cache: ObservationCache, host: str, max_age: float) -> dict[tuple[str, str, int], Data]:
-    """Return the checks of the observation that got no answer. Neither a key nor another CA would change them."""
+    """Return the observed endpoints that were unreachable.
+
+    An API key or a different CA would not change that result.
+    """
     observed = cache.recall("health_info", host, None, max_age) if max_age else None
     checks = observed["endpoints"] if observed else ()
     return {_identify(check): check for check in checks if check["state"] == "unreachable"}

@@ -40,7 +40,10 @@ class Stopwatch:
         self._write(task=task)
 
     def since(self, began: float, command_seconds: float) -> RunTime:
-        """Return the time since a moment, in which commands of the site took ``command_seconds``."""
+        """Return the breakdown of the time elapsed since ``began``.
+
+        :param command_seconds: the time spent running the site's own commands
+        """
         notes = [note for note in self._read() if note["at"] >= began]
         attempts: dict[str, list[float]] = {}
         for note in notes:
@@ -67,17 +70,17 @@ class Stopwatch:
 
 
 def measure_run_time(began: float | str, command_seconds: float | str) -> RunTime:
-    """Return the option ``run`` of module ``drill``. Before ansible-core 2.19, facts are texts."""
+    """Return the ``run`` option for the ``drill`` module. Before ansible-core 2.19, facts are passed as strings."""
     return Stopwatch().since(float(began), float(command_seconds))
 
 
 def sum_command_seconds(result: t.Mapping[str, t.Any]) -> float:
-    """Return how long the commands of a task of ``ansible.builtin.command`` ran, which may have a loop."""
+    """Return the total run time of an ``ansible.builtin.command`` task, including all items of a loop."""
     return sum(_parse_delta(str(one.get("delta") or "")) for one in result.get("results", [result]))
 
 
 def _parse_delta(delta: str) -> float:
-    """Convert a duration such as ``0:01:02.5``. A command that did not start has none."""
+    """Convert a duration such as ``0:01:02.5`` to seconds. Return 0 for a command that did not start."""
     try:
         hours, minutes, seconds = map(float, delta.split(":"))
     except ValueError:

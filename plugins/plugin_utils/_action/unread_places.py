@@ -17,9 +17,10 @@ from .._shipping.ship_plan import read_source_location
 
 
 def list_unread_places(places: Result, reports: ModuleReports, store: str) -> list[str]:
-    """Return each place for which a run has no list of backups, in words.
+    """Return a description of each location whose backups the run could not list.
 
-    :param places: the hosts of the ``stores``, and the ``sources`` as :func:`known_sources.merge_sources` returns them
+    :param places: a mapping with the store hosts (``stores``) and the result of :func:`known_sources.merge_sources`
+        (``sources``)
     :param store: the store that reads the sources
     """
     unread = [f"the store {host}" for host in places.get("stores", ()) if host and host not in reports["backup_info"]]
@@ -39,5 +40,5 @@ def list_unread_places(places: Result, reports: ModuleReports, store: str) -> li
 
 
 def _select_sources_of_production(sources: t.Sequence[Result]) -> t.Sequence[Result]:
-    """Return where production delivers. In an outdated inventory, that may be any source."""
+    """Return the sources that production delivers to. If none is marked as production's, return all of them."""
     return [source for source in sources if PRODUCTION in source["named_for"]] or sources

@@ -36,9 +36,9 @@ class RecoveryBackupFindings(t.NamedTuple):
 def check_recovery_backups(
     task_vars: Known, settings: Settings, host: str, store: str, reports: ByHost
 ) -> RecoveryBackupFindings:
-    """Return the problems of a recovery on a host, by default on the first DR node.
+    """Check the backup settings for a recovery on a host, which defaults to the first DR node.
 
-    :param reports: results of ``cluster_info`` by host
+    :param reports: ``cluster_info`` results, keyed by host
     """
     hostvars = task_vars["hostvars"]
     candidates = (host, *settings.list_hosts("dsm_dr_nodes_group"), task_vars["inventory_hostname"])
@@ -74,9 +74,9 @@ def check_recovery_backups(
 def read_delivery_places(
     hostvars: ByHost, store: str, delivery_hosts: t.Sequence[str], members: t.Sequence[str], reports: ByHost
 ) -> DeliveryPlaces:
-    """Return where production delivers, and the names of the store and of the delivery hosts.
+    """Return production's delivery locations, plus the names and addresses of the store and the delivery hosts.
 
-    :param members: the hosts of production
+    :param members: the production hosts
     """
     of_production = {_read_datacenter(hostvars[member]) for member in members}
 
@@ -94,7 +94,10 @@ def read_delivery_places(
 
 
 def list_production_sources(hosts: t.Iterable[str], hostvars: ByHost) -> list[Known]:
-    """Return the sources of production that can be read and have a path. The others are reported as variables."""
+    """Return production's backup sources that are readable and have a path.
+
+    Invalid sources are reported by the variable checks.
+    """
     sources: list[Known] = []
     for host in hosts:
         known = host_variables.evaluate_variables(hostvars[host], host_variables.SOURCES)

@@ -25,7 +25,10 @@ def propose_forks(host_count: int) -> int:
 
 
 def describe_missing_forks(hosts: t.Mapping[str, Result]) -> list[str]:
-    """Return the line for ``ansible.cfg`` if this run has fewer forks than hosts. ``hosts``: their variables."""
+    """Suggest a ``forks`` setting for ``ansible.cfg`` if this run has fewer forks than hosts.
+
+    :param hosts: the variables of each host
+    """
     forks = next((known.get("ansible_forks") for known in hosts.values()), None)
     if not forks or forks >= len(hosts):
         return []
@@ -38,9 +41,9 @@ def describe_missing_forks(hosts: t.Mapping[str, Result]) -> list[str]:
 
 
 def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:
-    """Return the variables to add for a host. An attempt without a clear answer adds none.
+    """Return the connection variables to add for a host. Inconclusive tests add nothing.
 
-    :param known: its variables, with the results of ``try_connections.yml``
+    :param known: the host's variables, including the results of ``try_connections.yml``
     """
     found: dict[str, t.Any] = {}
     python = _find_host_result(known.get("__discover_pythons"), host)
@@ -56,12 +59,15 @@ def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:
 
 
 def needs_terminal(result: Result) -> bool:
-    """Whether sudo has refused a module because of ``requiretty``."""
+    """Return whether sudo refused to run a module because of ``requiretty``."""
     return any("must have a tty" in str(result.get(key)) for key in ("msg", "module_stderr", "module_stdout"))
 
 
 def describe_slow_hosts(hosts: t.Mapping[str, Result]) -> list[str]:
-    """Return which variables an existing inventory should add. ``hosts``: the variables of each host."""
+    """Suggest connection variables that would speed up an existing inventory.
+
+    :param hosts: the variables of each host
+    """
     lacking = group_by_key(
         (line, host) for host, known in hosts.items() for line in _list_missing_variables(host, known)
     )
@@ -69,7 +75,7 @@ def describe_slow_hosts(hosts: t.Mapping[str, Result]) -> list[str]:
 
 
 def _list_missing_variables(host: str, known: Result) -> t.Iterator[str]:
-    """Yield the YAML of each variable that would help, unless the configuration of Ansible has the same effect."""
+    """Yield a YAML line for each useful variable, unless Ansible's configuration already has the same effect."""
     proposed = propose_connection_variables(host, known)
     configured = known.get("__setup_check_configured") or {}
     if proposed.get(PIPELINING) and not configured.get("pipelining"):

@@ -93,14 +93,14 @@ _BUCKET_LINES = (
 class DiscoveredHost(t.NamedTuple):
     """A host and its responses.
 
-    :param name: its name in the inventory
-    :param address: what Ansible connects to
-    :param cluster: result of ``cluster_info``
-    :param config: result of ``backup_config`` in check mode
-    :param tls: output of ``openssl s_client`` for its API, followed by the CA of the certificate if the host has it
-    :param dsm: whether the software of DSM is installed there; None if it has not answered that
-    :param given: variables of the inventory that are kept
-    :param route: result of ``health_info`` on the controller, for its API
+    :param name: the inventory name
+    :param address: the address that Ansible connects to
+    :param cluster: the ``cluster_info`` result
+    :param config: the ``backup_config`` result from check mode
+    :param tls: the ``openssl s_client`` output for the API, followed by the CA certificate if the host has it
+    :param dsm: whether DSM is installed, or None if the host did not answer the query
+    :param given: the inventory variables to keep
+    :param route: the result of probing the host's API from the controller with ``health_info``
     """
 
     name: str
@@ -128,15 +128,15 @@ class DiscoveredHost(t.NamedTuple):
 
 
 class NewProduction(t.NamedTuple):
-    """Production after a failover or a move, while the inventory still has the former nodes.
+    """The new production cluster after a failover or a move, while the inventory still lists the former nodes.
 
-    :param hosts: hosts of the inventory that are production now
-    :param former: hosts that hold a replaced production
-    :param sources: ``dsm_recovery_sources``, to which the recovered cluster delivers its backups
-    :param backup: whether the inventory has ``dsm_recovery_backup``
-    :param groups: the new hosts of groups of other nodes, by their default names
-    :param former_sources: where the replaced production delivers, from where ``fail_back`` fetches its last backup
-    :param scp: that section of ``dsm_recovery_backup``, as Ansible reads it from all files of the inventory
+    :param hosts: the inventory hosts that are now production
+    :param former: the hosts of the replaced production cluster
+    :param sources: ``dsm_recovery_sources``, where the restored cluster delivers its backups
+    :param backup: whether the inventory sets ``dsm_recovery_backup``
+    :param groups: the new hosts of the other node groups, keyed by default group name
+    :param former_sources: the replaced cluster's backup sources, from which ``fail_back`` fetches its final backup
+    :param scp: the effective ``scp`` section of ``dsm_recovery_backup``, taking all inventory files into account
     """
 
     hosts: t.Sequence[str]
@@ -157,11 +157,11 @@ class NewProduction(t.NamedTuple):
 
 
 class DiscoveredInventory(t.NamedTuple):
-    """Hosts of each group with their variables, and values for all hosts.
+    """The discovered hosts and their variables, by group, plus the values that apply to all hosts.
 
     :param anew: groups whose hosts are all replaced, because production was replaced
     :param store_address: an IP address of the store, if one is known
-    :param needs_api_host: whether the controller gets no connection to the API, as behind a jump host
+    :param needs_api_host: true if the controller cannot connect to the API, for example because of a jump host
     """
 
     hosts: t.Mapping[str, t.Mapping[str, Result]]
@@ -190,7 +190,7 @@ def select_groups_to_read(
 def check_discovered_hosts(
     seen: t.Sequence[DiscoveredHost], production: str, successor: NewProduction | None = None
 ) -> list[Reason]:
-    """Return why no inventory can be written."""
+    """Return the reasons why an inventory cannot be written."""
     asked = _select_production_hosts(seen, production, successor)
     if not asked:
         return Reasons.of(
@@ -215,7 +215,7 @@ def build_inventory(
 ) -> DiscoveredInventory:
     """Return the contents of the new inventory.
 
-    :param groups: name of each of :data:`GROUPS` in the inventory that was read
+    :param groups: the source inventory's name for each group in :data:`GROUPS`
     """
     member = next(host for host in _select_production_hosts(seen, groups["dsm_nodes"], successor) if host.production)
     cluster = member.production
@@ -307,7 +307,7 @@ def _is_set_and_unmasked(value: t.Any) -> bool:
 def _split_members(
     nodes: t.Iterable[Result], seen: t.Sequence[DiscoveredHost]
 ) -> tuple[dict[str, Result], list[DiscoveredHost]]:
-    """Return each cluster node's variables by name, and the hosts that are not cluster nodes."""
+    """Return the variables of each cluster node, keyed by name, and the remaining hosts."""
     members = {}
     others = list(seen)
     for node in nodes:
@@ -325,9 +325,9 @@ def _sort_into_groups(
     backup: Result | None,
     anew: t.Container[str],
 ) -> list[str]:
-    """Add the hosts outside of production to ``hosts``, and return the names of those whose group the user must choose.
+    """Add the non-production hosts to ``hosts``, and return the names of any that the user must assign to a group.
 
-    A host keeps the groups that it has, except for those in ``anew``. For a host without any, the group is guessed.
+    A host keeps its existing groups, except those in ``anew``. If it has no group, one is inferred.
     """
     by_order = _guess_groups_by_order(others, backup)
     leftover = []
@@ -361,7 +361,7 @@ def _guess_groups_by_order(others: t.Sequence[DiscoveredHost], backup: Result | 
 
 
 def _derive_delivery_hosts(backup: Result | None, stores: t.Mapping[str, Result]) -> dict[str, Result]:
-    """Return the hosts of ``dsm_backup_sources`` that follow from the backup section alone."""
+    """Derive the ``dsm_backup_sources`` hosts from the backup section alone."""
     server = _read_scp_server(backup)
     if server:
         return {_name_delivery_host(server): {"ansible_host": server}}
@@ -398,7 +398,7 @@ def format_variables_file(
 ) -> str:
     """Return the text of ``group_vars/all/dsm.yml``.
 
-    :param set_already: variables that are set in the inventory that was read
+    :param set_already: the variables that the source inventory already sets
     :param connection: connection variables, if this is the only file that is written
     :param appliance: the lines that set ``dsm_appliance``
     """
@@ -494,7 +494,10 @@ def _is_unanswered(result: Result) -> bool:
 def build_inventory_files(
     found: DiscoveredInventory, directory: str, variables_yaml: str, connection: Result | None = None
 ) -> dict[str, str]:
-    """Return the text of each inventory file by path. The hosts come last, because they complete the inventory."""
+    """Return the text of each inventory file, keyed by path.
+
+    The hosts file comes last, because it completes the inventory.
+    """
     login = "\n".join([_HEADER, "---", *_format_login_variables(connection), ""]) if connection else ""
     texts = {
         CA_FILE: found.ca,
@@ -506,12 +509,12 @@ def build_inventory_files(
 
 
 def is_written_by_discover(text: str) -> bool:
-    """Whether playbook ``discover`` wrote this text."""
+    """Return whether this text was written by the ``discover`` playbook."""
     return text.startswith(_HEADER)
 
 
 def is_unedited(text: str) -> bool:
-    """Whether a file is still as playbook ``discover`` wrote it."""
+    """Return whether a file is unchanged since the ``discover`` playbook wrote it."""
     first, _line_end, rest = text.partition("\n")
     written = _CHECKSUM.search(first)
     return is_written_by_discover(text) and written is not None and written[1] == _compute_checksum(rest)
@@ -529,12 +532,12 @@ def _compute_checksum(text: str) -> str:
 def plan_inventory_groups(
     there: t.Mapping[str, t.Mapping[str, t.Iterable[str]]], found: DiscoveredInventory
 ) -> dict[str, dict[str, Result | None]] | None:
-    """Return the hosts that each group should have, with the variables of new hosts, and None for existing hosts, whose
-    variables stay. Returns None if the inventory belongs to another cluster.
+    """Return the hosts that each group should contain, or None if the inventory belongs to another cluster.
 
-    Hosts stay in the groups that the user chose, unless production was replaced.
+    New hosts map to their variables. Existing hosts map to None and keep their variables. Hosts stay in the groups that
+    the user chose, unless production was replaced.
 
-    :param there: for each existing group its hosts with their other names and addresses
+    :param there: the hosts of each existing group, with their other names and addresses
     """
     known = {host: names.normalise_names([host, *others]) for hosts in there.values() for host, others in hosts.items()}
 
@@ -547,7 +550,7 @@ def plan_inventory_groups(
         return next((host for host, all_names in known.items() if own & all_names), "")
 
     def keeping_variables(hosts: t.Mapping[str, Result]) -> dict[str, Result | None]:
-        """Return the hosts, with None for the variables of those that the inventory has."""
+        """Return the hosts, with None in place of the variables of any host that is already in the inventory."""
         return {name: None if name in known else given for name, given in hosts.items()}
 
     members = {named(name, given) or name: given for name, given in found.hosts["dsm_nodes"].items()}
@@ -560,7 +563,7 @@ def plan_inventory_groups(
     leaving = set(members) if was_replaced else set()
 
     def extended(group: str) -> dict[str, Result | None]:
-        """Return the hosts that stay in a group, and those that were found and are in no group yet."""
+        """Return the hosts that stay in a group, plus any newly discovered hosts for that group."""
         staying = [name for name in there.get(group, ()) if name not in leaving]
         added = {name: given for name, given in found.hosts[group].items() if not named(name, given)}
         return {**dict.fromkeys(staying), **added}
@@ -583,7 +586,7 @@ def plan_inventory_groups(
 def promote_recovery_variables(text: str, cluster: Result, successor: NewProduction) -> str | None:
     """Update ``group_vars/all/dsm.yml`` after production was replaced: copy ``dsm_recovery_backup`` to ``dsm_backup``.
 
-    The former value stays as a comment. Returns None if that is impossible, because the variable is in another file
+    The old value is kept as a comment. Return None if the update is impossible because the variable is in another file
     or refers to ``dsm_backup``.
     """
     text = _remove_overridden_proposals(text)
@@ -624,7 +627,10 @@ def _remove_overridden_proposals(text: str) -> str:
 
 
 def check_file_conflicts(foreign: t.Mapping[str, str], directory: str) -> list[Reason]:
-    """Return a reason if existing files would be replaced. ``foreign``: why they cannot be kept, by path."""
+    """Return a reason if existing files would be replaced.
+
+    :param foreign: the reason why each file cannot be kept, keyed by path
+    """
     if not foreign:
         return []
     why = "; ".join(dict.fromkeys(foreign.values()))
@@ -637,7 +643,7 @@ def check_file_conflicts(foreign: t.Mapping[str, str], directory: str) -> list[R
 def format_manual_changes(
     found: DiscoveredInventory, groups: t.Mapping[str, str], successor: NewProduction, why: str
 ) -> list[str]:
-    """Return what the user must change after production was replaced, if ``discover`` cannot change the inventory."""
+    """Return the manual inventory changes needed after production was replaced, if ``discover`` cannot make them."""
     lines = [f"Nothing was written: {why}. Update the inventory manually:"]
     for group, hosts in found.hosts.items():
         lines.append(f"{groups.get(group, group)}: {', '.join(hosts) or 'no host'}")
@@ -694,13 +700,16 @@ def format_group_example(group: str) -> str:
 
 
 def format_host_entry(name: str, given: Result) -> str:
-    """Return the YAML of a host with its variables."""
+    """Format a host and its variables as YAML."""
     pairs = ", ".join(f"{key}: {format_yaml_scalar(value)}" for key, value in given.items())
     return f"{format_yaml_scalar(name)}: {{{pairs}}}"
 
 
 def format_yaml_scalar(value: t.Any) -> str:
-    """Return the YAML of a value. Text that looks like a template is marked, so that Ansible does not evaluate it."""
+    """Format a value as YAML.
+
+    Text that looks like a template is marked as unsafe, so that Ansible does not evaluate it.
+    """
     if not isinstance(value, str):
         return json.dumps(value)
     if _PLAIN.fullmatch(value) and value.lower() not in _WORDS:
@@ -710,14 +719,14 @@ def format_yaml_scalar(value: t.Any) -> str:
 
 
 def _replace_unprintable(text: str) -> str:
-    """Replace line ends and control characters in text from another host."""
+    """Replace line breaks and control characters in text received from another host."""
     return "".join(character if character.isprintable() else "?" for character in str(text))
 
 
 def _select_production_hosts(
     seen: t.Sequence[DiscoveredHost], production: str, successor: NewProduction | None = None
 ) -> list[DiscoveredHost]:
-    """Return the hosts of production, or all hosts if the inventory does not name any."""
+    """Return the production hosts, or all hosts if the inventory does not list any as production."""
     if successor:
         return [host for host in seen if host.name in successor.hosts]
     return [host for host in seen if production in host.groups] or list(seen)
@@ -747,13 +756,13 @@ def _explain_unread_cluster(host: DiscoveredHost) -> Reason:
 
 
 def _is_node(host: DiscoveredHost, node: Result) -> bool:
-    """Whether a host is this node of the cluster."""
+    """Return whether a host is the given cluster node."""
     theirs = [str(node["name"]), *node["addresses"]]
     return any(names.may_be_same_node(name, other) for name in host.called for other in theirs)
 
 
 def _guess_group(host: DiscoveredHost, target: str, hosts: t.Mapping[str, t.Mapping[str, Result]]) -> str:
-    """Guess the group of a host that has none in the inventory. Returns an empty string if the user must choose."""
+    """Infer the group of an ungrouped host. Return an empty string if the user must choose."""
     if host.cluster.get("membership") != "none" or host.dsm is None:
         return ""
     if host.dsm:
@@ -766,14 +775,14 @@ def _guess_group(host: DiscoveredHost, target: str, hosts: t.Mapping[str, t.Mapp
 
 
 def _build_member_entry(node: Result, ours: t.Sequence[DiscoveredHost]) -> tuple[str, Result]:
-    """Return name and variables of a production node, also if it is not in the inventory that was read."""
+    """Return the name and variables of a production node, even if it is not in the source inventory."""
     host = ours[0] if ours else DiscoveredHost(str(node["name"]), str((node["addresses"] or [""])[0]))
     address = next((names.parse_address(text) for text in node["addresses"] if names.parse_address(text)), "")
     return _build_host_entry(host, str(node["name"]), address or "", node.get("datacenter"))
 
 
 def _build_non_member_entry(other: DiscoveredHost) -> tuple[str, Result]:
-    """Return name and variables of a host that is not a production node."""
+    """Return the name and variables of a host that is not a production node."""
     identity = other.cluster.get("host") or {}
     dsm_address = _choose_own_address(other) if other.dsm else ""
     return _build_host_entry(other, str(identity.get("name") or other.name), dsm_address, None)
@@ -791,7 +800,10 @@ def _choose_own_address(host: DiscoveredHost) -> str:
 def _build_host_entry(
     host: DiscoveredHost, calls_itself: str, address: str, datacenter: str | None
 ) -> tuple[str, Result]:
-    """Return name and variables of a host. A host without a group gets its hostname, with a domain if given."""
+    """Return a host's name and variables.
+
+    An ungrouped host is named after its hostname, including the domain if one was given.
+    """
     calls_itself = names.normalise_name(calls_itself)
     is_fqdn = names.normalise_name(host.name).startswith(f"{calls_itself}.")
     name = host.name if host.groups or is_fqdn else calls_itself
@@ -807,7 +819,7 @@ def _build_host_entry(
 
 
 def _name_delivery_host(address: str) -> str:
-    """Return a name for a delivery host of which only the address is known."""
+    """Return a name for a delivery host that is known only by its address."""
     return f"landing-{address.replace(':', '-')}" if names.parse_address(address) else address
 
 
@@ -827,7 +839,10 @@ def _build_delivery_hosts(
 
 
 def _find_source_host(source: Result, seen: t.Sequence[DiscoveredHost], store: DiscoveredHost) -> DiscoveredHost:
-    """Return the host with the name or address of a source. A source without an address is a directory of the store."""
+    """Return the host that matches a source's name or address.
+
+    A source without an address is a directory on the store.
+    """
     for host in seen:
         if host.name == source.get("name"):
             return host
@@ -851,8 +866,10 @@ def _format_cluster_comments(cluster: Result) -> list[str]:
 
 
 def _read_service_name_and_ca(member: DiscoveredHost) -> tuple[str, str, str]:
-    """Return the service name, the CA certificate and the name of the CA, from the TLS handshake of a node and its CA
-    files. CA and name are empty if the system trusts the certificate."""
+    """Return the service name, the CA certificate and the CA's name, from a node's TLS handshake and CA files.
+
+    The CA certificate and its name are empty if the system already trusts the API certificate.
+    """
     pems = _PEM.findall(member.tls)
     try:
         ders = [ca_fingerprint.convert_pem_to_der(pem) for pem in pems]
@@ -882,7 +899,7 @@ def _find_service_name(certified_names: t.Iterable[str], member: DiscoveredHost)
 
 
 def _find_top_of_chain(issuers: t.Sequence[bytes], subjects: t.Sequence[bytes]) -> int:
-    """Return the index of the last certificate that is reached from the first by following the issuers."""
+    """Follow the issuers from the first certificate, and return the index of the last certificate in the chain."""
     top = 0
     visited = {top}
     while issuers[top] != subjects[top] and issuers[top] in subjects:
@@ -900,7 +917,7 @@ def _delivers_to_bucket(backup: Result | None) -> bool:
 
 
 def _format_backup_variable(backup: Result | None) -> list[str]:
-    """Return the YAML of variable ``dsm_backup`` with the current values of ``config.yaml``."""
+    """Format the ``dsm_backup`` variable as YAML, using the current values from ``config.yaml``."""
     if not backup:
         return [
             f"# DSM's backup schedule and destination: UNKNOWN, see {variables.ARTICLES}{_BACKUP_ARTICLE}",
@@ -946,7 +963,10 @@ def _format_recovery_variables(found: DiscoveredInventory, set_already: t.Contai
 
 
 def _format_audit_variable(backup: Result | None, audit: Result) -> list[str]:
-    """Return the YAML of variable ``dsm_audit_backup``, and what to do if both kinds of backups share a directory."""
+    """Format the ``dsm_audit_backup`` variable as YAML.
+
+    Add advice if audit log backups and database backups share a directory.
+    """
     lines = _format_backup_section("dsm_audit_backup", audit)
     if directory := backup_config_rules.find_shared_directory({"backup": backup, "auditBackup": audit}):
         lines += [

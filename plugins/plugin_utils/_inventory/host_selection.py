@@ -89,7 +89,9 @@ def list_own_hosts(hostvars: t.Mapping[str, Variables], groups: Groups) -> list[
 
 
 def _read_values(of_hosts: t.Mapping[str, Variables], groups: Groups) -> Values:
-    """Return each variable's value by host.
+    """Return each variable's values, keyed by host.
+
+    If some hosts rename a group, the hosts that remain in the default group are treated as using the default name.
 
     A host that remains in a default group while other hosts rename it counts as using the default name.
     """
@@ -121,7 +123,9 @@ def _select_cluster(values: Values, groups: Groups, in_limit: set[str]) -> _Sele
 
 
 def _choose_disputed_groups(values: Values, groups: Groups, in_limit: set[str]) -> dict[str, str]:
-    """Choose a group for each variable that hosts disagree on, if the limit or the specified nodes determine it."""
+    """Resolve each group variable that the hosts disagree on, if the limit or the specified nodes
+    determine its value.
+    """
     # A value that was given with -e appears here as the same value on every host.
     all_name_the_same_nodes = len(values[_NODES]) == len(groups["all"]) and len(_invert(values[_NODES])) == 1
     nodes = _collect_hosts(_invert(values[_NODES]), groups) if all_name_the_same_nodes else set()
@@ -142,7 +146,11 @@ def _choose_disputed_groups(values: Values, groups: Groups, in_limit: set[str]) 
 
 
 def _find_hosts_of_other_clusters(values: Values, groups: Groups, chosen: t.Mapping[str, str]) -> set[str]:
-    """Return the hosts that specify groups other than the chosen ones, and those groups' hosts, unless shared."""
+    """Return the hosts that belong to other clusters.
+
+    These are the hosts that specify groups other than the chosen ones, and the members of those groups. Hosts shared
+    with this cluster are excluded.
+    """
     dissenting = {host for name in chosen for host, group in values[name].items() if str(group) != chosen[name]}
     theirs: set[str] = set()
     ours: set[str] = set()
@@ -192,7 +200,7 @@ def _collect_hosts(names: t.Iterable[str], groups: Groups) -> set[str]:
 
 
 def _invert(of_hosts: dict[str, t.Any]) -> dict[str, str]:
-    """Return the first host that has each value."""
+    """Map each value to the first host that has it."""
     return {str(value): host for host, value in reversed(of_hosts.items())}
 
 

@@ -27,8 +27,11 @@ class UnchangeableFileError(ValueError):
 
 
 class HostsSection(t.NamedTuple):
-    """The key ``hosts`` of a group, from line ``start`` to before line ``end``, with the comment after the key.
-    ``hosts`` has the lines of each host without indentation, including the comments above it."""
+    """A group's ``hosts`` key, which spans lines ``start`` (inclusive) to ``end`` (exclusive).
+
+    ``comment`` is the comment that follows the key. ``hosts`` holds each host's lines without indentation, including
+    the comments above the host.
+    """
 
     start: int
     end: int
@@ -70,7 +73,9 @@ def update_inventory_files(
     found: discovery.DiscoveredInventory,
     successor: discovery.NewProduction | None,
 ) -> tuple[dict[str, str], dict[str, str]]:
-    """Return the new text of each file, and why others cannot be changed. An existing inventory gets no new files.
+    """Return the new text of each file, and the reasons why any other files cannot be changed.
+
+    No files are added to an existing inventory.
 
     :param new: the texts for a new inventory
     """
@@ -142,7 +147,7 @@ def _is_overridden(written: t.Any, scp: t.Mapping[str, t.Any]) -> bool:
 
 
 def parse_inventory_groups(text: str) -> dict[str, dict[str, list[str]]]:
-    """Return the hosts of each group with their other names. Raises :class:`UnchangeableFileError`."""
+    """Return each group's hosts and their aliases. Raises :class:`UnchangeableFileError`."""
     return {
         group: {
             host: [value[1] for name, value in given.items() if name in _NAMES and isinstance(value, tuple)]
@@ -153,8 +158,10 @@ def parse_inventory_groups(text: str) -> dict[str, dict[str, list[str]]]:
 
 
 def rewrite_groups(text: str, wanted: Wanted) -> str:
-    """Return the text with the wanted hosts in its groups. Hosts that are no longer in any group become comments at the
-    end. Raises :class:`UnchangeableFileError`."""
+    """Return the text with each group updated to contain the requested hosts.
+
+    Hosts that no longer belong to any group are listed in comments at the end. Raises :class:`UnchangeableFileError`.
+    """
     lines = text.rstrip("\n").split("\n")
     sections = _parse_sections(text, lines)
     # A host can also be in groups of the user. Prefer its variables in the groups of this collection, home first.
@@ -193,7 +200,7 @@ def rewrite_groups(text: str, wanted: Wanted) -> str:
 
 
 def _group_differs(section: HostsSection | None, hosts: WantedHosts) -> bool:
-    """Whether a group needs other hosts, another order or new variables."""
+    """Return whether a group needs different hosts, a different order or new variables."""
     present = list(section.hosts) if section else []
     return list(hosts) != present or any(hosts.values())
 
@@ -201,7 +208,10 @@ def _group_differs(section: HostsSection | None, hosts: WantedHosts) -> bool:
 def _format_section(
     group: str, section: HostsSection, hosts: WantedHosts, lines_of_hosts: t.Mapping[str, list[str]]
 ) -> list[str]:
-    """Return the new lines of a section. A host without new variables keeps its lines, from here or another group."""
+    """Return the new lines of a section.
+
+    A host without new variables keeps its existing lines, even if they come from another group.
+    """
     indent = " " * section.column
     if not hosts:
         example = [indent + discovery.format_group_example(group)] if group in discovery.GROUPS else []

@@ -55,15 +55,15 @@ def plan_inventory_files(
     appliance: t.Sequence[str] = (),
     gaps: t.Sequence[str] = (),
 ) -> dict[str, t.Any]:
-    """Return the files that ``discover`` writes, or why that is not possible.
+    """Return the files for ``discover`` to write, or the reasons why it cannot write them.
 
-    :param present: the existing files, as ``slurp`` returns them
-    :param production: hosts that are production now
-    :param outdated: whether the inventory has the former production
-    :param host: where the files are written
-    :param wanted: the groups of nodes as they should be, if production has other members
+    :param present: the ``slurp`` results for the existing files
+    :param production: the current production hosts
+    :param outdated: whether the inventory still lists the former production cluster
+    :param host: the host on which the files are written
+    :param wanted: the desired node groups, if production's members have changed
     :param appliance: the lines that set ``dsm_appliance``
-    :param gaps: what could not be read for those
+    :param gaps: messages about appliance settings that could not be read
     """
     groups = resolve_group_names(groups, [*discovery.GROUPS, discovery.HOME])
     common = _find_common_connection(hostvars, hosts)
@@ -133,7 +133,7 @@ def plan_inventory_files(
 
 
 def resolve_group_names(renamed: t.Mapping[str, str], defaults: t.Iterable[str]) -> dict[str, str]:
-    """Return the name that each group has in this inventory, by its default name."""
+    """Map each group's default name to its name in this inventory."""
     return {default: renamed.get(default) or default for default in defaults}
 
 
@@ -154,7 +154,7 @@ def _find_common_connection(
 
 
 def _list_set_variables(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Sequence[str]) -> set[str]:
-    """Return the names of our variables that any of the hosts has."""
+    """Return the names of the collection's variables that are set on any of the hosts."""
     found: set[str] = set()
     for host in hosts:
         given, broken = host_variables.read_dsm_variables(hostvars[host])
@@ -167,7 +167,7 @@ def _list_set_variables(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: 
 def _choose_inventory_directory(known: t.Mapping[str, t.Any], directory: str, writer: str) -> tuple[str, str]:
     """Return the inventory directory to update with the new production, and any reason that it is not writable.
 
-    Unless the user has named a directory, that is the inventory that was read, not the one in the default directory.
+    Unless the user specifies a directory, the source inventory is updated rather than the default directory.
 
     :param writer: the host on which files are written
     """
@@ -197,7 +197,10 @@ def _read_existing_files(slurped: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[di
 def _select_files_to_write(
     texts: t.Mapping[str, str], existing: t.Mapping[str, str], modes: t.Mapping[str, str]
 ) -> list[dict[str, str]]:
-    """Return the files whose text changes. An existing file keeps its mode, and only its owner can read a new one."""
+    """Return the files whose text has changed.
+
+    Existing files keep their mode; new files are readable only by their owner.
+    """
     return [
         {"path": path, "text": text, "mode": modes.get(path, "0600")}
         for path, text in texts.items()
@@ -212,7 +215,9 @@ def _build_new_production(
     production: t.Sequence[str],
     wanted: t.Mapping[str, t.Sequence[str]],
 ) -> discovery.NewProduction:
-    """Return the production that has replaced the one in the inventory, with what becomes ``dsm_former_sources``."""
+    """Describe the cluster that has replaced the inventory's production cluster, including the new
+    ``dsm_former_sources``.
+    """
     former = [host.name for host in seen if groups["dsm_nodes"] in host.groups]
     new = {ours: wanted[groups[ours]] for ours in ("dsm_dr_nodes", discovery.HOME) if groups[ours] in wanted}
     if set(former) & {*production, *new.get("dsm_dr_nodes", ())}:
@@ -231,13 +236,13 @@ def _build_new_production(
 
 
 def _read_connection_variable(known: t.Mapping[str, t.Any], name: str) -> t.Any:
-    """Return a connection variable of a host, also if it was set on the command line."""
+    """Return a host's connection variable, even if it was set on the command line."""
     value = known.get(name)
     return (known.get("__discover_connection") or {}).get(name) if value in (None, "") else value
 
 
 def _read_discovered_host(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> discovery.DiscoveredHost:
-    """Return the results that role ``discover`` registered for a host."""
+    """Return the results that the ``discover`` role registered for a host."""
     given = {
         "dsm_datacenter": known.get("dsm_datacenter"),
         **{name: _read_connection_variable(known, name) for name in names},
@@ -260,7 +265,10 @@ def _read_discovered_host(known: t.Mapping[str, t.Any], host: str, names: t.Iter
 def list_api_endpoints(
     hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], port: int = 0, host: str = ""
 ) -> list[dict[str, t.Any]]:
-    """Return name, address and port of each host, and the name in its certificate. ``port``: if not its own."""
+    """Return each host's name, address and API port, and the name in its certificate.
+
+    :param port: overrides each host's own API port
+    """
     known = [(name, hostvars[name]) for name in hosts if name in hostvars]
     found = [(name, variables.get("dsm_address") or variables.get("ansible_host")) for name, variables in known]
     more = {"host": host} if host else {}
@@ -300,9 +308,11 @@ def list_dsm_nodes(
     names: t.Iterable[str],
     others: t.Collection[str] = (),
 ) -> list[str]:
-    """Return the hosts that are DSM nodes: those of the groups, and others with an address as one.
+    """Return the DSM nodes: the hosts in the named groups, plus any other host that has a ``dsm_address``.
 
-    After a recovery, the hosts of the former production are in no group. ``others``: hosts that are no nodes.
+    After a recovery, the former production hosts are not in any group.
+
+    :param others: hosts that are known not to be nodes
     """
     found = [host for name in names for host in groups.get(name) or ()]
     # Ansible collects all variables of a host each time it is looked up, and each host of a play asks this.
@@ -321,7 +331,7 @@ def check_inventory(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]] | None = None,
     **more: t.Any,
 ) -> list[dict[str, t.Any]]:
-    """Return the problems of the inventory as plain objects."""
+    """Return the inventory's problems as plain dictionaries."""
     known = _read_required_values(groups, variables or {}, hostvars or {})
     compared = (str(more.get("production") or ""), *more.get("set_aside", ()))
     more["identities"] = collect_host_aliases(hostvars or {}, groups, compared)
@@ -340,9 +350,9 @@ def _read_required_values(
     required: t.Mapping[str, t.Iterable[str]],
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
 ) -> dict[str, dict[str, t.Any]]:
-    """Return for each host the given or derived values of the variables that it needs.
+    """Return the explicit or derived values of each host's required variables.
 
-    :param required: for each variable the groups and hosts that need it
+    :param required: the groups and hosts that need each variable
     """
     found: dict[str, dict[str, t.Any]] = {}
     for variable, names in required.items():
@@ -388,7 +398,7 @@ def _check_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterabl
 
 
 def _select_readable(known: t.Mapping[str, t.Any], names: t.Collection[str]) -> dict[str, t.Any]:
-    """Return the variables that can be read, with the types that YAML has given them."""
+    """Return the readable variables, keeping the types that YAML assigned to them."""
     return {name: known[name] for name in host_variables.evaluate_variables(known, names)}
 
 
@@ -418,7 +428,7 @@ _SHARED = frozenset(("localhost", "127.0.0.1", "::1"))
 
 
 def read_host_setup(variables: t.Mapping[str, t.Any], groups: t.Mapping[str, str] | None = None) -> dict[str, t.Any]:
-    """Return the variables of a host, and the programs that it needs."""
+    """Return a host's variables and the programs that it needs."""
     found, _broken = host_variables.read_dsm_variables(variables)
     mine = variables.get("group_names") or ()
     places = [place for group, place in RUNS_ON.items() if (groups or {}).get(group, group) in mine]
@@ -493,7 +503,7 @@ def choose_target_hosts(
 def resolve_move_destination(
     groups: t.Mapping[str, t.Sequence[str]], pattern: t.Any, dead: t.Any = ()
 ) -> dict[str, list[str]]:
-    """Return the ``hosts`` that production moves to, and the names that are ``unknown``.
+    """Return the ``hosts`` that production is moving to, and any ``unknown`` names.
 
     :param pattern: hosts and groups
     """
@@ -508,7 +518,7 @@ def resolve_move_destination(
 def collect_host_aliases(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]], groups: t.Mapping[str, t.Sequence[str]], names: t.Iterable[str]
 ) -> dict[str, list[str]]:
-    """Return the other names, addresses and serial numbers of the hosts in some groups."""
+    """Return the other names, addresses and serial numbers of the hosts in the named groups."""
     hosts = dict.fromkeys(host for group in names for host in groups.get(group) or ())
     return {host: list_host_aliases(hostvars[host]) for host in hosts if host in hostvars}
 
@@ -536,10 +546,11 @@ def find_current_production(
     asked: t.Mapping[str, t.Any] | None = None,
     read: t.Mapping[str, t.Any] | None = None,
 ) -> dict[str, t.Any]:
-    """Return which hosts are production now, and whether another cluster runs as well.
+    """Return the current production hosts, and whether a second cluster is also running.
 
-    :param names: the groups of production, of DR nodes, of spare nodes, and of home nodes if it has another name
-    :param asked: result of ``health_info``, and ``read`` of ``cluster_info``: see :func:`find_second_cluster`
+    :param names: the group names for the production, DR and spare nodes, optionally followed by the home nodes' group
+    :param asked: the ``health_info`` result; see :func:`find_second_cluster`
+    :param read: the ``cluster_info`` results
     """
     names = [*names, "dsm_home_nodes"][:4]
     hosts_by_group = [(name, groups.get(name) or ()) for name in names]

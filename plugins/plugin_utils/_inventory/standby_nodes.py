@@ -22,12 +22,12 @@ def list_standby_nodes(
     planned: t.Sequence[t.Any] = (),
     production: t.Container[str] = (),
 ) -> list[dict[str, t.Any]]:
-    """Return name, role, data centre and state of each host.
+    """Return the name, role, data centre and state of each host.
 
-    :param hosts: by role (``dr``, ``spare``, ``former``); the first role of a host counts
-    :param planned: results of module ``plan`` with goal ``status``, from a loop over the hosts. Without them, the
-        facts of role ``node_state`` count.
-    :param production: hosts that are production now
+    :param hosts: the hosts, keyed by role (``dr``, ``spare`` or ``former``). A host with several roles gets the first.
+    :param planned: the results of looping over the hosts with the ``plan`` module and the ``status`` goal. If omitted,
+        the facts from the ``node_state`` role are used.
+    :param production: the current production hosts
     """
     if planned and isinstance(planned[0], str):
         planned, production = (), planned  # One release has the hosts of production in this place.

@@ -18,7 +18,7 @@ from .._output.stdout_owner import is_collection_file
 
 
 def has_other_plays(collection: str) -> bool:
-    """Whether the playbooks on the command line have a play that does not belong to the collection of this name."""
+    """Return whether the playbooks on the command line contain a play from outside the named collection."""
     return any(_has_other_plays(str(playbook), "", collection) for playbook in context.CLIARGS.get("args") or ())
 
 

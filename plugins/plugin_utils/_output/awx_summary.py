@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the summary of an AWX job, and the artefacts for its details page, its mail and later steps.
+"""Builds an AWX job's summary, and the artefacts used by its details page, notifications and later steps.
 
 No side effects.
 """
@@ -34,7 +34,10 @@ _LAUNCH_AGAIN = f"To continue with the same survey answers: {format_command(THIS
 
 
 def add_awx_names(given: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
-    """Return the extra variables of a run. Automation Platform may describe a job only with the prefix ``tower_``."""
+    """Add ``awx_`` aliases to a run's extra variables.
+
+    Automation Platform may supply job details only with the ``tower_`` prefix.
+    """
     if "tower_job_template_name" not in given:
         return given
     return {**{re.sub("^tower_", "awx_", name): value for name, value in given.items()}, **given}
@@ -53,7 +56,7 @@ def build_job_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
 
 
 def build_job_artefacts(run: RunNotes, failed: t.Collection[str], summary: RunSummary) -> dict[str, str]:
-    """Return the artefacts of a job. Later jobs get them as extra variables, so none may contain a template."""
+    """Return a job's artefacts. Later jobs receive them as extra variables, so they must not contain templates."""
     run = replace(run, has_failed=bool(failed))
     failure = _select_failure_blocks(run, summary)
     steps = [block for block in summary.blocks if block.has_command or block.field == "next"]
@@ -72,7 +75,7 @@ def _is_workflow_report(run: RunNotes) -> bool:
 
 
 def _find_workflow_ending(run: RunNotes) -> SummaryFields:
-    """Return the first message with a result, in which report_failover says how the workflow has ended."""
+    """Return the first message that has a result, which is where report_failover states the workflow's outcome."""
     return next((message.fields for message in run.list_messages() if message.fields.result), SummaryFields())
 
 
@@ -99,7 +102,10 @@ def _read_first_line(entries: t.Sequence[str]) -> str:
 
 
 def _build_report_artefacts(run: RunNotes, failure: t.Sequence[Block]) -> dict[str, str]:
-    """Return what a step passes to the report. A backup that is only planned may not be the one that is restored."""
+    """Return the artefacts that a step passes to the report.
+
+    A planned backup is omitted, because a different one may be restored.
+    """
     artefacts = {}
     if failure and not run.awx_job.may_fail:
         artefacts[_FAILURE] = "\n".join(list_lines(failure))
@@ -113,7 +119,7 @@ def _build_report_artefacts(run: RunNotes, failure: t.Sequence[Block]) -> dict[s
 
 
 def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
-    """Return how a workflow has ended. The next steps come from the job that failed, or else from the status."""
+    """Return a workflow's outcome. The next steps come from the failed job, if any, and otherwise from the status."""
     ending = _find_workflow_ending(run)
     status = merge_reported_fields(run)
     failure = "\n".join(_read_artefact(run, _FAILURE))

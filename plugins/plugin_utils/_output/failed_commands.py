@@ -20,7 +20,7 @@ _TAIL = 600
 
 
 def quote_output(printed: str) -> str:
-    """Return foreign text for a message, unless Ansible is configured to log nothing."""
+    """Return external output for use in a message, or a placeholder if ``no_log`` is enabled globally."""
     return HIDDEN_OUTPUT if constants.DEFAULT_NO_LOG else printed
 
 
@@ -39,12 +39,12 @@ def describe_step_failure(result: Data, task: Data) -> str:
 
 
 def describe_failed_commands(result: Data, steps: t.Sequence[Data]) -> str:
-    """Return the exit status and the last output of each failed step.
+    """Return the exit status and the end of the output of each failed step.
 
-    Its task always has ``no_log``, because arguments may be secrets. That alone does not hide its output.
+    The task always sets ``no_log``, because its arguments may be secrets. That setting alone does not hide the output.
 
-    :param result: of a task with module ``command``, which has run one step or a loop of them
-    :param steps: each with ``name`` and ``argv``
+    :param result: the result of a ``command`` task that ran a single step or looped over several
+    :param steps: the steps, each with a ``name`` and an ``argv``
     """
     ends = result.get("results") or [result]
     return " ".join(_describe_failed_step(step, end) for step, end in zip(steps, ends) if end.get("failed"))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns the failures of a run into errors, each with its code and fix, and into next steps. No side effects."""
+"""Converts a run's failures into next steps and errors, each with a code and a fix. No side effects."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _BEFORE_A_CODE = re.compile(r"\n(?=[A-Z]+(?:_[A-Z0-9]+)+: )")
 
 
 def explain_closed_vault(run: RunNotes, failed: t.Collection[str]) -> RunNotes:
-    """Return the run with a clear message for each failure at a closed vault, and with the option that opens it.
+    """Replace each locked-vault failure with a clear message, and add the option that unlocks the vault.
 
     Any task can need a secret, and Ansible's own message has no fix.
     """
@@ -41,7 +41,7 @@ def explain_closed_vault(run: RunNotes, failed: t.Collection[str]) -> RunNotes:
 
 
 def is_summarised(run: RunNotes, failed: t.Collection[str]) -> bool:
-    """Return whether the run has failed, and the fields that its tasks have shown describe every failure."""
+    """Return whether the run has failed and its tasks have already described every failure in the summary fields."""
     return bool(failed) and all(_find_report(run, _read_message(run, host)).is_summarised for host in failed)
 
 
@@ -51,7 +51,7 @@ def is_refused(run: RunNotes, failed: t.Collection[str]) -> bool:
 
 
 def list_offers(run: RunNotes, failed: t.Collection[str]) -> list[Offer]:
-    """Return the offers of all reported failures whose message the final failures repeat."""
+    """Return the offers from every reported failure whose message reappears in the final failures."""
     offers: list[Offer] = []
     for host in failed:
         message = _read_message(run, host)
@@ -80,7 +80,7 @@ def _read_message(run: RunNotes, host: str) -> str:
 
 
 def _find_report(run: RunNotes, message: str) -> FailureReport:
-    """Return the data of the failure that a message repeats, alone or followed by that failure's fix."""
+    """Return the report for the failure that matches a message, with or without that failure's fix appended."""
     for text, report in run.failure_reports.items():
         if message in (text, f"{text} Fix: {report.remedy}"):
             return report
@@ -114,7 +114,7 @@ def _describe_cause(run: RunNotes, message: str) -> SummaryFields:
 
 
 def _describe_text(run: RunNotes, message: str) -> SummaryFields:
-    """Return the fields of a failure that has no data of its own. It may quote earlier failures that had some."""
+    """Return the fields for a failure that has no structured data. Its message may quote earlier failures that did."""
     # The summary offers the override as a next step. Operators tend to paste the first command that they see.
     for offer in _list_message_offers(run, message):
         message = message.replace(f" {strip_ansible_prefixes(describe_override(offer))}", "")

@@ -20,12 +20,12 @@ except ImportError:
 
 
 def mask_secrets(text: str) -> str:
-    """Return a text as Ansible would print it."""
+    """Return the text with secrets masked, as Ansible would print it."""
     return _mask_registered(text) if _mask_registered else text
 
 
 def allow_plain_keys(value: t.Any) -> t.Any:
-    """Return a result, or a part of one, in which masked keys are found by their plain names. Nothing is unmasked."""
+    """Wrap a result, or part of one, so that masked keys can be looked up by their plain names. Nothing is unmasked."""
     if not _mask_registered:
         return value
     if isinstance(value, list):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Chooses the next steps that follow from how a run has ended. No side effects."""
+"""Chooses the next steps based on a run's outcome. No side effects."""
 
 from __future__ import annotations
 
@@ -32,7 +32,9 @@ _STARTED_OVER = f"Rerun without dsm_start_over, which would wipe the newly resto
 
 
 def add_next_steps(run: RunNotes, fields: SummaryFields, has_own_rerun: bool) -> SummaryFields:
-    """Return the fields with the steps that the site needs first, and with those that follow this run last.
+    """Add the next steps to the fields.
+
+    The site's own steps come first, and the follow-up steps for this run come last.
 
     :param has_own_rerun: whether the failure already says how to rerun
     """
@@ -46,7 +48,7 @@ def add_next_steps(run: RunNotes, fields: SummaryFields, has_own_rerun: bool) ->
 
 
 def choose_step_after_interruption(run: RunNotes) -> str:
-    """Return how to continue after Ctrl-C."""
+    """Return the instructions for continuing after Ctrl-C."""
     return _STARTED_OVER if run.has_started_over else "Rerun the same command. It will resume where it stopped."
 
 

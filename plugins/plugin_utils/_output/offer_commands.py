@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Adds a complete command for each offer of a refusal to the fields of a summary. No side effects."""
+"""Adds a complete command to the summary for each option that a refusal offers. No side effects."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _ADDING_UP = ("dsm_accept", "dsm_also_dead")
 
 
 def add_offer_commands(fields: SummaryFields, offers: t.Sequence[Offer], reasons: t.Sequence[Reason]) -> SummaryFields:
-    """Return the fields with a command after the text of each offer. An offer that no error mentions is a next step.
+    """Insert a command after the text of each offer. An offer that is not mentioned in any error becomes a next step.
 
     Each alternative gets its own command. Confirmations for different reasons are combined in one command.
     """
@@ -40,7 +40,7 @@ def add_offer_commands(fields: SummaryFields, offers: t.Sequence[Offer], reasons
 
 
 def _select_combined_offers(offers: t.Sequence[Offer]) -> list[Offer]:
-    """Return the confirmations that go into one command, if there are several."""
+    """Return the confirmations to combine into one command, if there is more than one."""
     combined: list[Offer] = []
     for offer in offers:
         if offer.is_needed and not any(_contradict(offer, other) for other in combined):
@@ -97,7 +97,7 @@ def _format_options(variables: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def _insert_command(offer: Offer, entries: list[str]) -> bool:
-    """Insert an offer's command after its text in the first entry that has it. Return whether there was one."""
+    """Insert an offer's command after its text in the first matching entry. Return whether an entry matched."""
     for position, entry in enumerate(entries):
         before, words, after = entry.partition(offer.text)
         if words:

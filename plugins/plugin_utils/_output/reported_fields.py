@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Selects and merges the fields that the tasks and plans of a run have supplied. No side effects."""
+"""Selects and merges the summary fields supplied by a run's tasks and plans. No side effects."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def _find_last(candidates: t.Iterable[t.Sequence[str]]) -> t.Sequence[str]:
 
 
 def _select_lasting_fields(run: RunNotes, message: ShownMessage, has_later_result: bool) -> SummaryFields:
-    """Return what still applies of a message that was shown before the last plan, for example during a step."""
+    """Return the parts of a message that still apply, given that it was shown before the last plan."""
     fields = message.fields
     if message.is_lasting:
         return fields
@@ -73,7 +73,7 @@ def _select_lasting_fields(run: RunNotes, message: ShownMessage, has_later_resul
 
 
 def _drop_optimistic_steps(fields: SummaryFields) -> SummaryFields:
-    """Leave out next steps that assume success. They would mislead after a failure."""
+    """Remove next steps that assume success, because they would be misleading after a failure."""
     return fields if fields.severity in (BAD, CAUTION) else fields._replace(next=())
 
 
@@ -127,5 +127,5 @@ def _list_plan_notes(run: RunNotes) -> list[str]:
 
 
 def _drop_announced(run: RunNotes, notes: t.Iterable[str]) -> list[str]:
-    """Leave out notes that were printed before the first step, unless they have a command that is still due."""
+    """Remove notes that were printed before the first step, unless they contain a command that still has to be run."""
     return [note for note in notes if note not in run.announced or COMMAND.search(note)]

@@ -30,7 +30,7 @@ class SignOfLife:
         self._thread.start()
 
     def begin(self, task: str) -> None:
-        """Start counting the time of the next task."""
+        """Start timing the next task."""
         self._tasks.put(task)
 
     def end(self) -> None:
@@ -44,7 +44,7 @@ class SignOfLife:
             task = self._task_after(task)
 
     def _task_after(self, task: str) -> str | None:
-        """Return the next task once it begins, and print a line every minute until then."""
+        """Wait for the next task and return its name, printing a line every minute in the meantime."""
         minutes = 0
         while True:
             try:

@@ -35,7 +35,7 @@ def read_playbook_path(playbook: t.Any) -> str:
 
 
 def is_collection_playbook(playbook: t.Any) -> bool:
-    """Return whether this is a playbook of the collection, and not one that only imports it."""
+    """Return whether a playbook belongs to the collection, as opposed to merely importing one of its playbooks."""
     return os.path.dirname(os.path.realpath(read_playbook_path(playbook))) == _PLAYBOOKS
 
 
@@ -82,12 +82,14 @@ def _prints_to_stderr() -> bool:
 
 
 def _is_terminal(descriptor: int) -> bool:
-    """Return whether an operator is reading this output. The terminal of ansible-runner only feeds a log."""
+    """Return whether an operator is reading this output. ansible-runner's terminal does not count, as it only feeds a
+    log.
+    """
     return os.isatty(descriptor) and "AWX_ISOLATED_DATA_DIR" not in os.environ
 
 
 def break_long_commands(text: str, descriptor: int) -> str:
-    """Return a text whose commands fit into the terminal at this file descriptor. In a pipe, each stays one line."""
+    """Break long commands to fit the terminal on this file descriptor. Commands written to a pipe stay on one line."""
     width = read_terminal_width(descriptor)
     return "\n".join(row for line in text.split("\n") for row in break_command_line(line, width)) if width else text
 
@@ -108,8 +110,8 @@ def log_message(text: str) -> None:
 def attach_artefacts(artefacts: t.Mapping[str, t.Any]) -> t.ContextManager[t.Any]:
     """Return a context in which printed text passes the job's artefacts to AWX.
 
-    ``set_stats`` cannot do that: no task runs after a failure, and ansible-runner sends the statistics before
-    another callback gets them. AWX keeps the ``artifact_data`` of the last event that has any.
+    ``set_stats`` cannot do that: no task runs after a failure, and ansible-runner sends the statistics before any other
+    callback receives them. AWX keeps the ``artifact_data`` of the last event that has any.
     """
     callback = callback_loader.get(constants.DEFAULT_STDOUT_CALLBACK, class_only=True)
     events = getattr(sys.modules.get(callback.__module__), "event_context", None)
@@ -125,6 +127,6 @@ def read_wrap_width() -> int:
 
 @functools.cache
 def _list_stdout_callbacks() -> list[str]:
-    """Return the name of the stdout callback, and the names of those that it builds on."""
+    """Return the names of the stdout callback and its base classes."""
     callback = callback_loader.get(constants.DEFAULT_STDOUT_CALLBACK, class_only=True)
     return [getattr(one, "CALLBACK_NAME", "") for one in callback.__mro__] if callback else []

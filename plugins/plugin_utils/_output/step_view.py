@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Prints the output of callback ``steps``. It is driven by task results, never by task names."""
+"""Prints the output of the ``steps`` callback. The output is driven by task results, never by task names."""
 
 from __future__ import annotations
 
@@ -139,7 +139,7 @@ class StepView(Summarizer):
         self.v2_playbook_on_task_start(task, False)
 
     def v2_runner_item_on_ok(self, result: t.Any) -> None:
-        """A step begins when its file is included."""
+        """Start a step when its task file is included."""
         super().v2_runner_item_on_ok(result)
         found = read_returned_values(result)
         host = read_result_attribute(result, "host").name
@@ -252,7 +252,7 @@ class StepView(Summarizer):
             self._waiting = outcomes
 
     def print_differences(self, result: t.Any, differences: str) -> None:
-        """Print what a task has changed, for ``--diff``."""
+        """Print a task's changes for ``--diff``."""
         with self._lock:
             self.make_room()
             self._print([f"On {_find_task_host(result)}: {_format_task_name(result)}", differences.rstrip("\n")])
@@ -361,7 +361,7 @@ class StepView(Summarizer):
 
 
 def _includes_file(found: t.Mapping[str, t.Any], loop_variable: str, *beginnings: str) -> bool:
-    """Return whether a result is an item of this loop, and the name of its file has one of these beginnings."""
+    """Return whether a result is an item of this loop whose file name starts with one of the given prefixes."""
     is_of_loop = found.get("ansible_loop_var") == mask_secrets(loop_variable)
     return is_of_loop and found[loop_variable].startswith(tuple(map(mask_secrets, beginnings)))
 

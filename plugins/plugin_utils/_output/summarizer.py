@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Follows the events of a playbook run for a callback, and prints the summary at its end."""
+"""Tracks the events of a playbook run on behalf of a callback, and prints the summary at the end."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ IS_SUMMARISED = "__dsm_is_summarised"
 
 
 class Summarizer:
-    """Collects task results and prints the summary at the end. It has the methods of an Ansible callback."""
+    """Collects task results and prints the summary at the end. Implements the methods of an Ansible callback."""
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         """Start collecting results, and handle Ctrl-C."""
@@ -232,7 +232,7 @@ class Summarizer:
                 self._run.failure_reports[message] = report
 
     def _note_ignored_failure(self, result: t.Any) -> None:
-        """Warn of an ignored failure in a user's task file. The collection's tasks report their own failures."""
+        """Warn about an ignored failure in a user's task file. The collection's tasks report their own failures."""
         task = read_result_attribute(result, "task")
         place = str(task.get_path())
         if self._run.own_file or stdout_owner.is_collection_file(place):
@@ -282,7 +282,10 @@ class Summarizer:
 
 
 def _end_awx_job(run: RunNotes, failed: t.Collection[str], of_tasks: t.Mapping[str, t.Any]) -> None:
-    """Print the summary and attach its artefacts. ``of_tasks``: artefacts from ``set_stats``, which are kept."""
+    """Print the summary and attach its artefacts.
+
+    :param of_tasks: the artefacts from ``set_stats``, which are preserved
+    """
     for line in summary.format_changed_tasks(run):
         stdout_owner.print_message(line)
     told = awx_summary.build_job_summary(run, failed)
@@ -295,7 +298,7 @@ def _end_awx_job(run: RunNotes, failed: t.Collection[str], of_tasks: t.Mapping[s
 
 
 def read_invocation(playbook: str, play: t.Any, selection: t.Mapping[str, t.Any]) -> RunNotes:
-    """Return the options of this run that commands for other playbooks need, for a task that writes such commands."""
+    """Return the options from this run that a task must include when it generates commands for other playbooks."""
     run = RunNotes(playbook, options=_format_cli_options(REPEATED))
     _note_variables(run, play.get_variable_manager().extra_vars, play.get_loader())
     run.note_selection(selection)
@@ -303,7 +306,10 @@ def read_invocation(playbook: str, play: t.Any, selection: t.Mapping[str, t.Any]
 
 
 def _note_variables(run: RunNotes, given: t.Mapping[str, t.Any], loader: t.Any) -> None:
-    """Record each ``-e`` option. ``given``: the extra variables as Ansible has merged them."""
+    """Record each ``-e`` option.
+
+    :param given: the extra variables after Ansible has merged them
+    """
     options = _read_cli_option("extra_vars")
     # The file that AWX writes and a pipe cannot be read a second time.
     is_fleeting = any(one.startswith("@") and not _can_be_read_again(one[1:]) for one in options)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the summary of a playbook run from its outcome, its failures and the fields of its tasks. No side effects."""
+"""Builds the summary of a playbook run from its outcome, its failures and its tasks' fields. No side effects."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def format_run_summary(run: RunNotes, failed: t.Collection[str]) -> list[str]:
 
 
 def list_summarised_lines(run: RunNotes, failed: t.Collection[str], summary: RunSummary) -> set[str]:
-    """Return the lines of messages and failures that a summary covers, as they were before it was laid out."""
+    """Return the message and failure lines that a summary covers, in their original form before layout."""
     lines = set(_list_entry_lines(summary.fields))
     for host in failed:
         lines.update(run.failures.get(host, "").split("\n"))
@@ -77,7 +77,7 @@ def is_waiting_for_operator(run: RunNotes, failed: t.Collection[str], summary: R
 
 
 def format_changed_tasks(run: RunNotes) -> list[str]:
-    """Return a line for each group of hosts on which the same tasks have changed something."""
+    """Return a line for each group of hosts that were changed by the same tasks."""
     verb = "Would change" if run.check else "Changed"
     by_tasks = group_by_key(("; ".join(dict.fromkeys(names)), host) for host, names in run.changes.items())
     return [f"{verb} on {', '.join(hosts)}: {tasks}" for tasks, hosts in by_tasks.items()]
@@ -98,7 +98,7 @@ def format_interruption(run: RunNotes, task: str) -> list[str]:
 
 
 def format_late_start(run: RunNotes) -> list[str]:
-    """Return the refusal of ``--start-at-task``."""
+    """Return the lines that refuse ``--start-at-task``."""
     refusal = (
         "TAGS_LEAVE_NOTHING: --start-at-task would skip the checks and the plan. "
         "Fix: Rerun without that option. The run will resume where the last one stopped."
@@ -129,7 +129,7 @@ def _state_outcome(
 
 
 def _drop_repetitions(fields: SummaryFields) -> SummaryFields:
-    """Keep an entry that occurs in several fields only in the most serious of them. The outcome always stays."""
+    """Remove duplicate entries, keeping each one only in the most serious field. The outcome is always kept."""
     outcome, *details = fields.result
     findings = {*fields.error, *fields.warning}
     return fields._replace(

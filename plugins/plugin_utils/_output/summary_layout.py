@@ -44,7 +44,7 @@ class Block(t.NamedTuple):
 
 
 def lay_out_fields(run: RunNotes, fields: SummaryFields) -> list[Block]:
-    """Return the blocks of all fields that are not empty, in print order."""
+    """Return a block for each non-empty field, in print order."""
     wrapper = LineWrapper(run, run.columns)
     blocks = []
     for name in LABELS:
@@ -68,7 +68,10 @@ def list_lines(blocks: t.Iterable[Block]) -> list[str]:
 
 
 def read_blocks(lines: t.Iterable[str]) -> list[Block]:
-    """Return the blocks of lines that were laid out by an earlier job. Lines before any label count as an error."""
+    """Parse the lines of an earlier job's summary into blocks.
+
+    Any lines before the first label are treated as an error.
+    """
     fields = {f"{label}:": name for name, label in LABELS.items()}
     blocks: list[Block] = []
     for line in lines:
@@ -86,7 +89,7 @@ def sort_blocks(blocks: t.Iterable[Block]) -> list[Block]:
 
 
 def capitalise(text: str) -> str:
-    """Return a text with a capital first letter, unless it starts with the name of a program or a variable."""
+    """Capitalise the first letter, unless the text starts with a program or variable name."""
     return _FIRST_WORD.sub(lambda word: word[0].capitalize(), text, count=1) if _FIRST_WORD.match(text) else text
 
 

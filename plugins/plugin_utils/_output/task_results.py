@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Reads the task results that are passed to callbacks. Ansible has already removed what ``no_log`` hides."""
+"""Reads the task results that are passed to callbacks. Ansible has already removed anything hidden by ``no_log``."""
 
 from __future__ import annotations
 
@@ -47,12 +47,12 @@ def read_result_attribute(result: t.Any, name: str) -> t.Any:
 
 
 def read_returned_values(result: t.Any) -> t.Any:
-    """Return what a task has returned. Look keys up by name, because iterating may yield masked keys."""
+    """Return a task's return values. Look keys up by name, because iterating may yield masked keys."""
     return allow_plain_keys(read_result_attribute(result, "result"))
 
 
 def read_plan_digest(summary: Data) -> PlanDigest:
-    """Return the result ``summary`` of module ``plan``."""
+    """Parse the ``summary`` result of the ``plan`` module."""
     digest = PlanDigest(**{name: summary[name] for name in PlanDigest._fields if name in summary})
     given = summary.get("fields")
     return digest._replace(fields=SummaryFields.from_result(given if isinstance(given, t.Mapping) else {}))
@@ -64,7 +64,7 @@ def read_task_host(result: t.Any) -> str:
 
 
 def read_failure_message(found: Data) -> str:
-    """Return the message and fix of a failed result, or those of its failed loop items."""
+    """Return the message and fix from a failed result, or from its failed loop items."""
     if items := _list_failed_items(found):
         return "\n".join(dict.fromkeys(read_failure_message(one) for one in items))
     if not found.get("unreachable") and (problem := host_access.diagnose_result(found)):
@@ -88,7 +88,10 @@ def format_failure_details(found: Data) -> list[str]:
 
 
 def read_failure_report(found: Data) -> FailureReport:
-    """Return the data of a failed result. It has no reasons unless they cover everything that the message says."""
+    """Extract the structured data from a failed result.
+
+    Reasons are included only if they account for the whole message.
+    """
     offers = read_offers(found)
     if refusal := found.get("refusal"):
         reasons = _read_reasons(refusal["reasons"])
@@ -114,7 +117,7 @@ def read_own_message(found: Data) -> str:
 
 
 def read_task_message(result: t.Any) -> TaskMessage:
-    """Return what a ``show`` or ``debug`` task has printed, for all items of its loop."""
+    """Return the output of a ``show`` or ``debug`` task, including all items of a loop."""
     action = read_result_attribute(result, "task").action
     message = TaskMessage()
     if action not in (SHOW, *DEBUG):
@@ -144,7 +147,7 @@ def _read_reasons(given: t.Iterable[Data]) -> list[Reason]:
 
 
 def _read_debug_output(found: Data) -> t.Any:
-    """Return the message of ``debug``, or its variable."""
+    """Return the message or variable that a ``debug`` task printed."""
     return (
         found["msg"]
         if "msg" in found
@@ -163,7 +166,7 @@ def _read_loop_variables(found: Data) -> Data:
 
 
 def _strip_ansible_keys(found: Data) -> Data:
-    """Return a result without what Ansible adds. The item of a loop may be a secret that its label hides."""
+    """Return a result without the keys that Ansible adds. The loop item is removed too, because it may be a secret."""
     added = (
         *_STATUS,
         *_read_loop_variables(found),

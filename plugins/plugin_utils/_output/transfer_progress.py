@@ -30,7 +30,7 @@ INTERVAL = 28.0
 
 
 def read_progress_line() -> str:
-    """Return the progress of the current transfer, or an empty text."""
+    """Return the progress of the current transfer, or an empty string."""
     try:
         return _locate_progress_file().read_text("utf-8")
     except OSError:
@@ -39,7 +39,7 @@ def read_progress_line() -> str:
 
 @contextlib.contextmanager
 def follow_transfer(task: t.Any, connection: t.Any, interval: float = INTERVAL) -> t.Iterator[None]:
-    """Follow the transfer of a task while its module runs."""
+    """Track a task's transfer while its module is running."""
     path = f"/tmp/kmsops-progress-{secrets.token_hex(16)}"
     of_task = task.environment or []
     task.environment = [*(of_task if isinstance(of_task, list) else [of_task]), {FILE_VARIABLE: path}]
@@ -54,7 +54,7 @@ def follow_transfer(task: t.Any, connection: t.Any, interval: float = INTERVAL) 
 
 
 class _ProgressPoller(threading.Thread):
-    """Copies the line from the store until the module has ended."""
+    """Copies the progress line from the store until the module finishes."""
 
     def __init__(self, connection: t.Any, path: str, interval: float) -> None:
         super().__init__(daemon=True)

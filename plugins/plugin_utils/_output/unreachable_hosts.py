@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reports the hosts that a run could not query, grouped by cause and each only once. No side effects."""
+"""Reports the hosts that a run could not query, grouped by cause. Each host is reported only once. No side effects."""
 
 from __future__ import annotations
 

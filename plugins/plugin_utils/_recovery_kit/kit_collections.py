@@ -50,14 +50,17 @@ def parse_collection_name(plugin: str) -> str:
 
 
 def is_outside_collections(module: str) -> bool:
-    """Return whether a module is in no collection, like one in a directory ``library``."""
+    """Return whether a module is outside any collection, for example in a ``library`` directory."""
     name = module.removeprefix("ansible.legacy.")
     is_builtin = (_ANSIBLE / "modules" / f"{name}.py").is_file()
     return "." not in name and not is_builtin and not _list_plugin_redirects(f"ansible.builtin.{name}")
 
 
 def locate_needed_collections(collections: t.Iterable[str]) -> dict[str, str]:
-    """Return the directory of these collections and of all that they depend on. It is empty if one is not installed."""
+    """Return the directories of these collections and all their dependencies.
+
+    A collection that is not installed maps to an empty string.
+    """
     wanted = list(dict.fromkeys(collections))
     for collection in wanted:
         wanted += [other for other in _read_dependencies(collection) if other not in wanted]
@@ -65,7 +68,7 @@ def locate_needed_collections(collections: t.Iterable[str]) -> dict[str, str]:
 
 
 def find_collection_directory(collection: str) -> str:
-    """Return the directory from which this run loads a collection, or an empty text."""
+    """Return the directory from which this run loads a collection, or an empty string."""
     if collection in _BUILTIN or not re.fullmatch(r"\w+\.\w+", collection):
         return ""
     try:
@@ -90,7 +93,7 @@ def list_required_libraries(plugin: str) -> list[str]:
 
 
 def _read_dependencies(collection: str) -> list[str]:
-    """Return what a collection declares: an installed one in ``MANIFEST.json``, a checkout in ``galaxy.yml``."""
+    """Return a collection's dependencies, from ``MANIFEST.json`` if it is installed or ``galaxy.yml`` in a checkout."""
     directory = find_collection_directory(collection)
     if not directory or collection in _ALWAYS:
         return []
@@ -104,7 +107,7 @@ def _read_dependencies(collection: str) -> list[str]:
 
 
 def _list_plugin_redirects(plugin: str) -> list[str]:
-    """Return the plugins that a name stands for, as ``nsupdate`` does for ``community.general.nsupdate``."""
+    """Return the redirect targets of a plugin name, such as ``community.general.nsupdate`` for ``nsupdate``."""
     collection = parse_collection_name(plugin)
     if collection in _BUILTIN:
         routing = _read_plugin_routing(_ANSIBLE / "config" / "ansible_builtin_runtime.yml")
@@ -120,7 +123,10 @@ def _list_plugin_redirects(plugin: str) -> list[str]:
 
 
 def _is_part_of_ansible(name: str) -> bool:
-    """Return whether ansible-core has a plugin. One of another kind may have had the same name, and have moved."""
+    """Return whether a plugin is part of ansible-core.
+
+    A plugin of another type with the same name may have moved to a collection.
+    """
     places = ("modules", "plugins/lookup", "plugins/filter")
     return any((_ANSIBLE / place / f"{name}{suffix}").is_file() for place in places for suffix in (".py", ".yml"))
 

@@ -110,7 +110,7 @@ class TaskFileNeeds:
                 )
 
     def _add_unevaluated(self, variable: str, written: t.Any) -> None:
-        """Add the steps that have a literal name. If the variable is in a locked vault, even these are unknown."""
+        """Add the steps that have a literal name. If the variable is in a locked vault, no steps can be determined."""
         if written is None or any("{{" in step.name for step in _list_steps(variable, written)):
             self._warn(
                 f"the kit cannot determine which task files {variable} refers to, so they are not included; supply "
@@ -285,7 +285,7 @@ def _list_plugins_in_file(file: str) -> list[str]:
 
 
 def _walk_entries(value: t.Any) -> t.Iterator[tuple[str, t.Any]]:
-    """Yield the keys of nested dictionaries with their values."""
+    """Yield the key-value pairs of nested dictionaries."""
     if isinstance(value, dict):
         yield from value.items()
     inner = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()

@@ -27,7 +27,7 @@ def normalize_path(path: str) -> str:
 
 
 def list_leaf_values(value: t.Any) -> list[t.Any]:
-    """Return the single values in nested dictionaries and lists."""
+    """Return the scalar values in nested dictionaries and lists."""
     inner = list(value.values()) if isinstance(value, t.Mapping) else value
     return [leaf for item in inner for leaf in list_leaf_values(item)] if isinstance(inner, (list, tuple)) else [value]
 
@@ -37,9 +37,9 @@ def list_strings(value: t.Any) -> list[str]:
 
 
 def find_named_files(value: t.Any) -> dict[str, str]:
-    """Return the files of the site that a value names, by their paths as written there.
+    """Return the site files that a value refers to, keyed by path as written.
 
-    A path may have any character if it is a whole argument, the value of an option, or in quotes.
+    A path may contain any character if it is a whole argument, an option's value or a quoted string.
     """
     candidates = []
     for text in list_strings(value):
@@ -49,18 +49,21 @@ def find_named_files(value: t.Any) -> dict[str, str]:
 
 
 def is_site_file(text: str) -> bool:
-    """Return whether a text is the full path of a file on the controller that other hosts may lack."""
+    """Return whether a string is the full path of a controller file that may not exist on other hosts."""
     path = os.path.expanduser(text) if text.startswith("~/") else text
     return os.path.isabs(path) and os.path.isfile(path) and not _SYSTEM.match(normalize_path(path))
 
 
 def read_raw_variable(hostvars: t.Any, host: str, variable: str) -> t.Any:
-    """Return a variable with its templates and its vaults, None if it is not set."""
+    """Return a variable without evaluating templates or decrypting vault values, or None if it is not set."""
     return getattr(hostvars, "raw_get", hostvars.__getitem__)(host).get(variable)
 
 
 def read_variable_as_written(hostvars: t.Any, host: str, variable: str) -> t.Any:
-    """Return a variable without evaluating its templates, which may contain secrets. None if it has a vault itself."""
+    """Return a variable without evaluating its templates, which may contain secrets.
+
+    Return None if the variable contains a vault value.
+    """
     value = read_raw_variable(hostvars, host, variable)
     kinds = {type(leaf).__name__ for leaf in list_leaf_values(value)}
     return None if kinds & {"AnsibleVaultEncryptedUnicode", "EncryptedString"} else _to_plain_values(value)

@@ -61,7 +61,7 @@ class _KitFiles:
         self.written: dict[str, str] = {}
 
     def add(self, paths: t.Mapping[str, str]) -> None:
-        """Add files, given by their paths as written in a variable."""
+        """Add files, keyed by path as written in a variable."""
         self.paths.update(paths.values())
         self.written.update(paths)
 
@@ -124,7 +124,7 @@ def encode_site_data(
 ) -> str:
     """Return the site data as Base64-encoded JSON, so that Ansible does not evaluate templates meant for recovery.
 
-    :param used_as: the hosts by purpose
+    :param used_as: the hosts, keyed by purpose
     """
     purposes: dict[str, list[str]] = {}
     for purpose, given in used_as.items():
@@ -212,7 +212,7 @@ def _find_common_helpers(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, 
 
 
 def _read_commands(hostvars: Hostvars, host: str) -> list[_CommandVariable]:
-    """Return the commands of a host."""
+    """Return a host's command variables."""
     known = hostvars[host]
     settings = host_variables.evaluate_variables(known, (*COMMANDS, *_HELPERS))
     found = []

@@ -48,7 +48,7 @@ class DnsRecords(t.TypedDict):
 
 
 class RecordChanges(t.TypedDict):
-    """The types of records that a step changes, in this order."""
+    """The record types that a step changes, in the order in which it changes them."""
 
     remove_first: list[str]
     replace: list[str]
@@ -59,7 +59,7 @@ class RecordChanges(t.TypedDict):
 
 
 def build_dns_records(step: Data) -> DnsRecords:
-    """Return the records that ``dsm_step`` asks for."""
+    """Return the DNS records that ``dsm_step`` requires."""
     settings = step["settings"]
     name = _read_record_name(step)
     written = str(_TTL if settings.get("ttl") in (None, "") else settings["ttl"]).strip()
@@ -152,9 +152,10 @@ def _check_target_addresses(targets: t.Mapping[str, str], are_given: bool) -> st
 
 
 def check_nsupdate_results(results: t.Sequence[Data], step: Data) -> str:
-    """Return why the name cannot be redirected, from the module ``nsupdate`` asked to remove each type in check mode.
+    """Return the reason why the name cannot be redirected, or "".
 
-    The module has no response code for a record that exists, and does not fail if the server refuses.
+    ``results`` come from running ``nsupdate`` in check mode to remove each record type. The module returns no response
+    code for an existing record, and does not fail if the server refuses the request.
     """
     if any(_read_response_code(result) not in ("NOERROR", "NXRRSET") for result in results):
         return describe_nsupdate_failure(results, step)
@@ -162,7 +163,7 @@ def check_nsupdate_results(results: t.Sequence[Data], step: Data) -> str:
 
 
 def describe_nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
-    """Return what has gone wrong in a loop over the module ``nsupdate``, and what to do."""
+    """Describe the failure of an ``nsupdate`` loop, and suggest a fix."""
     refusal = next((code for code in map(_read_response_code, results) if code not in ("NOERROR", "NXRRSET")), "")
     failed: Data = next((result for result in results if result.get("failed")), {})
     said = f"the server returned {refusal}" if refusal else site_task_files.read_task_error_line(failed)
@@ -206,9 +207,10 @@ def _read_response_code(result: Data) -> str:
 
 
 def check_route53_results(results: t.Sequence[Data], step: Data, listing: Data) -> str:
-    """Return why the name cannot be redirected, from the module ``route53`` asked to get each type.
+    """Return the reason why the name cannot be redirected, or "".
 
-    :param listing: the result of ``route53_info``, which only a trial asks for the zones
+    :param results: the results of querying each record type with the ``route53`` module
+    :param listing: the zones from ``route53_info``, which runs only in a trial
     """
     if step["trial"] and (problem := _check_hosted_zones(listing["hosted_zones"], step["settings"])):
         return problem
@@ -235,7 +237,7 @@ def _check_hosted_zones(zones: t.Sequence[Data], settings: Data) -> str:
 
 
 def _select_zones(zones: t.Sequence[Data], settings: Data) -> list[str]:
-    """Return the IDs of the zones that fit the settings of a step."""
+    """Return the IDs of the zones that match a step's settings."""
     named = [
         zone for zone in zones if names.normalise_name(zone["name"]) == names.normalise_name(str(settings["zone"]))
     ]
@@ -250,9 +252,9 @@ def _parse_zone_id(text: str) -> str:
 
 
 def build_route53_findings(results: t.Sequence[Data], step: Data, listing: Data, steps: t.Any) -> RedirectFindings:
-    """Return what the step leaves open, from the same results.
+    """Return the step's warnings and untested items, based on the ``route53`` query results.
 
-    :param steps: all that redirect clients. Another one may change another zone.
+    :param steps: all client redirection steps, because another step may change a different zone
     """
     ttl = max((int(result["set"]["ttl"] or 0) for result in results if result["set"]), default=0)
     warnings = _warn_of_ttl(ttl, step)
@@ -289,7 +291,7 @@ def _warn_of_other_zones(zones: t.Sequence[Data], step: Data, steps: t.Any) -> l
 
 
 def describe_route53_failure(results: t.Sequence[Data], step: Data) -> str:
-    """Return what has gone wrong in a loop over the module ``route53``, which does not catch a refused key."""
+    """Describe the failure of a ``route53`` loop. The module does not handle a rejected key itself."""
     failed: Data = next((result for result in results if result.get("failed")), {})
     return (
         f"{_read_record_name(step)} cannot be updated in Route 53: {quote_task_error(failed)}. Fix: check the key, "

@@ -43,7 +43,7 @@ _UNTRIED = (
 
 
 class BackendServer(t.TypedDict):
-    """A server of one HAProxy."""
+    """A backend server on one HAProxy instance."""
 
     balancer: str  # as the inventory calls it
     backend: str
@@ -60,7 +60,7 @@ class SwitchPlan(t.TypedDict):
 
 
 class HealthWait(t.TypedDict):
-    """How a task waits for health checks."""
+    """The settings for waiting for health checks."""
 
     seconds: int
     retries: int
@@ -86,7 +86,7 @@ class _ServerState(t.NamedTuple):
 
     @property
     def is_enabled(self) -> bool:
-        """Whether it gets new clients as soon as it is healthy."""
+        """Whether the server will receive new clients as soon as it is healthy."""
         return not self.state & (_DISABLED | _DISABLED_BY_TRACK | _DRAINED | _DRAINED_BY_TRACK)
 
     @property
@@ -95,7 +95,7 @@ class _ServerState(t.NamedTuple):
 
 
 class _Balancer(t.NamedTuple):
-    """The servers of one HAProxy, by what the step does with them."""
+    """The servers of one HAProxy instance, grouped by the action that the step takes on them."""
 
     name: str
     enable: list[_ServerState]
@@ -112,7 +112,9 @@ class _UnusableBalancerError(Exception):
 
 
 def plan_server_switch(results: t.Sequence[Data], step: Data) -> SwitchPlan:
-    """Plan ``dsm_step`` from what each balancer has answered to ``show cli level; show servers state; show stat``."""
+    """Plan the switch for ``dsm_step`` from each balancer's ``show cli level; show servers state; show
+    stat`` output.
+    """
     answers = {str(result["__carry_out_balancer"]): result for result in results}
     lost = [name for name, result in answers.items() if result.get("unreachable")]
     problems: list[str] = []
@@ -157,7 +159,7 @@ def plan_health_wait(step: Data) -> HealthWait:
 
 
 def _read_wait(step: Data) -> int:
-    """Return the setting ``wait`` in seconds, or 0 if it is unusable."""
+    """Return the ``wait`` setting in seconds, or 0 if it is invalid."""
     given = step["settings"].get("wait")
     return _WAIT if given in (None, "") else max(0, math.ceil(durations.parse_duration(given) or 0))
 
@@ -205,13 +207,16 @@ def _parse_server_states(result: Data) -> list[_ServerState]:
 
 
 def _parse_statistics(result: Data) -> dict[tuple[str, str], Data]:
-    """Return the line of ``show stat`` for each backend and server."""
+    """Return the ``show stat`` rows, keyed by backend and server."""
     _states, header, statistics = str(result.get("stdout") or "").partition(_STATISTICS)
     return {(line["# pxname"], line["svname"]): line for line in csv.DictReader((header + statistics).splitlines())}
 
 
 def _is_healthy(line: Data) -> bool:
-    """Return whether a server has passed a check, or has none. It leaves maintenance as "UP 1/3", unchecked."""
+    """Return whether a server has passed its health check or has no check.
+
+    A server that has just left maintenance shows "UP 1/3" before it has been checked.
+    """
     status = str(line.get("status"))
     is_unchecked = status.startswith("UP 1/") or str(line.get("check_status")).endswith("INI")
     return status == "no check" or (status.startswith("UP") and not is_unchecked)
@@ -247,7 +252,7 @@ def _plan_balancer(name: str, rows: list[_ServerState], step: Data) -> _Balancer
 
 
 def _find_servers_to_enable(rows: list[_ServerState], backend: str, step: Data) -> list[_ServerState]:
-    """Return the servers of a backend that lead to the nodes which get the clients."""
+    """Return the servers in a backend that point to the target nodes."""
     of_backend = [row for row in rows if row.backend == backend]
     if not of_backend:
         known = ", ".join(sorted({row.backend for row in rows}))
@@ -269,7 +274,9 @@ def _find_servers_to_enable(rows: list[_ServerState], backend: str, step: Data) 
 
 
 def _find_node_servers(rows: list[_ServerState], node: Data, others: t.Iterable[Data]) -> list[_ServerState]:
-    """Return the servers with the address of a node, else those with its whole name that lead to none of the others.
+    """Return the servers that have a node's address.
+
+    If there are none, match on the node's full name, excluding servers that point to any of the ``others``.
 
     A name without its domain is not enough, because each site may have a ``dsm1``.
     """
@@ -281,7 +288,7 @@ def _find_node_servers(rows: list[_ServerState], node: Data, others: t.Iterable[
 
 
 def _describe_stuck_server(row: _ServerState, balancer: _Balancer) -> str:
-    """Return why a server would get no client although HAProxy accepts ``enable server``, or an empty text."""
+    """Return the reason why a server would not receive clients even after ``enable server`` succeeds, or ""."""
     if row.state & _UNRESOLVED or (row.fqdn and not row.address):
         return f"because {row.fqdn or 'its name'} has no address: add one in DNS or in the server line"
     if row.tracked in (other.path for other in balancer.disable):
@@ -313,10 +320,10 @@ def has_checked_servers(answer: Data, balancer: str, enabled: Data, is_patient: 
 
 
 def select_replaced_servers(disable: t.Iterable[BackendServer], enabled: Data, health: Data) -> list[BackendServer]:
-    """Return those servers to disable whose backend has a new one that works.
+    """Return the old servers that can be disabled because their backend has a working new server.
 
-    :param enabled: the loop that enables servers
-    :param health: the loop that asks the balancers afterwards
+    :param enabled: the result of the loop that enables servers
+    :param health: the result of the loop that queries the balancers afterwards
     """
     working = [
         result["__carry_out_server"]
@@ -328,7 +335,10 @@ def select_replaced_servers(disable: t.Iterable[BackendServer], enabled: Data, h
 
 
 def describe_unswitched_servers(enabled: Data, health: Data, disabled: Data) -> str:
-    """Return which new servers do not work, and which old ones are not disabled, or an empty text."""
+    """Describe any new servers that are not working and any old servers that were not disabled.
+
+    Return "" if there are none.
+    """
     problems = [_describe_useless_server(result, health) for result in _read_loop_results(enabled)]
     problems += [_describe_failed_switch(result, "disabled") for result in _read_loop_results(disabled)]
     return " ".join(dict.fromkeys(filter(None, problems)))
@@ -377,11 +387,12 @@ def _describe_failed_switch(result: Data, state: t.Literal["disabled", "enabled"
 
 
 def select_withdrawn_servers(before: Data, after: Data, disabled: Data, step: Data) -> list[BackendServer]:
-    """Return the new servers of each backend that still has an old one, so that it is left with one cluster.
+    """Return the new servers to disable again, so that no backend points to two clusters.
 
-    :param before: the loop that has asked the balancers at first
-    :param after: the same after the failure. Where it has no answer, what ``disabled`` has reported counts.
-    :param disabled: the loop that disables the old servers
+    :param before: the result of the loop that first queried the balancers
+    :param after: the result of the same loop after the failure. For a balancer that did not respond, ``disabled`` is
+        used instead.
+    :param disabled: the result of the loop that disables the old servers
     """
     now = _read_responding_balancers(after)
     reported_off = _list_disabled_servers(disabled)
@@ -461,7 +472,7 @@ def _warn_of_other_backends(balancers: t.Iterable[_Balancer], step: Data) -> lis
 
 
 def _list_unswitched_backends(balancer: _Balancer, step: Data) -> list[str]:
-    """Return the other backends in which a node that leaves is enabled, or one that gets the clients is not."""
+    """Return the other backends in which a departing node is enabled or a target node is disabled."""
 
     def of_nodes(nodes: t.Iterable[Data], others: t.Iterable[Data]) -> list[_ServerState]:
         # A balancer may reach a node at an address that appears only in its server list.

@@ -22,9 +22,10 @@ _SSH = 22
 def list_endpoints_to_block(
     hostvars: Hostvars, production: t.Iterable[Variables], delivery_hosts: t.Iterable[str], store: str
 ) -> list[dict[str, t.Any]]:
-    """Return the option ``kept_from`` of module ``node_firewall``.
+    """Return the ``kept_from`` option for the ``node_firewall`` module.
 
-    :param production: its endpoints. All their ports count, because those between nodes are the vendor's.
+    :param production: production's endpoints. All ports are included, because the ports used between nodes are
+        determined by the vendor.
     """
     places = {
         "production": [AllowedDestination(str(endpoint["address"])) for endpoint in production],
@@ -41,7 +42,10 @@ def list_endpoints_to_block(
 
 
 def _list_delivery_destinations(host: str, store: str, hostvars: Hostvars) -> list[AllowedDestination]:
-    """Return where DSM delivers to a host. It may use another address than Ansible and the store do."""
+    """Return the destinations at which DSM may reach a delivery host.
+
+    DSM may use a different address from Ansible and the store.
+    """
     known = host_variables.read_variables(hostvars[host])
     source = derived_variables.derive_backup_source(host, known)
     if bucket := source.get("bucket"):

@@ -53,7 +53,7 @@ class UnusableTaskFileError(Exception):
 
 
 class TaskFileContents(t.NamedTuple):
-    """What a task file needs."""
+    """The files and modules that a task file needs."""
 
     #: the file itself, and those that it includes by a fixed name
     files: list[str]
@@ -68,7 +68,7 @@ def find_task_file(name: t.Any, inventories: t.Iterable[str] = ()) -> str:
 
 
 def find_isolation_file(isolation: t.Any, inventories: t.Iterable[str] = ()) -> str:
-    """Return the path of the task file in ``dsm_isolation``, or an empty text if it names none."""
+    """Return the path of the task file in ``dsm_isolation``, or an empty string if it does not specify one."""
     return _find_own_file(site_task_files.read_isolation_file_name({site_task_files.ISOLATION: isolation}), inventories)
 
 
@@ -77,9 +77,9 @@ def _find_own_file(name: str, inventories: t.Iterable[str]) -> str:
 
 
 def _find_copy_in_kit(name: str) -> str:
-    """Return the copy of a file if this run is one of a recovery kit that has it, or an empty text.
+    """Return the recovery kit's copy of a file, or an empty string if the run is not using a kit that contains it.
 
-    The kit cannot write that path into the variable, which may be in a vault or have secrets beside the path.
+    The kit cannot rewrite the path in the variable, because the variable may be encrypted or contain secrets.
     """
     opened = os.environ.get("DSM_KIT_OPENED")
     if not name or not opened or not Path(opened, _COPIES_OF_KIT).is_file():
@@ -113,7 +113,7 @@ def list_task_actions(path: str) -> list[tuple[str, t.Any]]:
 
 
 def load_task_file(path: str) -> list[t.Any]:
-    """Return one task file as lists, dictionaries and texts. Raises :class:`UnusableTaskFileError`."""
+    """Load one task file as plain lists, dictionaries and strings. Raises :class:`UnusableTaskFileError`."""
     try:
         # This loader takes tags such as !vault for text.
         tasks = yaml.load(Path(path).read_bytes(), Loader=yaml.BaseLoader)
@@ -134,7 +134,7 @@ def load_task_file(path: str) -> list[t.Any]:
 
 
 def _walk_tasks(listed: t.Any) -> t.Iterator[Data]:
-    """Yield the tasks of a list, also those in blocks."""
+    """Yield the tasks in a list, including tasks nested in blocks."""
     for task in listed if isinstance(listed, list) else ():
         if isinstance(task, dict) and "block" in task:
             yield from (inner for part in _BLOCKS for inner in _walk_tasks(task.get(part)))
@@ -143,7 +143,7 @@ def _walk_tasks(listed: t.Any) -> t.Iterator[Data]:
 
 
 def _list_actions(task: Data) -> t.Iterator[tuple[str, t.Any]]:
-    """Yield the keys of a task that are no keywords of Ansible, with their values."""
+    """Yield a task's keys and values, skipping Ansible keywords."""
     for key, value in task.items():
         if key in ("action", "local_action"):
             named = value.get("module", "") if isinstance(value, dict) else str(value)
@@ -153,7 +153,7 @@ def _list_actions(task: Data) -> t.Iterator[tuple[str, t.Any]]:
 
 
 def _find_included_file(including: str, arguments: t.Any) -> str:
-    """Return the file that a task includes, or an empty text if only the run can tell."""
+    """Return the file that a task includes, or an empty string if its name is only known at run time."""
     name = str(arguments.get("file", "") if isinstance(arguments, dict) else arguments).strip()
     if not name or "{{" in name:
         return ""
@@ -163,7 +163,9 @@ def _find_included_file(including: str, arguments: t.Any) -> str:
 
 
 def check_task_files(variable: str, value: t.Any, inventories: t.Sequence[str]) -> list[Reason]:
-    """Return why the task files in ``dsm_isolation``, or in a variable with steps, could not run on this controller."""
+    """Return the reasons why the task files in ``dsm_isolation`` or a steps variable could not run on this
+    controller.
+    """
     if variable == site_task_files.ISOLATION:
         path = find_isolation_file(value, inventories)
         return _check_file(variable, path, site_task_files.FIREWALL) if path else []
@@ -230,7 +232,7 @@ def _describe_installation(package: str) -> str:
 
 
 def check_redirect_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[dict[str, t.Any]]:
-    """Return the :func:`check_task_files` of ``dsm_open_service_steps`` for a task."""
+    """Run :func:`check_task_files` on ``dsm_open_service_steps``, and return the reasons as plain dictionaries."""
     return [reason.as_dict() for reason in check_task_files("dsm_open_service_steps", steps, inventories)]
 
 
@@ -257,7 +259,7 @@ def _describe_untried_file(path: str) -> str:
 
 
 def describe_task_failure(result: Data, task: Data, steps: t.Any) -> str:
-    """Return a sentence about a task that has failed, without the secrets of the steps that it may belong to."""
+    """Describe a failed task in one sentence, redacting any secrets from the steps' settings."""
     if not task:
         return "Ansible could not include a task file; see the error above."
     where = f"the task '{task.get('name') or task.get('action')}'"

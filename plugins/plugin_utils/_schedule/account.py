@@ -35,7 +35,10 @@ class Answer(t.NamedTuple):
 
 
 def find_program(name: str) -> str:
-    """Return the path of a program, or nothing. An ordinary account lacks ``/usr/sbin`` in its search path."""
+    """Return a program's path, or "".
+
+    System directories are searched too, because an ordinary account's search path may lack ``/usr/sbin``.
+    """
     return shutil.which(name, path=os.pathsep.join([*os.get_exec_path(), *SYSTEM_PATH])) or ""
 
 

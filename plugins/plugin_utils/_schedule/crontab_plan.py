@@ -21,9 +21,10 @@ from .site_jobs import SiteJobs
 
 
 class CrontabPlan:
-    """Raises :class:`Refused` if the markers of the cluster's block are damaged.
+    """The planned changes to one cluster's crontab block.
 
     :param times: the five time fields for each playbook
+    :raises Refused: the markers of the cluster's block are damaged
     """
 
     def __init__(self, crontab: str, site: SiteJobs, command: JobCommand, times: t.Mapping[str, str]) -> None:
@@ -78,7 +79,7 @@ class CrontabPlan:
                 yield f"The block {key}, which used another path to this inventory, {was} replaced."
 
     def describe_user_lines(self) -> t.Iterator[str]:
-        """Yield how the user's own lines and other blocks affect the schedule."""
+        """Yield notes on how the user's own lines and other blocks affect the schedule."""
         user_jobs = self._user_jobs_inside + self._user_jobs_outside
         own = [job for job in user_jobs if self._identity.owns_job(job)]
         working = [job for job in own if not find_defect(job, self.script)]
@@ -104,7 +105,9 @@ class CrontabPlan:
                 yield f"The job {playbook} is DISABLED. To enable it, uncomment its line with crontab -e."
 
     def _describe_replacements(self, working: t.Sequence[CronJob]) -> t.Iterator[str]:
-        """Yield which managed jobs are replaced, and a warning if the ``working`` user jobs run too rarely."""
+        """Yield a note on the replaced managed jobs, and a warning if the user's ``working`` jobs run too
+        infrequently.
+        """
         if not self._replacements:
             return
         yield (
@@ -148,9 +151,10 @@ class CrontabPlan:
         return [job for job in self._identity.list_jobs(lines) if job.playbook in self._wanted]
 
     def _find_replacements(self) -> list[CronJob]:
-        """Return the user's jobs that run instead of a managed one.
+        """Return the user's jobs that replace a managed job.
 
-        Inside the block, the user has seen the managed line, so a line beside an active one is an addition.
+        A line inside the block counts as an additional run if the managed line is still active, because the user must
+        have seen that line.
         """
         active = {playbook for playbook, call in self._block.managed.items() if not call.comment}
         candidates = [job for job in self._user_jobs_inside if job.playbook not in active] + self._user_jobs_outside

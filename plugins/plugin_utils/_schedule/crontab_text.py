@@ -42,7 +42,7 @@ class JobTarget(t.NamedTuple):
 
 
 class CronJob(t.NamedTuple):
-    """A line that runs a playbook of the collection."""
+    """A crontab line that runs one of the collection's playbooks."""
 
     playbook: str
     times: str
@@ -55,22 +55,22 @@ class CronJob(t.NamedTuple):
 
 
 def format_cron_line(times: str, argv: t.Sequence[str]) -> str:
-    """Return a line of a crontab.
+    """Format a crontab line.
 
-    Cron ends a command at ``%``, even in quotes. Its variants differ in what they make of two backslashes, so empty
-    quotes separate each backslash from what follows.
+    ``%`` is escaped because cron ends a command there, even inside quotes. Cron implementations handle double
+    backslashes differently, so each backslash is followed by empty quotes.
     """
     command = shlex.join(argv).replace("\\", "\\''").replace("%", "\\%")
     return f"{times} {command}"
 
 
 def format_block(site: str, lines: t.Iterable[str]) -> str:
-    """Return the lines of a site between their marks."""
+    """Return a site's lines, enclosed in its BEGIN and END markers."""
     return "".join(f"{line}\n" for line in (f"{_BEGIN}{site}", *lines, f"{_END}{site}"))
 
 
 def read_blocks(crontab: str) -> dict[str, str]:
-    """Return the block of each site."""
+    """Return the blocks in a crontab, keyed by site."""
     return {block["site"]: block[0] for block in _BLOCK.finditer(crontab)}
 
 
@@ -82,7 +82,7 @@ def list_block_lines(block: str) -> list[str]:
 def replace_blocks(crontab: str, site: str, block: str, former_sites: t.Sequence[str]) -> str:
     """Return the crontab with this block in place of the blocks of ``former_sites``.
 
-    A new block comes first, where no ``SHELL`` or ``CRON_TZ`` applies to it.
+    A new block is placed at the top, so that no ``SHELL`` or ``CRON_TZ`` setting affects it.
     """
     blocks = read_blocks(crontab)
     for key in (site, *former_sites):
@@ -106,7 +106,7 @@ def remove_blocks(crontab: str) -> str:
 
 
 def is_extra_run(line: str) -> bool:
-    """Return whether a job runs only after a reboot, or takes a backup of its own."""
+    """Return whether a job runs only after a reboot or takes its own backup."""
     return bool(re.search(r"(^|[\s#])@reboot\s|\bdsm_backup_now\b", line))
 
 
@@ -153,7 +153,7 @@ def read_job_target(words: t.Sequence[str], environment: t.Mapping[str, str], di
 
 
 def _list_values(words: t.Sequence[str], *options: str) -> list[str]:
-    """Return what follows these options, as the next word or after ``=``."""
+    """Return the values of these options, given either as the next word or after ``=``."""
     separate = [value for option, value in zip(words, words[1:]) if option in options]
     joined = [value for option, _equals, value in (word.partition("=") for word in words) if option in options]
     return [value for value in (*separate, *joined) if value]
@@ -171,7 +171,7 @@ def _list_programs(words: t.Sequence[str]) -> tuple[str, ...]:
 
 
 def split_command(command: str) -> list[str]:
-    """Return the words of a command in a crontab."""
+    """Split a crontab command into words."""
     lexer = shlex.shlex(command.replace("\\%", "%"), posix=True, punctuation_chars=True)
     lexer.whitespace_split = True
     try:

@@ -22,11 +22,11 @@ from ....module_utils._plan.observe.host_reports import Result
 
 
 def check_preconditions(options: Result, host: str, python: Result, config: Result) -> dict[str, t.Any]:
-    """Return all ``reasons`` to refuse, those of the calling role last, and the ``warnings``.
+    """Return all ``reasons`` to refuse the run, and any ``warnings``. The calling role's reasons come last.
 
-    :param options: those of role ``preflight``
-    :param python: result of the command that prints the version of Python
-    :param config: result of module ``stat`` for ``config.yaml``
+    :param options: the options of the ``preflight`` role
+    :param python: the result of the command that prints the Python version
+    :param config: the ``stat`` result for ``config.yaml``
     """
     given = {name[len("preflight_") :]: value for name, value in options.items()}
     found = (
@@ -72,7 +72,7 @@ def _check_software(given: Result, python: Result) -> t.Iterator[Reason]:
 
 
 def _find_python_version(printed: str) -> str:
-    """Return the version, or "". A login, ``su`` and ``sudo`` may print their own lines before and after it."""
+    """Return the Python version, or "". Login scripts, ``su`` and ``sudo`` may print other lines around it."""
     versions = [line for line in list_printed_lines(printed) if re.fullmatch(r"[23](\.\d+){1,2}", line)]
     return versions[-1] if versions else ""
 

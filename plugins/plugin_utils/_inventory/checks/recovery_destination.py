@@ -56,14 +56,14 @@ class DestinationHost(t.NamedTuple):
 
 
 class DeliveryPlaces(t.NamedTuple):
-    """Where production delivers, and the hosts that are known."""
+    """Production's delivery locations and the known hosts."""
 
     production: t.Sequence[Known] = ()  # its sources
     store: DestinationHost = DestinationHost()
     delivery_hosts: t.Sequence[DestinationHost] = ()
 
     def machine(self, server: str) -> DestinationHost:
-        """Return the host with a name or an address."""
+        """Look up a host by name or address."""
         known = (machine for machine in (self.store, *self.delivery_hosts) if machine.is_called(server))
         return next(known, DestinationHost((server,)))
 
@@ -72,10 +72,10 @@ class DeliveryPlaces(t.NamedTuple):
 
 
 def check_recovery_backup_settings(given: Known, production: t.Iterable[Known] = ()) -> list[Reason]:
-    """Return why the backups of a restored cluster could not be enabled. Soft reasons only have to be accepted.
+    """Return the reasons why a restored cluster's backups could not be enabled. Soft reasons can be overridden.
 
-    :param given: the variables of the DR node
-    :param production: the sources of production
+    :param given: the DR node's variables
+    :param production: production's backup sources
     """
     name = BACKUP if given.get(BACKUP) else "dsm_backup"
     reasons = [
@@ -106,12 +106,15 @@ def check_recovery_backup_settings(given: Known, production: t.Iterable[Known] =
 
 
 def list_needed_backup_variables(given: Known) -> list[str]:
-    """Return the backup sections that a restored cluster gets. ``given``: the variables that can be read."""
+    """Return the names of the backup variables that a restored cluster needs.
+
+    :param given: the readable variables
+    """
     return [BACKUP, AUDIT_BACKUP] if given.get(BACKUP) else [BACKUP, AUDIT_BACKUP, "dsm_backup"]
 
 
 def list_directories_on_store(given: Known) -> list[str]:
-    """Return the directories in which the store would look for the backups of a restored cluster on its own disk."""
+    """Return the local directories in which the store would look for a restored cluster's backups."""
     paths = [
         str(source["path"])
         for source in list_recovery_sources(given)
@@ -122,7 +125,7 @@ def list_directories_on_store(given: Known) -> list[str]:
 
 
 def _check_keys_and_types(name: str, value: t.Any) -> list[Reason]:
-    """Return the wrong keys and types of a backup section. Its schedule is checked with the rest."""
+    """Check a backup section for invalid keys and types. The schedule is checked separately."""
     return [reason for reason in value_checks.check_variable_value(name, value) if not reason.code.startswith("CRON_")]
 
 
@@ -140,7 +143,10 @@ def _build_config_section(option: t.Any) -> dict[str, t.Any] | None:
 
 
 def _has_destination(option: t.Any) -> bool:
-    """Return whether a backup section has a destination. The vendor's bucket keys are not public, so any counts."""
+    """Return whether a backup section has a destination.
+
+    The vendor's bucket keys are not public, so any key is accepted.
+    """
     if not option or option.get("state") == "absent":
         return False
     return any(option.get(key) for key in ("scp", "settings", "secret_settings"))
@@ -164,7 +170,10 @@ def _reword_for_inventory(reason: Reason, subject: str) -> Reason:
 
 
 def check_recovery_destination(given: Known, places: DeliveryPlaces) -> list[Reason]:
-    """Return why the backups of a restored cluster may be lost, or mixed up. None of this stops a failover."""
+    """Return the reasons why a restored cluster's backups could be lost or confused with production's.
+
+    None of them stops a failover.
+    """
     recovery = list_recovery_sources(given)
     destination = read_scp_destination(given.get(BACKUP) or given.get("dsm_backup"))
     reasons = Reasons()
@@ -251,7 +260,7 @@ def _covers(source: Known, scp: Known, places: DeliveryPlaces) -> bool:
 
 
 def _may_be_on_server(source: Known, server: str, places: DeliveryPlaces) -> bool:
-    """Whether a source may be on a server."""
+    """Return whether a backup source may be located on a server."""
     machine = places.machine(str(source["address"])) if source.get("address") else places.store
     other = places.machine(server)
     is_another_known_host = other is not machine and other in (places.store, *places.delivery_hosts)
@@ -261,7 +270,7 @@ def _may_be_on_server(source: Known, server: str, places: DeliveryPlaces) -> boo
 def _list_pattern_remainders(directory: str, pattern: str) -> t.Iterator[list[str]]:
     """Yield the parts of a pattern that follow a directory.
 
-    The pattern may begin further up, because the path of DSM may begin in a home directory or in a chroot.
+    The pattern may have extra leading components, because DSM's path may be relative to a home directory or a chroot.
     """
     wanted = [part for part in directory.split("/") if part not in ("", ".", "~")]
     parts = [part for part in pattern.split("/") if part]
@@ -273,7 +282,9 @@ def _list_pattern_remainders(directory: str, pattern: str) -> t.Iterator[list[st
 
 
 def _names_backups(parts: t.Sequence[str]) -> bool:
-    """Whether the rest of a pattern names entries of a directory, and not the directory itself or one inside it."""
+    """Return whether the rest of a pattern matches a directory's entries, rather than the directory or a fixed
+    subdirectory.
+    """
     return len(parts) == 1 or (bool(parts) and _has_wildcard(parts[0]))
 
 
@@ -282,7 +293,7 @@ def _has_wildcard(text: str) -> bool:
 
 
 def check_source_patterns(backup: t.Any, its_sources: t.Iterable[Known]) -> list[Reason]:
-    """Find sources that match the very directory that DSM delivers to, so that all backups in it would count as one."""
+    """Find sources that match DSM's delivery directory itself, which would make all its backups count as one."""
     scp = read_scp_destination(backup)
     reasons = Reasons()
     for source in its_sources:

@@ -38,10 +38,10 @@ _NOT_REACHED = [f"API_{kind.upper()}" for kind in ("no_route", "timeout", "refus
 
 
 def check_variables(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Mapping[str, str]]) -> list[Reason]:
-    """Return unknown names, values of the wrong type, and templates that fail.
+    """Check for unknown variable names, values of the wrong type and templates that fail to evaluate.
 
-    :param hosts: for each host its variables whose names begin like those of this collection
-    :param broken: for each host the variables that could not be read, and the reason
+    :param hosts: the variables that have this collection's prefixes, keyed by host
+    :param broken: the unreadable variables and their errors, keyed by host
     """
     found = group_by_key(
         (reason, host) for host in hosts for reason in _check_host_variables(hosts[host], broken.get(host, {}))
@@ -53,7 +53,7 @@ def check_variables(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Mappi
 
 
 def _check_host_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """Yield the problems in the variables of one host."""
+    """Yield the problems with one host's variables."""
     for name, value in known.items():
         yield from value_checks.check_variable_name(name) or value_checks.check_variable_value(name, value)
     yield from retention_mistakes.check_retention_ages(known)
@@ -83,7 +83,9 @@ def check_spare_count(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> lis
 
 
 def check_duplicate_hosts(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
-    """Find hosts with the same address, serial number or node name. A command for one of them may reach the other.
+    """Find hosts that share an address, serial number or node name.
+
+    A command meant for one of them could reach the other.
 
     :param identities: the other names, addresses and serial numbers of each host
     """
@@ -111,10 +113,11 @@ def explain_unreachable_host(host: str, result: Known) -> Reason:
 
 
 def check_host_results(host: str, seen: Known, config_path: str, needs_config: bool) -> list[Reason]:
-    """Return the problems that the results of a host show.
+    """Return the problems found in a host's results.
 
-    :param seen: results ``user`` (``id -u``), ``cluster`` (``cluster_info``), ``config`` and ``authority`` (``stat``)
-    :param needs_config: whether the host is a DR node that was prepared, and so should have ``config.yaml``
+    :param seen: the results named ``user`` (``id -u``), ``cluster`` (``cluster_info``), ``config`` and ``authority``
+        (both ``stat``)
+    :param needs_config: whether the host is a prepared DR node, which should have a ``config.yaml``
     """
     user = seen.get("user") or {}
     if "rc" not in user or user["rc"] != 0:
@@ -145,7 +148,10 @@ def check_host_results(host: str, seen: Known, config_path: str, needs_config: b
 
 
 def _check_membership(host: str, cluster: Known) -> list[Reason]:
-    """Return why the cluster of a host or its API cannot be read. ``cluster``: the result of ``cluster_info``."""
+    """Return the reasons why a host's cluster or API cannot be read.
+
+    :param cluster: the ``cluster_info`` result
+    """
     reasons = Reasons()
     failure = cluster.get("kubectl_failure")
     if failure and failure["quorum"]:
@@ -182,7 +188,7 @@ def check_create_configs(
 ) -> list[Reason]:
     """Return the reasons why a plan would refuse the configuration file that a DR node creates its cluster from.
 
-    :param reports: ``cluster_info`` results by host
+    :param reports: ``cluster_info`` results, keyed by host
     :param service: the endpoints that the service name resolves to
     """
     answers = t.cast(t.Mapping[str, NodeReport], {host: one for host, one in reports.items() if "membership" in one})
@@ -207,7 +213,7 @@ def check_create_configs(
 
 
 def check_dsm_release(host: str, version: str, production: str) -> list[Reason]:
-    """Check that a DR or spare node runs the DSM release of production."""
+    """Check that a DR or spare node runs the same DSM version as production."""
     if not versions.releases_differ(version, production):
         return []
     return Reasons.of(
@@ -231,9 +237,9 @@ def check_backup_decryptable(node: Node, site: Site) -> list[Reason]:
 
 
 def check_production_cluster(shown: t.Iterable[Known]) -> list[Reason]:
-    """Return weak spots of production, as reported by one member, preferably one that knows the database ring.
+    """Return production's weak spots as reported by one member, preferably a member that can read the database ring.
 
-    :param shown: for each node of production what ``cluster_info`` returns as ``cluster``
+    :param shown: the ``cluster`` value from each production node's ``cluster_info`` result
     """
     with_nodes = [cluster for cluster in shown if cluster.get("nodes")]
     if not with_nodes:
@@ -253,10 +259,10 @@ def check_production_cluster(shown: t.Iterable[Known]) -> list[Reason]:
 
 
 def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.Sequence[Known]) -> list[Reason]:
-    """Check that a site without SGX stores and restores its Kubernetes secrets. Without them, no backup opens.
+    """Check that a site without SGX stores and restores its Kubernetes secrets, which are needed to decrypt backups.
 
-    :param modes: ``server_mode`` of each node of production that reported it
-    :param steps: ``dsm_restore_steps`` of the DR nodes
+    :param modes: the ``server_mode`` of each production node that reported one
+    :param steps: the DR nodes' ``dsm_restore_steps``
     """
     if "Software" not in modes:
         return []
@@ -275,7 +281,10 @@ def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.
 
 
 def check_recovery_directories(store: str, looked: t.Iterable[Known]) -> list[Reason]:
-    """Find directories of ``dsm_recovery_sources`` that the store lacks. ``looked``: results of ``stat``."""
+    """Find the ``dsm_recovery_sources`` directories that are missing on the store.
+
+    :param looked: the ``stat`` results for those directories
+    """
     return [
         Reason(
             "SOURCE_UNREADABLE",
@@ -290,11 +299,11 @@ def check_recovery_directories(store: str, looked: t.Iterable[Known]) -> list[Re
 
 
 def check_audit_log_separation(sources: t.Sequence[Known], given: Known, configs: t.Iterable[Known]) -> list[Reason]:
-    """Find sources that would take backups of the audit log for backups of the database.
+    """Find sources that would mistake audit log backups for database backups.
 
-    :param sources: of production and of a recovery
-    :param given: the variables of the site
-    :param configs: results of ``backup_config`` in check mode, with the sections that production has now
+    :param sources: the backup sources for production and for a restored cluster
+    :param given: the site's variables
+    :param configs: ``backup_config`` results from check mode, which contain production's current backup sections
     """
     if given.get("dsm_backup_exclude"):
         return []
@@ -324,7 +333,9 @@ def check_audit_log_separation(sources: t.Sequence[Known], given: Known, configs
 
 
 def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.Iterable[Known]) -> list[Reason]:
-    """Find buckets with wrong settings or without credentials, and then those that the store cannot read.
+    """Find buckets with invalid settings or missing credentials.
+
+    If there are none, find buckets that the store cannot read.
 
     :param credentials: ``dsm_bucket_credentials``
     :param listings: results of ``backup_ship`` with the state ``listed``
@@ -353,7 +364,7 @@ def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.It
 
 
 def _check_bucket_listing(listing: Known) -> t.Iterator[Reason]:
-    """Yield why a bucket could not be listed, or why the first shipment would refuse what is in it."""
+    """Yield the reasons why a bucket could not be listed, or why the first shipment would reject its contents."""
     if code := listing.get("error_code"):
         # The first shipment installs the packages.
         yield Reason(code, _read_error_line(listing), str(listing.get("remedy")).rstrip("."), hard=code != "NO_RCLONE")
@@ -384,9 +395,9 @@ def check_empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Know
 
 
 def check_execution_environment(given: Known) -> list[Reason]:
-    """Find commands and files that would be in an execution environment, which ends with the job.
+    """Find commands and files that would be located in an execution environment, which is discarded after each job.
 
-    :param given: the variables of the site
+    :param given: the site's variables
     """
     used = {
         "dsm_isolate_host": ("dsm_isolate_argv", "dsm_unisolate_argv"),
@@ -416,10 +427,10 @@ def check_execution_environment(given: Known) -> list[Reason]:
 
 
 def check_datacenters(production: t.Collection[str], standing_by: t.Mapping[str, str]) -> list[Reason]:
-    """Find hosts in a data centre of production, and data centre names that cannot be used as labels.
+    """Find hosts that share a data centre with production, and data centre names that are not valid labels.
 
-    :param production: data centres of its nodes, by their labels and by the inventory
-    :param standing_by: data centre of each DR node, spare node and store, as far as it is known
+    :param production: the production nodes' data centres, from their labels and from the inventory
+    :param standing_by: the data centre of each DR node, spare node and store, where known
     """
     taken = {place.casefold() for place in production if place}
     found = group_by_key((place, host) for host, place in standing_by.items() if place.casefold() in taken)
@@ -460,7 +471,7 @@ def merge_refusals(refusals: t.Iterable[ForeseenRefusal]) -> list[dict[str, t.An
 
 
 def merge_host_reasons(reasons: t.Iterable[Reason]) -> list[Reason]:
-    """Merge equal reasons of several hosts into one. Messages begin with the host."""
+    """Merge identical reasons from several hosts. Each message must start with the host name."""
     found: dict[tuple[str, str, str, bool], list[str]] = {}
     for reason in reasons:
         host, _colon, text = reason.message.partition(": ")
@@ -473,7 +484,7 @@ def merge_host_reasons(reasons: t.Iterable[Reason]) -> list[Reason]:
 def check_canary_app(api_key: bool, asked: Known) -> list[Reason]:
     """Check that the API key is set and has the permissions that the canary needs.
 
-    :param asked: result of module ``canary`` in check mode
+    :param asked: the result of the ``canary`` module in check mode
     """
     if not api_key:
         message = "dsm_api_key is not set, but rehearsals require it. Set it before you prepare the DR node"

@@ -50,16 +50,16 @@ def check_inventory(
     variables: t.Mapping[str, t.Iterable[str]] | None = None,
     identities: t.Mapping[str, t.Iterable[str]] | None = None,
 ) -> list[Reason]:
-    """Return everything that is wrong with the inventory.
+    """Return all problems with the inventory.
 
-    :param needed: groups that must hold a host
-    :param host: the host that the operator named
-    :param in_play: hosts that ``limit`` (the option ``--limit``) leaves
-    :param runs_on: hosts and groups of which at least one must be left
-    :param matched: the hosts that Ansible finds for ``runs_on``, which may have patterns
-    :param production: group of production's nodes; none of them may be in one of the groups ``set_aside``
-    :param identities: for each host its other names, addresses and serial number
-    :param variables: variable -> hosts and groups for which ``hostvars`` must have it
+    :param needed: the groups that must not be empty
+    :param host: the host that the operator specified
+    :param in_play: the hosts that remain after applying ``limit`` (the ``--limit`` option)
+    :param runs_on: hosts and groups, at least one of which must remain in the play
+    :param matched: the hosts that Ansible matches for ``runs_on``, which may contain patterns
+    :param production: the production group, which must not share any hosts with the ``set_aside`` groups
+    :param identities: each host's other names, addresses and serial number
+    :param variables: the hosts and groups that must define each variable, keyed by variable name
     """
     runs_on = list(runs_on)
     empty = [group for group in needed if not groups.get(group)]
@@ -101,7 +101,7 @@ def check_inventory(
 
 
 def _expand_groups(groups: Groups, names: t.Iterable[str]) -> set[str]:
-    """Return the hosts that names of groups and hosts stand for. The name of an empty group counts as a host."""
+    """Expand group names into their hosts. The name of an empty group is treated as a host name."""
     hosts: set[str] = set()
     for name in names:
         hosts.update(groups.get(name) or [name])
@@ -109,9 +109,9 @@ def _expand_groups(groups: Groups, names: t.Iterable[str]) -> set[str]:
 
 
 def _list_unknown_hosts(groups: Groups, wanted: set[str], named_host: str) -> list[str]:
-    """Return the wanted hosts if the inventory has none of them.
+    """Return the requested hosts if none of them is in the inventory.
 
-    Patterns and localhost are left out, and so is the host that the operator named, which has a reason of its own.
+    Patterns and localhost are omitted. So is the host that the operator specified, which is reported separately.
     """
     inventory = groups.get("all")
     if not inventory or not wanted.isdisjoint(inventory):
@@ -120,7 +120,7 @@ def _list_unknown_hosts(groups: Groups, wanted: set[str], named_host: str) -> li
 
 
 def _check_empty_groups(groups: Groups, empty: t.Sequence[str]) -> list[Reason]:
-    """Return one reason for all needed groups that hold no host."""
+    """Return a single reason that covers all required groups that are empty."""
     if not empty:
         return []
     has_inventory = bool(groups.keys() - {"all", "ungrouped"})
@@ -140,7 +140,7 @@ def _check_empty_groups(groups: Groups, empty: t.Sequence[str]) -> list[Reason]:
 def _check_required_variables(
     groups: Groups, variables: t.Mapping[str, t.Iterable[str]], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 ) -> list[Reason]:
-    """Return a reason for each variable that some of its hosts lack."""
+    """Return a reason for each required variable that is missing on any host."""
     found = Reasons()
     for variable, names in variables.items():
         hosts = sorted(_expand_groups(groups, names))
@@ -205,12 +205,12 @@ def _list_overlapping_hosts(
 def check_hosts_in_commands(
     commands: t.Mapping[str, t.Any], host: str, hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 ) -> list[Reason]:
-    """Return the reasons against commands that name another host than the one that they are run for.
+    """Return a reason for each command that refers to a host other than its target.
 
-    A command without any host name is accepted: it may find the host by itself, or act on a whole site.
+    A command without any host name is accepted, because it may find the host itself or act on a whole site.
 
-    :param commands: variable -> the command, or a list of steps with one each
-    :param hosts: hosts that such a command may be meant for
+    :param commands: a command or a list of steps, keyed by variable name
+    :param hosts: the hosts that such a command may refer to
     """
     found = Reasons()
     for variable, command in commands.items():
@@ -245,5 +245,8 @@ def _list_command_words(command: t.Any) -> list[str]:
 
 
 def _mentions_name(words: str, names: t.Iterable[str]) -> bool:
-    """Whether the text has one of the names as a whole word: ``dr1`` is neither in ``dr10`` nor in ``old-dr1``."""
+    """Return whether the text contains one of the names as a whole word.
+
+    For example, ``dr1`` matches neither ``dr10`` nor ``old-dr1``.
+    """
     return any(re.search(rf"(?<![\w.-]){re.escape(normalise_name(name))}(?![\w-]|\.\d)", words) for name in names)
