@@ -24,7 +24,7 @@ _WAYS = {DELIVERY: "backup delivery from a restored cluster", PULL: "pulling a r
 
 
 class DeliveryTry(t.NamedTuple):
-    """One test of a ``way``, at a ``place`` such as ``user@host:directory``."""
+    """A delivery or pull test (``way``) at a location (``place``) such as ``user@host:directory``."""
 
     way: str
     place: str
@@ -68,13 +68,13 @@ def list_recorded_tries(drills: t.Iterable[Result]) -> list[DeliveryTry]:
 
 
 def add_tries(drill: Result, tries: t.Iterable[DeliveryTry]) -> dict[str, t.Any]:
-    """Return the record with additional tests. Its result concerns only the keys and is unchanged."""
+    """Return the record with more tests added. The overall result covers only the keys, so it is unchanged."""
     entries = [{**one._asdict(), "message": one.message} for one in tries]
     return {**drill, "tries": [*(drill.get("tries") or ()), *entries]}
 
 
 def select_changed_tries(tries: t.Iterable[DeliveryTry], earlier: t.Sequence[DeliveryTry]) -> list[DeliveryTry]:
-    """Return the tests whose outcome differs from the current decisive one."""
+    """Return the tests whose outcome differs from the result currently in effect."""
 
     def is_news(new: DeliveryTry) -> bool:
         old = find_decisive_try(earlier, new.way, new.place)
@@ -85,7 +85,7 @@ def select_changed_tries(tries: t.Iterable[DeliveryTry], earlier: t.Sequence[Del
 
 
 def find_decisive_try(tries: t.Sequence[DeliveryTry], way: str, place: str) -> DeliveryTry | None:
-    """Return the decisive test for a place. A run that could not test does not override an earlier result.
+    """Return the test whose result is in effect for a location. A skipped test does not override an earlier result.
 
     A restored cluster has only one destination, so a failure applies until the new destination has been tested.
     """
@@ -99,7 +99,7 @@ def find_decisive_try(tries: t.Sequence[DeliveryTry], way: str, place: str) -> D
 
 
 def list_delivery_places(known: ReadinessInput) -> list[tuple[str, str]]:
-    """Return each way and its place, from the inventory or else from the last test."""
+    """Return each transfer method and its location, from the inventory or else from the last test."""
     around = known.surroundings
     if "recovery_destination" in around:
         return [(DELIVERY, around["recovery_destination"]), *((PULL, place) for place in around["recovery_pulls"])]
@@ -108,7 +108,7 @@ def list_delivery_places(known: ReadinessInput) -> list[tuple[str, str]]:
 
 
 def build_delivery_facts(known: ReadinessInput) -> list[ReadinessFact]:
-    """Return a fact for each way whose last test failed."""
+    """Return a fact for each transfer method whose last test failed."""
     tries = list_recorded_tries(known.drills)
     decisive = (find_decisive_try(tries, way, place) for way, place in list_delivery_places(known))
     found = []

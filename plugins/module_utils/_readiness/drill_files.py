@@ -22,7 +22,7 @@ def _build_drills_path(store: ClusterStore) -> str:
 
 
 def build_file_name(drill_id: str) -> str:
-    """Convert the id of a drill to a file name."""
+    """Convert a drill ID to a file name."""
     return re.sub(r"[^A-Za-z0-9._-]+", "-", drill_id).lstrip(".-")[:100] or "drill"
 
 
@@ -76,9 +76,9 @@ def write_drill(store: ClusterStore, drill: t.Mapping[str, t.Any]) -> None:
 
 
 def adopt_drill(store: ClusterStore, name: str, data: bytes) -> None:
-    """Copy a drill from another store, unless the record in this store is as complete.
+    """Copy a drill from another store, unless the local record is at least as complete.
 
-    Raises as :func:`write_drill`.
+    Raises the same errors as :func:`write_drill`.
     """
     theirs = parse_drill(data, name[: -len(".json")])
     if theirs is not None and _measure_progress(theirs) > _measure_progress(read_drill(store, theirs["id"]) or {}):

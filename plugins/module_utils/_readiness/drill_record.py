@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the record of a rehearsal or of a recovery (a drill), step by step. No side effects.
+"""Builds the record of a drill (a rehearsal or a recovery), step by step. No side effects.
 
-The record is correct even if the run dies: until the end, it says that the run was aborted at the last step.
+Until the run finishes, the record shows it as aborted at the last step, so it remains accurate if the run dies.
 """
 
 from __future__ import annotations
@@ -48,8 +48,8 @@ _CHANGES = {"datacenter": "data centre", "version": "release"}
 def begin_record(drill_id: str, scenario: str, now: float, earlier: Drill | None, **facts: t.Any) -> dict[str, t.Any]:
     """Begin a new record, or continue an earlier run's record.
 
-    :param facts: ``cluster``, ``node``, ``operator``, ``job``, ``versions``, ``nodes``, ``objects``, ``targets`` (of
-        the data loss and of the recovery time, in s)
+    :param facts: ``cluster``, ``node``, ``operator``, ``job``, ``versions``, ``nodes``, ``objects`` and ``targets``
+        (the data loss and recovery time targets, in seconds)
     """
     if earlier is not None:
         drill = {**earlier, "result": ABORTED, "ended": None, "steps": [dict(entry) for entry in earlier["steps"]]}
@@ -123,7 +123,7 @@ def withdraw_step(drill: Drill, name: str) -> dict[str, t.Any]:
 
 
 def fail_step(drill: Drill, now: float, message: str) -> dict[str, t.Any]:
-    """Return the record with its current step failed."""
+    """Return the record with its current step marked as failed."""
     return _add_summary(_close_step(drill, now, "failed", message or "no reason was given"))
 
 
@@ -138,12 +138,12 @@ def end_record(
     objects: int | None = None,
     version: str = "",
 ) -> dict[str, t.Any]:
-    """Record the result: passed if every step succeeded, something was proved, and production did not change.
+    """Record the result. A drill passes if every step succeeded, something was proved and production is unchanged.
 
-    :param nodes: production after a drill; empty where it could not or need not be compared
-    :param problem: what went wrong after the last step
-    :param objects: security objects in the restored cluster that the app of the canary sees
-    :param version: DSM release of the node, which may be known only once it has a cluster
+    :param nodes: production's state after the drill; empty if a comparison is impossible or unnecessary
+    :param problem: any problem that occurred after the last step
+    :param objects: the number of security objects that the canary app can see in the restored cluster
+    :param version: the node's DSM version, which may be unknown until it has a cluster
     """
     failed_step = _find_failed_step(drill)
     # A resumed recovery can fail again in a new attempt, which must not be recorded as a success.
@@ -179,9 +179,10 @@ def end_record(
 
 
 def add_isolation(drill: Drill, check: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return a rehearsal record with the result of its restore's isolation check.
+    """Add the result of the restore's isolation check to a rehearsal record.
 
-    :param check: ``dsm_isolation`` as ``way``, whether a restore ``has_run``, and the reasons that were ``accepted``
+    :param check: contains ``way`` (the ``dsm_isolation`` value), ``has_run`` (whether a restore ran) and ``accepted``
+        (the overridden reasons)
     """
     if not check.get("has_run") or not is_rehearsal(drill):
         return dict(drill)
@@ -191,9 +192,10 @@ def add_isolation(drill: Drill, check: t.Mapping[str, t.Any]) -> dict[str, t.Any
 
 
 def add_wipe(drill: Drill, wipe: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return a rehearsal record with the wipe of its node, if this run observed it.
+    """Add the node's wipe to a rehearsal record, if this run observed it.
 
-    :param wipe: whether a reset ``has_run``, the copy that it has ``kept``, and whether the node ``is_empty`` now
+    :param wipe: contains ``has_run`` (whether a reset ran), ``kept`` (the database copy) and ``is_empty`` (whether the
+        node is now empty)
     """
     if not (wipe.get("has_run") and wipe.get("is_empty") and is_rehearsal(drill)):
         return dict(drill)
@@ -201,7 +203,7 @@ def add_wipe(drill: Drill, wipe: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def add_approval(drill: Drill, events: t.Iterable[Event]) -> dict[str, t.Any]:
-    """Return a recovery record with the operator who approved the cluster, if the event log has one."""
+    """Add the approving operator to a recovery record, if the event log records one."""
     restored = None
     for event in events:
         cluster = event.data.get("fingerprint")
@@ -213,7 +215,7 @@ def add_approval(drill: Drill, events: t.Iterable[Event]) -> dict[str, t.Any]:
 
 
 def _list_unmeasured_claims(drill: Drill, production_was_compared: bool) -> list[str]:
-    """Return what a drill does not prove because it could not be measured."""
+    """Return the claims that a drill could not prove because they could not be measured."""
     unproved = []
     if drill["nodes_before"] and not production_was_compared:
         unproved.append("that production is unchanged")
@@ -225,7 +227,7 @@ def _list_unmeasured_claims(drill: Drill, production_was_compared: bool) -> list
 
 
 def _clock_went_back(steps: t.Sequence[Drill]) -> bool:
-    """Return whether the duration of a step is unknown, because it ended before it began."""
+    """Return whether any step appears to have ended before it began, which makes its duration unknown."""
     return any(entry["message"] == _CLOCK_WENT_BACK for entry in steps)
 
 
@@ -242,7 +244,7 @@ def _sum_recovery_seconds(steps: t.Sequence[Drill]) -> int | None:
 def build_production_snapshot(cluster: Drill, configs: t.Iterable[Drill] = ()) -> list[dict[str, t.Any]]:
     """Return the production data to compare: each node's data centre, DSM version and ``config.yaml``.
 
-    :param configs: results of module ``stat`` for that file, in a loop over inventory hosts
+    :param configs: the ``stat`` results for that file, from a loop over inventory hosts
     """
     hashes = {
         str(stat["checksum"]) for stat in (result.get("stat") or {} for result in configs) if stat.get("checksum")
@@ -259,7 +261,7 @@ def build_production_snapshot(cluster: Drill, configs: t.Iterable[Drill] = ()) -
 
 
 def list_production_changes(before: t.Iterable[Drill], after: t.Iterable[Drill]) -> list[str]:
-    """Return how production changed, in sentences."""
+    """Return a sentence for each change to production."""
     old = {node["name"]: node for node in before}
     new = {node["name"]: node for node in after}
     found = [f"{name} is no longer a member" for name in old if name not in new]
@@ -276,7 +278,7 @@ def list_production_changes(before: t.Iterable[Drill], after: t.Iterable[Drill])
 
 
 def _describe_object_count(objects: int, before: int | None) -> str:
-    """Return a sentence about how many security objects were restored, and how many production had before."""
+    """Describe how many security objects were restored, compared with production's earlier count."""
     sentence = f"the canary app sees {objects} security objects"
     return sentence if before is None else f"{sentence}; production had {before}"
 
@@ -320,7 +322,7 @@ def _find_failed_step(drill: Drill) -> Drill | None:
 
 
 def _add_summary(drill: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Return a copy of the record with the totals of the time spent, and a sentence about the result."""
+    """Return a copy of the record with time totals and a one-sentence summary added."""
     spent = dict.fromkeys(SPENT, 0.0)
     for entry in drill["steps"]:
         spent[entry["spent_on"]] = round(spent[entry["spent_on"]] + entry["seconds"], 1)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Rates the findings of a readiness report on the scale that orders all open work. No side effects."""
+"""Rates readiness findings on the severity scale used to sort outstanding work. No side effects."""
 
 from __future__ import annotations
 
@@ -40,6 +40,6 @@ _HARM = {
 
 
 def rate_fact(code: str, state: str) -> Harm:
-    """Return the harm of a finding. Any finding that rules out a recovery is as harmful as having no DR node."""
+    """Return a finding's severity. Any finding that rules out a recovery is as severe as having no DR node."""
     harm = _HARM.get(code, Harm.NO_MARGIN)
     return min(harm, Harm.NO_DR_NODE) if state == BAD else harm

@@ -4,7 +4,7 @@
 
 """Lists each credential, host and switch that a failover needs, and when it last worked. No side effects.
 
-The list is in the order of the plan, up to the first new backup and three nodes. It does not change the verdict.
+The list follows the plan, up to the first new backup and the expansion to three nodes. It does not affect the verdict.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ _NOT_REHEARSED = "No rehearsal on this node has reached this step."
 
 
 class FailoverNeed(t.NamedTuple):
-    """One thing that a failover needs."""
+    """A failover requirement."""
 
     what: str
     result: str
@@ -44,7 +44,7 @@ class FailoverNeed(t.NamedTuple):
 
 
 def list_failover_needs(known: ReadinessInput) -> list[FailoverNeed]:
-    """Return what a failover needs."""
+    """Return the failover requirements."""
     dr_nodes = [host for host in known.standby if host.role == "dr"]
     return [
         _assess_store(known),
@@ -70,7 +70,7 @@ def _assess_store(known: ReadinessInput) -> FailoverNeed:
 
 
 def _list_refusals(host: StandbyHost) -> list[Result]:
-    """Return why the planner would refuse a failover to a host."""
+    """Return the reasons why the planner would refuse a failover to a host."""
     return list((host.state.get("lost") or {}).get("reasons") or ())
 
 

@@ -4,7 +4,7 @@
 
 """Formats readiness as OpenMetrics text. No side effects.
 
-Times for alarms are absolute, so that an alarm also fires when the file is no longer written.
+Times are absolute, so that alerts still fire if the file stops being updated.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ _LEVELS = {"ready": 0, "at_risk": 1, "not_ready": 2}
 
 
 def format_readiness_metrics(reports: t.Iterable[Report]) -> str:
-    """Return the text for all clusters."""
+    """Format the metrics for all clusters."""
     return metrics_text.format_gauges(
         PREFIX, HELP, {report["cluster"]["id"]: _build_metric_values(report) for report in reports}
     )

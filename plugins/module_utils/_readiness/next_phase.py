@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Implements the released option ``next_phase`` of module ``ledger``, which no role uses."""
+"""Implements the ``ledger`` module's ``next_phase`` option, which is public but no longer used by any role."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from . import drill_files, drill_record, time_to_serve
 
 
 class BegunPhase(t.TypedDict):
-    """The options of module ``drill`` that would have had the same effect."""
+    """The equivalent options for the ``drill`` module."""
 
     id: str
     step: str

@@ -24,7 +24,7 @@ _DELIVER_AT_HOME = (
 
 
 def find_production_change_time(log: EventLog) -> str:
-    """Return when production was last replaced or moved (UTC), or an empty text."""
+    """Return when production was last replaced or moved (UTC), or an empty string."""
     record = log.generation(log.production)
     was_replaced = bool(record.get("backup") or record.get("since"))
     return max(str(record.get("moved_at") or ""), str(record.get("accepted_at") or "") if was_replaced else "")
@@ -48,9 +48,9 @@ class ProtectionChecklist:
     ) -> list[ReadinessFact]:
         """Return the facts, sorted by the harm of leaving each one unresolved.
 
-        :param dr_node: the node on which a recovery would run, empty if there is none
-        :param about_dr_nodes: why there is none
-        :param about_kit: what the report says of the recovery kit
+        :param dr_node: the node that a recovery would use, if any
+        :param about_dr_nodes: the reasons why no DR node is available
+        :param about_kit: the report's findings about the recovery kit
         """
         if not self._around.get("members"):
             return []
@@ -128,7 +128,10 @@ class ProtectionChecklist:
                 yield self._left("WATCHER", message, format_command("quorum_watch"))
 
     def _labels(self) -> t.Iterator[ReadinessFact]:
-        """Yield whether the nodes have data centre labels. Missing labels count only if the inventory has some."""
+        """Yield a fact about the nodes' data centre labels.
+
+        Missing labels matter only if the inventory defines some.
+        """
         labels = self._around["labels"]
         wanted = self._around["datacenters"]
         if all(labels.values()):

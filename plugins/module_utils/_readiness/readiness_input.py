@@ -44,8 +44,8 @@ def build_readiness_reports(
 ) -> list[dict[str, t.Any]]:
     """Return a report for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``.
 
-    :param seen: what this run and the operator know, with the time of the controller; the rest comes from the store
-    :param write: record an upgrade of production that this run has seen
+    :param seen: this run's observations, the operator's settings and the controller's time
+    :param write: whether to record a production upgrade observed by this run
     """
     if cluster_id or fingerprint:
         stores = [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
@@ -138,7 +138,7 @@ def _build_unqueried_input(log: EventLog, seen: ReadinessInput) -> ReadinessInpu
 
 
 def _find_newest_kit_time(store: ClusterStore) -> float | None:
-    """Build time of the newest kit in seconds since the epoch; 0 if no kit is left, None if there never was one."""
+    """Return the newest kit's build time in epoch seconds: 0 if no kit remains, or None if none was ever built."""
     directory = os.path.join(store.path, "recovery-kits")
     try:
         names = set(os.listdir(directory))

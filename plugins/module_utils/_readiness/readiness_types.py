@@ -43,23 +43,27 @@ class StandbyHost(t.NamedTuple):
 
 @dataclass(frozen=True)
 class ReadinessInput:
-    """All that is known about one cluster, with times as UTC text, except for ``now`` (s).
+    """Everything known about one cluster. Times are UTC strings, except for ``now``, which is in seconds.
 
-    :param folded: the state that the events amount to; ``log`` has the number of ``events``, ``head`` and ``problems``
-    :param backups: as ``list_backups_for_readiness`` or module ``backup_info`` returns them, oldest first
-    :param production: the cluster as reported by a healthy member, empty if none responds; ``silence`` says why
-    :param late: problems of the newest backup according to the schedule
-    :param missing: variables without which a recovery stops -> vendor article that has the value
-    :param attested: statements of people: ``code`` and ``subject`` of a fact, ``by`` and ``at``
-    :param rotated_at: when the master key was last rotated, if the operator has set it
-    :param recovery_kit: when the newest recovery kit was built (s); 0 if no kit is left, None if there never was one
-    :param recovery_kit_days: its maximum age; 0 if no kit is needed, None if that depends on whether there ever was one
-    :param behind: how far the clock of the store is behind that of the controller (s), which ``now`` is from then
-    :param inventory: whether the inventory has this cluster, so that ``standby`` is complete
-    :param surroundings: what is set up around production, as :mod:`readiness_facts` describes it
-    :param missing_directories: those on the store to which a restored cluster would deliver, if they do not exist
-    :param store_path: the directory of the store; ``unwritable`` says why nothing can be written there, or is empty
-    :param history: how far back the backups reach, in words; ``holds``: large expiries that wait in either store
+    :param folded: the state computed from the event log
+    :param log: the event log's ``events`` count, ``head`` and ``problems``
+    :param backups: the backups from ``list_backups_for_readiness`` or ``backup_info``, oldest first
+    :param production: the cluster as reported by a healthy member; empty if no member responds
+    :param silence: the reason why no member responded
+    :param late: problems with the newest backup, based on the schedule
+    :param missing: the unset variables that a recovery requires, each mapped to the relevant vendor article
+    :param attested: operator attestations, each with a fact's ``code`` and ``subject``, plus ``by`` and ``at``
+    :param rotated_at: when the master key was last rotated, if the operator has specified this
+    :param recovery_kit: the newest kit's build time in seconds; 0 if no kit remains, None if none was ever built
+    :param recovery_kit_days: the kit's maximum age; 0 if no kit is needed, None to require one only if one was built
+    :param behind: how many seconds the store's clock is behind; if non-zero, ``now`` is the controller's time
+    :param inventory: whether this cluster is in the inventory, in which case ``standby`` is complete
+    :param surroundings: the setup around production, as described in :mod:`readiness_facts`
+    :param missing_directories: a restored cluster's delivery directories that do not exist on the store
+    :param store_path: the store's directory
+    :param unwritable: the reason why that directory is not writable, if any
+    :param history: a description of how far back the backups go
+    :param holds: large expiries that are on hold in either store
     """
 
     now: float = 0.0
@@ -93,7 +97,7 @@ class ReadinessInput:
 
     @property
     def event_log(self) -> EventLog:
-        """The event log, for queries."""
+        """The event log as a queryable object."""
         return EventLog(self.folded)
 
     @property

@@ -39,7 +39,7 @@ def estimate_recovery_time(drills: t.Iterable[Drill], size: int) -> tuple[int | 
 
 
 def compare_with_target(seconds: int | None, target: int | None) -> dict[str, t.Any]:
-    """Return a time with its target, and whether the target is met (None: unknown)."""
+    """Return a time, its target, and whether the target is met (None if unknown)."""
     met = None if seconds is None or target is None else seconds <= target
     return {"seconds": seconds, "target": target, "met": met}
 

@@ -23,9 +23,9 @@ _CHANGED = "that clients can be redirected: dsm_open_service_steps has changed s
 
 
 def record_redirection_try(drill: Result, now: float, problem: str, findings: Result) -> dict[str, t.Any]:
-    """Return a rehearsal record with this test added. Its result concerns only the keys and is unchanged.
+    """Add this test to a rehearsal record. The overall result covers only the keys, so it is unchanged.
 
-    :param findings: as :class:`site_task_files.RedirectFindings` with the ``checksums`` of the steps, or empty
+    :param findings: a :class:`site_task_files.RedirectFindings` plus the steps' ``checksums``; may be empty
     """
     problem = " ".join(problem.split()).rstrip(".")
     untried = [_describe_untried_claim(claim) for claim in findings.get("untried") or ()]
@@ -49,8 +49,8 @@ def record_redirection_try(drill: Result, now: float, problem: str, findings: Re
 def build_redirection_facts(drills: t.Sequence[Result], checksums: t.Collection[str] = ()) -> list[ReadinessFact]:
     """Return the facts about the last test of the current steps. Only a failure lowers the verdict.
 
-    :param drills: oldest first
-    :param checksums: of the steps in the inventory; empty if they are unknown
+    :param drills: the drill records, oldest first
+    :param checksums: the checksums of the inventory's steps; empty if unknown
     """
     passed = _list_passed_rehearsals(drills)
     if not passed:
@@ -109,7 +109,7 @@ def _read_ttl(drills: t.Sequence[Result]) -> int:
 
 
 def add_ttl(estimate: Estimate, drills: t.Sequence[Result]) -> Estimate:
-    """Return a recovery time estimate whose upper bound includes the TTL, when all clients have switched."""
+    """Add the TTL to a recovery time estimate's upper bound, so that it covers all clients switching over."""
     low, high, based_on = estimate
     seconds = _read_ttl(drills)
     if high is None or not seconds:

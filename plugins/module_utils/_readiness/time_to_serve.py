@@ -19,7 +19,7 @@ Data = t.Dict[str, t.Any]
 
 
 class RunTime(t.TypedDict):
-    """The option ``run`` of module ``drill``: the seconds that one run has taken so far."""
+    """The ``drill`` module's ``run`` option: the number of seconds that a run has taken so far."""
 
     id: str
     seconds: float
@@ -51,8 +51,8 @@ def derive_runs_from_steps(drill: Drill) -> Data:
 def record_clients_served(drill: Drill, now: float, *, is_complete: bool, proved: t.Sequence[str] = ()) -> Data:
     """Record that clients are using the restored cluster. Later calls do not change the recorded time.
 
-    :param is_complete: whether the run that led them there has reported its time up to now
-    :param proved: claims that the record has as not proved so far
+    :param is_complete: whether the run that redirected the clients has reported all of its time so far
+    :param proved: previously unproved claims that are now proved
     """
     if drill.get("served"):
         return dict(drill)

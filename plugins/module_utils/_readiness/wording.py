@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats a readiness report as text: one line, or one for each problem and its remedy. No side effects."""
+"""Formats a readiness report as text, either on one line or with each problem and its fix. No side effects."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def name_cluster(report: Report) -> str:
 
 
 def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
-    """Return the first report with its problems, remedies and next change, followed by the verdicts of the others."""
+    """Format the first report with its problems, fixes and next change, followed by the other reports' verdicts."""
     first = reports[0]
     verdict, *figures = _format_verdict(first)
     lines = [
@@ -55,7 +55,7 @@ def _format_verdict(report: Report) -> t.Iterator[str]:
 
 
 def _format_findings(facts: t.Sequence[Report]) -> t.Iterator[str]:
-    """Yield the findings, and each remedy once."""
+    """Yield the findings, printing each distinct fix only once."""
     for remedy in dict.fromkeys(fact["remedy"] for fact in facts):
         yield from dict.fromkeys(f"- {fact['message']}" for fact in facts if fact["remedy"] == remedy)
         yield f"  {remedy}"
@@ -72,7 +72,7 @@ def _describe_recovery(report: Report) -> str:
 
 
 def _format_untried_needs(report: Report) -> list[str]:
-    """Return a line that lists what a run could test but has not. The HTML report has the full list."""
+    """Return a line listing the requirements that are testable but untested. The HTML report has the full list."""
     untried = [need["headline"] for need in report.get("needs", ()) if need["result"] == UNTRIED and need["headline"]]
     return [f"Not tested: {', '.join(dict.fromkeys(untried))}."] if untried else []
 

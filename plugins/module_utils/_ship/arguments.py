@@ -54,7 +54,7 @@ def require_valid_options(options: Options, logins: t.Mapping[str, Options], mor
 
 
 def _check_shipping_options(options: Options) -> t.Iterator[str]:
-    """Yield what is wrong with the options that only ``backup_ship`` has."""
+    """Yield problems with the options that are specific to ``backup_ship``."""
     yield from _check_sources(options["sources"])
     yield from _check_hashes(options)
     yield from _check_times(options)
@@ -95,12 +95,12 @@ def _check_times(options: Options) -> t.Iterator[str]:
 
 
 def check_absolute_path(path: str) -> str | None:
-    """Return why a path cannot be used, as the end of a sentence about it."""
+    """Return the reason why a path cannot be used, phrased as the end of a sentence about the path."""
     return check_relative_path(path.strip("/")) if path.startswith("/") else "is not absolute"
 
 
 def refuse_bad_path(path: str) -> None:
-    """Refuse the path of a source that cannot be used (code BAD_SOURCE)."""
+    """Refuse an unusable source path (code BAD_SOURCE)."""
     if why := check_absolute_path(path):
         remedy = "Use an absolute path such as /home/dsmbackup/backup/*; wildcards are * ? and [...]."
         raise Refused(f"The source path {path!r} cannot be used: it {why}.", "BAD_SOURCE", remedy)
@@ -116,7 +116,7 @@ def build_endpoint(login: Options, options: Options) -> TransferEndpoint:
 
 
 def build_sources(options: Options) -> list[Source]:
-    """Return the sources of a run that ships. Raises :class:`Refused` (BAD_OPTION, SOURCE_IS_STORE)."""
+    """Build the sources for a shipping run. Raises :class:`Refused` (BAD_OPTION, SOURCE_IS_STORE)."""
     logins = {f"sources[{index}]": source for index, source in enumerate(options["sources"])}
     require_valid_options(options, logins, _check_shipping_options(options))
     found = []
@@ -146,7 +146,7 @@ def build_sources(options: Options) -> list[Source]:
 
 
 def refuse_store_overlap(store: str, *paths: str) -> None:
-    """Refuse a local source that contains the store or lies in it."""
+    """Refuse a local source that contains the store or is inside it."""
     real = os.path.realpath(store)
     for path in paths:
         if os.path.commonpath([path, real]) in (path, real):

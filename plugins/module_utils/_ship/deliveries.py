@@ -39,7 +39,7 @@ def escape_invalid_utf8(name: str) -> str:
 
 
 def _compute_lowest_age(delivery: Delivery) -> float:
-    """Return the seconds since a delivery was last written, with a margin for the clock of its host."""
+    """Return the seconds since a delivery was last written, with a margin for its host's clock skew."""
     skew = delivery.source.clock_skew
     correction = -SURELY_OLD if skew is None else skew - 2
     return time.time() - delivery.newest + correction
@@ -57,7 +57,7 @@ def _merge_duplicates(deliveries: list[Delivery]) -> list[Delivery]:
 
 
 class DeliveryCollector:
-    """The deliveries of one run."""
+    """Collects the deliveries for one run."""
 
     def __init__(self, run: IntakeRun, sources: list[Source], history: DeliveryHistory) -> None:
         self.run = run
@@ -106,7 +106,7 @@ class DeliveryCollector:
             self._largest(manifest.source["host"], manifest.source["path"], manifest.bytes)
 
     def collect(self) -> list[Delivery]:
-        """Return the deliveries to ship and those that are stored already, oldest first."""
+        """Return the deliveries to ship and the deliveries already stored, oldest first."""
         self._await_backup()
         self._report_missing_backups()
         selected: list[Delivery] = []
@@ -152,7 +152,7 @@ class DeliveryCollector:
         )
 
     def clock_skew(self, delivery: Delivery) -> source_clocks.ClockSkew | None:
-        """Return how far the clock of its source was ahead when a delivery was written, None if that is unknown."""
+        """Return how far ahead the source's clock was when a delivery was written, or None if unknown."""
         beside = self.listed.get(delivery.source, ())
         later = (other.newest for other in beside if other.newest > delivery.newest)
         return self.clock(delivery.source).skew_at(delivery.newest, later)
@@ -184,7 +184,7 @@ class DeliveryCollector:
             self.run.notes.append(copy.warning)
 
     def _is_known_as_ours(self, delivery: Delivery) -> bool:
-        """Return whether a delivery is in the store already, or is the one that this run has requested."""
+        """Return whether a delivery is already in the store or was requested by this run."""
         return delivery.key in self.history.stored or delivery is self.requested
 
     def _report_missing_backups(self) -> None:
@@ -318,7 +318,7 @@ class DeliveryCollector:
             time.sleep(1.0)
 
     def _requested_has_arrived(self) -> bool:
-        """Return whether a source has a sound delivery that is surely newer than the request."""
+        """Return whether a source has a valid delivery that is definitely newer than the request."""
         for deliveries in self.listed.values():
             for delivery in deliveries:
                 if not self._standing(delivery) and self.is_later(delivery) and not self._doubt(delivery):
@@ -326,7 +326,7 @@ class DeliveryCollector:
         return False
 
     def _await_quiet(self, found: list[Delivery]) -> list[Delivery]:
-        """Wait until the deliveries have not changed for ``quiet`` seconds. Returns them as they are then."""
+        """Wait until the deliveries have been unchanged for ``quiet`` seconds, and return their final state."""
         quiet = self.options["quiet"]
         complete = set(self.options["complete"])
         # Even after a long wait for the backup, allow enough time to confirm that it has stopped changing.
@@ -393,14 +393,14 @@ class DeliveryCollector:
         return delivery.key not in self._before(delivery)
 
     def _before(self, delivery: Delivery) -> set[str]:
-        """Return the keys of earlier deliveries with this name, or of directories above it that could not be listed."""
+        """Return the keys recorded before the request for this delivery's name or its unlistable parent directories."""
         parts = escape_invalid_utf8(delivery.name).split("/")
         names = {"/".join(parts[: count + 1]) for count in range(len(parts))}
         looks = [look for look in self.options["there_before"] or () if look["place"] == delivery.source.endpoint.place]
         return {look["backups"][name] for look in looks for name in names if name in look["backups"]}
 
     def _doubt(self, delivery: Delivery) -> str:
-        """Return why a delivery may be older than the request, although it arrived later."""
+        """Return the reason why a delivery may predate the request even though it arrived later."""
         looks = self.options["there_before"]
         place = (delivery.source.endpoint.place, delivery.source.path)
         if looks is not None and place not in [(look["place"], look["path"]) for look in looks]:

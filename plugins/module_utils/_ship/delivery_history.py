@@ -43,13 +43,13 @@ class DeliveryExtent(t.NamedTuple):
     size: int
 
     def covers(self, delivery: Delivery) -> bool:
-        """Return whether a delivery of the same name is smaller, and has no file with another time."""
+        """Return whether a delivery with the same name is smaller and contains no files with different timestamps."""
         is_as_old = self.oldest <= delivery.oldest and 0 < delivery.newest <= self.newest
         return is_as_old and _sum_core_size(delivery) < self.size
 
 
 class WaitingDelivery(t.NamedTuple):
-    """A delivery that was seen, and not stored."""
+    """A delivery that has been seen but not stored."""
 
     fingerprint: str
     earliest: int
@@ -68,9 +68,9 @@ class _KeySet:
 
 
 class DeliveryHistory:
-    """The backups that came before this run.
+    """The backups that predate this run.
 
-    :param lazy: whether to read only the newest manifests, and those that :meth:`look_up` is asked for
+    :param lazy: whether to read only the newest manifests and any requested through :meth:`look_up`
     """
 
     def __init__(self, store: ClusterStore, lazy: bool = False) -> None:
@@ -115,7 +115,7 @@ class DeliveryHistory:
         self._read([name for name in names if name not in self._unread])
 
     def look_up(self, paths: t.Container[str]) -> None:
-        """Read the manifests of the backups that had these paths at their source."""
+        """Read the manifests of the backups that were shipped from these source paths."""
         wanted = [name for name, record in self._unread.items() if (record["source"] or {}).get("path") in paths]
         if wanted:
             self._read(wanted)
@@ -130,7 +130,7 @@ class DeliveryHistory:
         self._index_deliveries()
 
     def _index_backups(self) -> None:
-        """Note what the backups in the store contain."""
+        """Index the contents of the stored backups."""
         self.manifests: list[Manifest] = []
         self._usable: list[Manifest] = []
         trusted: list[BackupEntry] = []
@@ -155,7 +155,7 @@ class DeliveryHistory:
         self.contents = {manifest.content for manifest in self.manifests}
 
     def _index_deliveries(self) -> None:
-        """Note which deliveries and contents the store has now."""
+        """Index the deliveries and contents currently in the store."""
         self._duplicates = dict(self._repeated)
         self._usable_by_key = {manifest.source["key"]: manifest for manifest in self._usable}
         self._usable_by_digest = {manifest.digest: manifest for manifest in self._usable}
@@ -166,7 +166,7 @@ class DeliveryHistory:
         self._passed_over = ledger_state.list_skipped_deliveries(self._rare_events, arrived)
 
     def _find_digest(self, key: str) -> str | None:
-        """Return the digest of a delivery without a backup of its own: it was pruned while good, or is a duplicate."""
+        """Return the digest of a delivery that has no backup because it was pruned while good or is a duplicate."""
         pruned = self._past.find_pruned_delivery(key)
         return self._duplicates.get(key) if pruned is None else pruned
 
@@ -221,20 +221,20 @@ class DeliveryHistory:
         return ""
 
     def add(self, manifest: Manifest) -> None:
-        """Note a backup that this run has published."""
+        """Record a backup published by this run."""
         self.manifests.append(manifest)
         self.contents.add(manifest.content)
         if self._wholes and not manifest.suspect:
             self._wholes.add(manifest)
 
     def select_familiar(self, deliveries: t.Iterable[Delivery]) -> set[Delivery]:
-        """Return the deliveries with the file name and the bytes of a good backup that the store has or had."""
+        """Return the deliveries whose file name and size match a current or former good backup."""
         trusted = {(posixpath.basename(manifest.source["path"]), manifest.bytes) for manifest in self.trusted}
         looks = {delivery: (posixpath.basename(delivery.name), delivery.size) for delivery in deliveries}
         return {delivery for delivery, look in looks.items() if look in trusted or self._past.has_name_and_size(*look)}
 
     def schedules(self) -> dict[str, float]:
-        """Return each schedule that shipments were given, with the time until which it was in force."""
+        """Return each schedule used by past shipments, with the time until which it applied."""
         return {text: math.inf if until is None else until for text, until in self._schedules.items()}
 
     def ran_until(self, cluster: str) -> float:
@@ -246,7 +246,7 @@ class DeliveryHistory:
         self._schedules = _update_end_times(self._schedules, [schedule])
 
     def note_running(self, clusters: t.Collection[str]) -> None:
-        """Note which clusters run beside production now."""
+        """Record which clusters are currently running alongside production."""
         self._running = _update_end_times(self._running, clusters)
 
     def remember(self, delivery: Delivery, digest: str) -> None:
@@ -259,7 +259,7 @@ class DeliveryHistory:
         self._save()
 
     def save(self) -> None:
-        """Save what this run has noted, unless the store has no backup yet."""
+        """Save this run's records, unless the store has no backups yet."""
         if self.manifests and self._note() != self._noted:
             self._save()
 
@@ -280,9 +280,9 @@ class DeliveryHistory:
 
 
 def _is_part_of(delivery: Delivery, manifest: Manifest) -> bool:
-    """Return whether a backup has all files of a delivery, with their sizes and times, and more.
+    """Return whether a delivery's files are a strict subset of a backup's, with matching sizes and times.
 
-    If all that is left is in one directory, the paths of a delivery may lack the directories above it.
+    If all the remaining files are in one directory, the delivery's paths may omit the parent directories.
     """
     paths = collections.defaultdict(list)
     for file in manifest.files:

@@ -58,7 +58,7 @@ _NO_SENDERS = Senders()
 
 
 def inspect_senders(context: ModuleContext) -> Senders:
-    """Read the options of module ``delivery_trial``. If the destination is this host, also query its sshd."""
+    """Read the ``delivery_trial`` module's options. If the destination is this host, also query its sshd."""
     params, scp = context.params, context.params["scp"]
     senders = Senders(params["ssh_versions"])
     if not (params["clients"] and scp["server_ip"] and scp["username"]):
@@ -74,10 +74,10 @@ def inspect_senders(context: ModuleContext) -> Senders:
 
 
 def try_delivery(scp: Known, login: SshTarget, needed: int, senders: Senders = _NO_SENDERS) -> DeliveryTry:
-    """Deliver a file to the destination in the section ``scp``.
+    """Deliver a test file to the destination in the ``scp`` section.
 
-    :param login: the time limits and the known hosts of the store
-    :param needed: bytes of a backup
+    :param login: the store's timeouts and known hosts
+    :param needed: the size of a backup, in bytes
     """
     place = recovery_places.describe_destination({"scp": scp})
     if not place:
@@ -126,7 +126,7 @@ def _judge_exclusions(place: str, senders: Senders) -> DeliveryTry | None:
 
 
 def try_pull(source: Known, login: SshTarget) -> DeliveryTry:
-    """List the directory of a source on another host, with the key of the store."""
+    """List a remote source's directory using the store's SSH key."""
     place = recovery_places.describe_source(source)
     port = str(source.get("port", SSH_PORT)).strip()
     if not port.isdecimal() or int(port) > 65535 or not source.get("user"):
@@ -153,7 +153,7 @@ def try_pull(source: Known, login: SshTarget) -> DeliveryTry:
 def try_delivery_and_pulls(
     scp: Known, sources: t.Iterable[Known], login: SshTarget, needed: int, senders: Senders = _NO_SENDERS
 ) -> list[DeliveryTry]:
-    """Try the delivery, and the pull from each source on another host."""
+    """Test the delivery, and test pulling from each remote source."""
     remote = recovery_places.list_remote_sources({recovery_places.SOURCES: list(sources)})
     return [try_delivery(scp, login, needed, senders), *(try_pull(source, login) for source in remote)]
 

@@ -27,7 +27,7 @@ WILD = frozenset("*?[")
 
 
 class GlobMatch(t.NamedTuple):
-    """A path that matches all but the last ``left`` parts of a pattern. ``why``: the error if it cannot be read."""
+    """A path that matches all but the last ``left`` parts of a pattern. ``why`` holds any read error."""
 
     path: str
     left: int
@@ -64,7 +64,7 @@ class Glob:
         self.matches = [match for match in list(self._below(self._top, *parts)) if not self._is_alias(match)]
 
     def _below(self, directory: str, part: str, *rest: str) -> t.Iterator[GlobMatch]:
-        """Yield the matches of the pattern ``part/rest...`` in a directory. Notes excluded paths and sidecar files."""
+        """Yield the matches for ``part/rest...`` in a directory, recording excluded paths and sidecar files."""
         try:
             entries = self._candidates(directory, part)
         except OSError as error:
@@ -97,7 +97,7 @@ class Glob:
                 yield GlobMatch(path, len(rest), attributes)
 
     def _candidates(self, directory: str, part: str) -> list[tuple[str, FileAttributes]]:
-        """Return the entries of a directory that may match a part. It is only listed if the part has a wildcard."""
+        """Return the directory entries that may match a part. The directory is listed only for a wildcard."""
         if WILD & set(part):
             return self._entries(directory)
         return [(part, self._session.lstat(posixpath.join(directory, part)))]
@@ -126,7 +126,7 @@ class Glob:
         return [(name, self._session.lstat(above + name))]
 
     def _is_alias(self, match: GlobMatch) -> bool:
-        """Return whether this is a link (``latest -> sdkms_backup_...``) to a path that matches itself."""
+        """Return whether this is a link (``latest -> sdkms_backup_...``) to another matching path."""
         with contextlib.suppress(OSError):
             if stat.S_ISLNK(match.attributes.mode):
                 target = posixpath.relpath(self._session.realpath(match.path), self._session.realpath(self._top))

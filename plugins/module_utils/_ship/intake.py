@@ -34,7 +34,7 @@ from .arguments import Options
 
 
 class UnfitBackupError(Refused):
-    """The content of a transferred backup is refused."""
+    """A transferred backup was refused because of its content."""
 
 
 def read_optional_json(path: Path) -> dict[str, t.Any]:
@@ -99,7 +99,7 @@ class IntakeRun:
 
     @contextlib.contextmanager
     def warning_unless(self, is_required: bool) -> t.Iterator[None]:
-        """Turn the reasons that a block reports into notes, unless the run depends on that block."""
+        """Downgrade the reasons reported in the block to notes, unless ``is_required`` is set."""
         before = len(self.reasons)
         yield
         if is_required:
@@ -170,7 +170,7 @@ class IntakeRun:
     def landed(
         self, place: Path, note: Options, link: ReconnectingLink, items: t.Sequence[TransferFile]
     ) -> t.Iterator[dict[str, str]]:
-        """Transfer files into ``place``/data and yield their SHA-256 hashes, by path, for the caller to check.
+        """Transfer files into ``place``/data and yield their SHA-256 hashes, keyed by path, for the caller to check.
 
         After an error, the data is kept for a later run with the same ``note``, unless it is unusable or fills the
         disk.
@@ -192,7 +192,7 @@ class IntakeRun:
             raise
 
     def finish(self, what: str, code: str, **returns: t.Any) -> dict[str, t.Any]:
-        """Return the results of the module. If anything was refused, raise them as the details of :class:`Refused`."""
+        """Return the module's results. If anything was refused, raise :class:`Refused` with the results as details."""
         returns.update(self.meter.returns(), cluster_id=self.store.identity.cluster_id, backups=self.backups)
         returns.update(accepted=[reason.as_dict() for reason in self.accepted], notes=self.notes)
         reasons = list(dict.fromkeys(self.reasons))

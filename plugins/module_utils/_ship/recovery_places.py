@@ -22,12 +22,12 @@ def list_recovery_sources(given: Known) -> list[Known]:
 
 
 def list_remote_sources(given: Known) -> list[Known]:
-    """Return the sources of a restored cluster from which the store pulls over SSH."""
+    """Return the restored cluster's sources that the store pulls from over SSH."""
     return [source for source in list_recovery_sources(given) if source.get("address") and not source.get("bucket")]
 
 
 def describe_source(source: Known) -> str:
-    """Return a source on another host as ``user@host:pattern``."""
+    """Format a remote source as ``user@host:pattern``."""
     return f"{source.get('user') or ''}@{source['address']}:{source['path']}".lstrip("@")
 
 
@@ -40,7 +40,7 @@ def describe_destination(backup: t.Any) -> str:
 
 
 def read_scp_destination(backup: t.Any) -> dict[str, str]:
-    """Return server, user and directory of a backup section. It is empty unless it has a server and a directory."""
+    """Return a backup section's server, user and directory. The result is empty if it lacks a server or directory."""
     scp = backup.get("scp") if isinstance(backup, t.Mapping) else None
     if not isinstance(scp, t.Mapping) or not scp.get("server_ip") or not scp.get("path"):
         return {}

@@ -67,7 +67,7 @@ class RemoteDirectory:
         return session.stream_whole(path, self._throttle)
 
     def _read_file(self, path: str, limit: int) -> bytes:
-        """Read a document within the rate limit: a bundle can be large."""
+        """Read a document, applying the rate limit because bundles can be large."""
         session = self.link.session
         if isinstance(session, SftpSession):
             return session.read(path, limit, self._throttle)
@@ -77,7 +77,7 @@ class RemoteDirectory:
 
 
 def read_remote_identities(root: RemoteDirectory) -> dict[str, StoreIdentity]:
-    """Return the clusters in a store, by their ids."""
+    """Return the clusters in a store, keyed by ID."""
     documents = {name: root.read(f"{name}/store.json") for name in root.names() if CLUSTER_ID.match(name)}
     try:
         found = {name: parse_identity(data, name) for name, data in documents.items() if data is not None}
@@ -122,7 +122,7 @@ def list_files_to_fetch(backup: RemoteDirectory, manifest: Manifest) -> list[Tra
 
 
 def read_remote_sidecars(backup: RemoteDirectory, known: t.Container[str] = ()) -> t.Iterator[tuple[str, bytes]]:
-    """Yield checksum files and signatures of a backup, except ``known`` ones. What cannot be read is left out."""
+    """Yield a backup's checksum files and signatures, skipping any that are ``known`` or unreadable."""
     with contextlib.suppress(DsmError):
         for name in (backup / BESIDE).names()[: sidecar_files.MOST_SIDECARS]:
             text = b"" if name in known else backup.read(f"{BESIDE}/{name}", sidecar_files.LARGEST_SUMS)

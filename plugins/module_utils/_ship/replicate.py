@@ -84,7 +84,7 @@ _REMEDIES = {
 
 
 def replicate_store(options: arguments.Options, write: bool) -> tuple[State, State, State]:
-    """Copy and repair. Returns what this store lacked before and what it lacks now, and the results of the module."""
+    """Copy and repair backups. Return what this store lacked before and after, and the module's results."""
     other = options["other"]
     path = options["other"]["path"]
     wrong = arguments.check_absolute_path(path) or WILD & set(path)
@@ -236,9 +236,9 @@ class Replication(IntakeRun):
         return pinned
 
     def _wanted(self, name: str, entry: BackupEntry | None) -> Manifest | None:
-        """Compare both copies of a backup. Returns its manifest if the copy of the other store is to be fetched.
+        """Compare both copies of a backup, and return its manifest if the other store's copy should be fetched.
 
-        :param entry: the directory of the backup in this store, if it has one
+        :param entry: the backup's directory in this store, if any
         """
         state = self.store.ledger.state()
         record = state.backups.get(name, {})
@@ -269,7 +269,7 @@ class Replication(IntakeRun):
             self.kept += 1
 
     def _wanted_as_new(self, name: str) -> Manifest | None:
-        """Return the manifest of a backup that this store lacks, if it is to be fetched and the other copy is good."""
+        """Return the manifest of a backup missing from this store, if it is wanted and the other copy is good."""
         self.lacking[name] = "bring"
         if self.only_repair:
             return None
@@ -284,7 +284,7 @@ class Replication(IntakeRun):
         """Return the manifest for a backup that is damaged or lost here, if the other store has a good copy of it.
 
         :param mine: its manifest in this store, if that can be read
-        :param record: what the event log of this store says about it
+        :param record: its record in this store's event log
         """
         self.lacking[name] = "repair"
         digest = record.get("digest") or (mine.digest if mine else None)
@@ -302,7 +302,7 @@ class Replication(IntakeRun):
         return None
 
     def _offered(self, name: str, record: BackupRecord) -> tuple[Manifest | None, str]:
-        """Return the manifest of the other copy, if there is one, or why it is not trusted."""
+        """Return the other copy's manifest, if any, and the reason if that copy is not trusted."""
         if self.there.get(name, {}).get("verdict") == "failed":
             return None, "it failed verification there"
         try:
@@ -397,7 +397,7 @@ class Replication(IntakeRun):
         return len(new)
 
     def _take_documents(self) -> t.Iterator[str]:
-        """Copy the records of drills, and missing or damaged bundles. Yields the names of the bundles."""
+        """Copy drill records and any missing or damaged bundles. Yield the names of the bundles."""
         if self.write and not self.only_repair:
             with self.attempt():
                 for name in (self.other / "drills").names():

@@ -57,7 +57,7 @@ Identify = t.Optional[t.Callable[[str], str]]
 
 
 def ship_backups(options: arguments.Options, write: bool, identify: Identify) -> tuple[bool, dict[str, t.Any]]:
-    """Ship every backup that the store lacks. Returns whether the store changed, and the results of the module."""
+    """Ship every backup that the store lacks. Return whether the store changed, and the module's results."""
     sources = arguments.build_sources(options)
     cluster = options["cluster"]
     clusters = read_store_identities(options["store"])
@@ -167,7 +167,7 @@ class Shipment(IntakeRun):
         self.settled: set[str] = set()
 
     def go(self) -> None:
-        """Ship the new backups, oldest first, so that each is compared with those before it."""
+        """Ship the new backups, oldest first, so that each is compared with its predecessors."""
         self._note_circumstances()
         found = self.arrivals.collect()
         new = [delivery for delivery in found if delivery.key not in self.history.stored]
@@ -201,7 +201,7 @@ class Shipment(IntakeRun):
             self.record(("observed_members", self.store.identity.cluster_id, self.cluster))
 
     def _may_repeat_the_requested(self, delivery: Delivery) -> bool:
-        """Return whether a delivery has to wait for the requested one, whose manifest has more facts."""
+        """Return whether a delivery may duplicate the requested backup, which goes first for its fuller manifest."""
         return self.arrivals.requested is not None and _look_alike(delivery, self.arrivals.requested)
 
     def _report_other_clusters(self) -> None:
@@ -248,7 +248,7 @@ class Shipment(IntakeRun):
         return found
 
     def _is_known_as_broken(self, delivery: Delivery) -> bool:
-        """Return whether an earlier shipment has refused the content of a delivery at a source of the inventory."""
+        """Return whether an earlier shipment refused this delivery's content at a source listed in the inventory."""
         return bool(delivery.source.named_for) and delivery.key in self.history.unfit
 
     def _note_circumstances(self) -> None:
@@ -303,7 +303,7 @@ class Shipment(IntakeRun):
         source_checksums.write_sidecar_files(Path(self.store.backups_path, backup_id), beside)
 
     def _add_generation(self, fingerprint: str) -> None:
-        """Add a cluster of the event log to ``store.json``, before its first backup is stored."""
+        """Add a cluster from the event log to ``store.json`` before its first backup is stored."""
         if self.write and not self.store.identity.generation_of(fingerprint):
             opened = ClusterStore.open(
                 self.store.root,
@@ -351,9 +351,9 @@ class Shipment(IntakeRun):
             self.notes.append(f"ARCHIVED: the older delivery {delivery.name} remains archived.")
 
     def _worth_the_room(self, new: list[Delivery]) -> list[Delivery]:
-        """Return the deliveries to transfer: all if they fit, else those that are not suspect.
+        """Return all deliveries if they fit, or otherwise only the deliveries that are not suspect.
 
-        Suspect ones then stay at the source, so that no backup is deleted or skipped for them.
+        Suspect deliveries then stay at the source, so that no backup is deleted or skipped to make room for them.
         """
         if self._fit(new) or "SUSPECT_NO_ROOM" in parse_accepted_codes(self.options["accept"]):
             return new
@@ -409,7 +409,7 @@ class Shipment(IntakeRun):
                 self.notes.append(f"SUSPECT: {what}")
 
     def _note_clocks(self) -> None:
-        """Note the clocks that were measured, for later shipments, and warn of those that are wrong."""
+        """Record the measured clock skews for later shipments, and warn about incorrect clocks."""
         for source in self.arrivals.listed:
             if source.clock_skew is None or not source.endpoint.host:
                 continue
@@ -419,7 +419,7 @@ class Shipment(IntakeRun):
                 self.notes.append(warning)
 
     def _admit(self, new: list[Delivery]) -> dict[Delivery, str]:
-        """Return the ids for the newest deliveries that fit, and discard unfinished transfers that are of no use."""
+        """Return the IDs for the newest deliveries that fit, and discard obsolete unfinished transfers."""
         incoming = Path(self.store.incoming_path)
         highest = self.store.find_highest_id()
         unfinished = {name: read_optional_json(incoming / name / "source.json") for name in self.store.incoming()}
@@ -450,10 +450,10 @@ class Shipment(IntakeRun):
     ) -> int:
         """Delete unfinished transfers that cannot be resumed, then others until ``coming`` fits.
 
-        Returns the free bytes afterwards.
+        Return the resulting free space in bytes.
 
-        :param notes: each transfer's note, by ID
-        :param landed: the bytes received for each transfer, by ID
+        :param notes: each transfer's note, keyed by ID
+        :param landed: the bytes received for each transfer, keyed by ID
         """
         need = add_headroom(sum(delivery.size for delivery in coming), self.options["headroom"])
         is_useful = {name: self._may_come(note, coming) for name, note in notes.items()}
@@ -493,7 +493,7 @@ class Shipment(IntakeRun):
 
     # -- checks -----------------------------------------------------------------------------------------------------
     def _is_repeated(self, delivery: Delivery, manifest: Manifest) -> bool:
-        """Return whether the store has these files already, or had this content until retention deleted it."""
+        """Return whether the store already has these files, or held this content until it was pruned."""
         if delivery is self.arrivals.requested:
             return False
         if stored := self.history.find_equal_backup(manifest.content) or self._find_twin(delivery, manifest):
@@ -517,7 +517,7 @@ class Shipment(IntakeRun):
         return next((filed for filed in alike if self.write and filed.content == manifest.content), None)
 
     def _check_number_of_files(self, delivery: Delivery, manifest: Manifest) -> None:
-        """Warn if a new backup has fewer files than each of those before it."""
+        """Warn if a new backup has fewer files than all of the preceding backups."""
         if usual := self.screening.count_usual_files(delivery.source, manifest):
             self.notes.append(
                 f"PARTS_MISSING: {manifest.id} ({delivery.name}) may be incomplete: it has {len(manifest.core)} of the "
@@ -533,7 +533,7 @@ class Shipment(IntakeRun):
             raise build_source_changed_error(delivery.name, "a second listing did not match the first")
 
     def _check_structure(self, delivery: Delivery, data: Path, paths: list[str]) -> str:
-        """Refuse an archive that is cut off, or that unpacks to too much. Returns what could be checked."""
+        """Refuse an archive that is truncated or exceeds the unpack limit. Return the result of the check."""
         structure, problems, _not_checked = archive_check.check_completeness(str(data), paths, remark=self.notes.append)
         if broken := [problem for problem in problems if problem.code != archive_check.OVER_LIMIT]:
             remedy = "The cluster's backup job was interrupted while writing. Start it again."
@@ -547,7 +547,7 @@ class Shipment(IntakeRun):
         return structure
 
     def _check_cluster(self, manifest: Manifest, data: Path) -> None:
-        """Refuse a backup if the operator's command does not recognise it, or if another cluster has the same one."""
+        """Refuse a backup if the operator's command does not recognise it, or if another cluster has a copy of it."""
         what = f"{manifest.source['path']} is not a backup of this cluster"
         if self.identify is not None:
             with _provide_safe_path(manifest, data) as path:
@@ -566,7 +566,7 @@ class Shipment(IntakeRun):
 
     @functools.cached_property
     def _of_other_clusters(self) -> dict[str, Manifest]:
-        """The backups of the other clusters in the store, by their digests."""
+        """The backups of the store's other clusters, keyed by digest."""
         others = [
             identity
             for name, identity in read_store_identities(self.store.root).items()
@@ -612,7 +612,7 @@ class Shipment(IntakeRun):
 
     # -- what is recorded about a backup ----------------------------------------------------------------------------
     def _manifest(self, delivery: Delivery, backup_id: str, sha256: t.Mapping[str, str]) -> Manifest:
-        """Return the manifest of a delivery whose files have these hashes. Its structure is not checked yet."""
+        """Build a delivery's manifest from its file hashes. Its structure has not been checked yet."""
         fingerprint = self.arrivals.find_owner(delivery)
         cluster = self._describe_cluster(fingerprint)
         generation = self.store.identity.generation_of(fingerprint)
@@ -672,7 +672,7 @@ class Shipment(IntakeRun):
         return {**recorded, "members": list(map(_build_member, recorded["members"])), "sealed_for": sealed_for}
 
     def _scheduled_start(self, delivery: Delivery, written: float) -> str | None:
-        """Return the last scheduled time before a delivery was written, unless that is the time of another backup."""
+        """Return the last scheduled time before a delivery was written, unless another backup already has that time."""
         schedule = parse_backup_schedule(self.options["cron_schedule"])
         if not schedule or not delivery.newest or written > time.time() + MAX_SKEW:
             return None
@@ -701,7 +701,7 @@ class Shipment(IntakeRun):
         return any(versions.releases_differ(release, cluster["version"]) for release in releases)
 
     def _origin(self, delivery: Delivery, clock_skew: int | None) -> dict[str, t.Any]:
-        """Return the field ``source`` of a manifest: where the delivery came from, and what was known of it there."""
+        """Return a manifest's ``source`` field: the delivery's origin and its details at the source."""
         is_hashed_at_source = all(item.source in delivery.hashes for item in delivery.core)
         return {
             "host": delivery.source.endpoint.host,
@@ -742,13 +742,13 @@ def _add_assumed_start(manifest: Manifest, started: str | None, written: float) 
 
 
 def _add_start(manifest: Manifest, started: str) -> Manifest:
-    """Add a start of the snapshot that no run has observed."""
+    """Add an assumed snapshot start time, which no run observed."""
     sealed_for = tuple(replace(node, member=False) for node in manifest.sealed_for)
     return replace(manifest, snapshot_started=started, snapshot_source="attested", sealed_for=sealed_for)
 
 
 def _look_alike(one: Delivery, other: Delivery) -> bool:
-    """Return whether two sources list a delivery with the same name, size and time. They may be one directory."""
+    """Return whether two sources list a delivery with the same name, size and time, suggesting a shared directory."""
     if one.source is other.source or not one.source.named_for:
         return False
     has_same_name = posixpath.basename(one.name) == posixpath.basename(other.name)
@@ -756,7 +756,7 @@ def _look_alike(one: Delivery, other: Delivery) -> bool:
 
 
 def _build_space_request(delivery: Delivery) -> tuple[str, str, str, DiskSpace]:
-    """Return a delivery as :meth:`IntakeRun.count_backups_that_fit` takes it: key, name, host and size."""
+    """Return a delivery's key, name, host and size for :meth:`IntakeRun.count_backups_that_fit`."""
     return delivery.key, delivery.name, delivery.source.endpoint.host, DiskSpace(delivery.size, len(delivery.items))
 
 
@@ -770,7 +770,7 @@ def _build_member(node: arguments.Options) -> dict[str, t.Any]:
 
 
 def _build_transfer_note(delivery: Delivery) -> dict[str, str]:
-    """Return the note by which a later run recognises the unfinished transfer of a delivery."""
+    """Return the note that lets a later run recognise a delivery's unfinished transfer."""
     return {
         "state": delivery.state,
         "name": delivery.name,

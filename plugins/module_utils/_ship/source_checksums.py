@@ -81,7 +81,7 @@ def _hash_file(path: Path, algorithm: str) -> str:
 
 
 def write_sidecar_files(backup: Path, files: t.Mapping[str, bytes]) -> None:
-    """Store files beside a backup, which is valid without them."""
+    """Store sidecar files next to a backup. The backup remains valid without them."""
     for name, content in files.items():
         for directory in (backup.parent, backup, backup / BESIDE):
             make_directory(str(directory))

@@ -27,7 +27,7 @@ Data = Mapping[str, Any]
 
 
 class SourceFile(NamedTuple):
-    """One file at the source: absolute path, size (bytes), mtime (s) and SHA-256 (hex) that it must have."""
+    """A file at the source, with its absolute path and expected size (bytes), mtime (seconds) and hex SHA-256."""
 
     path: str
     size: int
@@ -38,8 +38,7 @@ class SourceFile(NamedTuple):
 def plan_source_cleanup(
     options: Data, root: str, now: float
 ) -> Iterator[tuple[Data, list[SourceFile], list[DocumentProblem]]]:
-    """Yield the backups that the options of ``source_clean`` select, oldest first, with files and reasons to keep
-    them."""
+    """Yield the backups selected by ``source_clean``, oldest first, with their files and any reasons to keep them."""
     mine = [backup for backup in options["backups"] if isinstance(backup.get("source"), dict)]
     mine = [backup for backup in mine if backup["source"].get("host") == options["host"]]
     newer = sum(not backup.get("suspect") for backup in mine)
@@ -74,7 +73,7 @@ def _sort_oldest_first(backups: Sequence[Data]) -> list[Data]:
 
 
 def _list_source_files(backup: Data, root: str) -> tuple[list[SourceFile], list[DocumentProblem]]:
-    """Return the files of a backup at the source, and the reasons if their paths cannot be determined."""
+    """Return a backup's files at the source, and any reasons why their paths cannot be determined."""
     name = str(backup["source"].get("path"))
     layout = backup["source"].get("layout")
     listed = backup.get("files")
@@ -99,9 +98,9 @@ def _is_described(item: Any) -> bool:
 
 
 def build_cleanup_summary(sources: Iterable[Data], store: str, results: Sequence[Data] | None = None) -> dict[str, Any]:
-    """Return the ``places`` to clean, and from the results there the ``removed`` ids and a line for what ``stays``.
+    """Summarise a cleanup: the ``places`` to clean, the ``removed`` IDs, and the deliveries kept (``stays``).
 
-    A place has an inventory ``name`` (by default ``store``), an address ``host`` and the directory ``root``.
+    Each place has an inventory ``name`` (``store`` by default), an address (``host``) and a directory (``root``).
     """
     places = []
     stays = []

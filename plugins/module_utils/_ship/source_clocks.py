@@ -21,9 +21,9 @@ def list_clock_hosts(managed: t.Sequence[Result], store: str) -> list[Result]:
 
 
 def compute_clock_skews(answers: t.Sequence[Result]) -> dict[str, int]:
-    """Return the seconds by which the clock of each source is ahead. One that did not tell its time is left out.
+    """Return how many seconds each source's clock is ahead. Sources that did not report a time are omitted.
 
-    :param answers: results of ``date +%s`` on :func:`list_clock_hosts`
+    :param answers: the results of ``date +%s`` on the hosts from :func:`list_clock_hosts`
     """
     times = [_read_time(answer) for answer in answers]
     if not times or times[0] is None or times[-1] is None:
@@ -56,7 +56,7 @@ class ClockSkew(t.NamedTuple):
 
 
 class SourceClock(t.NamedTuple):
-    """What is known about the clock of a source. It may have been set since the last shipment."""
+    """What is known about a source's clock, which may have been adjusted since the last shipment."""
 
     measured: int | None  # the current skew
     earlier: int | None  # the skew at the previous measurement
@@ -68,7 +68,7 @@ class SourceClock(t.NamedTuple):
 
         A measured skew is plausible if it places the write between the last shipment and now.
 
-        :param later: the timestamps of files at that source that are dated later
+        :param later: the timestamps of newer files at the same source
         """
         known = [skew for skew in (self.measured, self.earlier) if skew is not None]
         if not known:

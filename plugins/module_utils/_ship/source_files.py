@@ -18,8 +18,10 @@ from .source_cleanup import SourceFile
 
 
 class FileState(t.NamedTuple):
-    """Identity, size and times (ns) of a file. Any write to the file, or replacing it, changes at least one of them,
-    even if size and mtime are made to look the same."""
+    """A file's identity, size and times in nanoseconds.
+
+    Any write or replacement changes at least one of these, even if the size and mtime are preserved.
+    """
 
     device: int
     inode: int
@@ -30,7 +32,7 @@ class FileState(t.NamedTuple):
 
 
 def read_file_state(path: str) -> FileState | None:
-    """Return the current state of the file at a path; None if it cannot be read."""
+    """Return a file's current state, or None if it cannot be read."""
     try:
         found = os.lstat(path)
     except OSError:
@@ -39,9 +41,9 @@ def read_file_state(path: str) -> FileState | None:
 
 
 def hash_source_file(path: str, size: int, mtime: int | None) -> str | DocumentProblem:
-    """Return the SHA-256 (hex) of a file, or why it has none.
+    """Return a file's hex SHA-256, or the reason why it could not be hashed.
 
-    It must be a regular file with this size and time (s; None: any) before it is read and afterwards.
+    The file must be a regular file with the given size and mtime (in seconds, if given) before and after it is read.
     """
 
     def is_expected() -> bool:
@@ -69,7 +71,7 @@ def hash_source_file(path: str, size: int, mtime: int | None) -> str | DocumentP
 
 
 def check_source_file(file: SourceFile) -> DocumentProblem | None:
-    """Return how a file differs from its copy in the store. A host may show another mtime after a clock change."""
+    """Compare a file with its copy in the store. The host may report a different mtime after a clock change."""
     if _is_behind_link(file):
         return DocumentProblem("LINK", f"the path {file.path} goes through a symbolic link")
     found = hash_source_file(file.path, file.size, None)
@@ -113,9 +115,8 @@ def _is_behind_link(file: SourceFile) -> bool:
 def _is_unchanged(before: FileState, now: FileState) -> bool:
     """Return whether a file is unchanged.
 
-    Removing another hard link to it only changes its ctime. On some mounts the inode may change at any time: there an
-    equal ctime is enough. This does not hold for mounts that show mtime as ctime, because the mtime of a replaced file
-    can be set.
+    Removing another hard link changes only the ctime. On some mounts the inode number can change at any time, so an
+    equal ctime is sufficient. The exception is mounts that report the mtime as the ctime, since an mtime can be set.
     """
     if (before.device, before.size, before.mtime) != (now.device, now.size, now.mtime):
         return False

@@ -83,7 +83,7 @@ _SOFT = {
 
 @dataclass(eq=False)
 class Source:
-    """One item of the option ``sources``, and the connection to it."""
+    """An entry in the ``sources`` option, and the connection to it."""
 
     endpoint: TransferEndpoint
     path: str
@@ -104,7 +104,7 @@ class Source:
         self.audit_logs: list[str] = []
 
     def deliveries(self, *only: str) -> list[Delivery]:
-        """Return the backups that are here now; with ``only``, just those of these names."""
+        """Return the backups currently at this source, optionally restricted to the names in ``only``."""
         return self._listed(only)
 
     def still_has(self, delivery: Delivery) -> bool:
@@ -132,9 +132,9 @@ class Source:
 def discover_deliveries(
     session: ReadSession, source: Source, only: t.Collection[str] = (), within: str = ""
 ) -> list[Delivery]:
-    """Return all backups of a source, oldest first; with ``only``, just those of these names.
+    """Return a source's backups, oldest first, optionally restricted to the names in ``only``.
 
-    :param within: a path beside which nothing is listed
+    :param within: restricts the search to this path, so that its siblings are not listed
     """
     glob = Glob(session, source.path, source.exclude, "" if source.layout == "together" else within)
     audit_logs = {match.path for match in glob.matches if _is_audit_log(match.path, source.path)}
@@ -150,7 +150,7 @@ def discover_deliveries(
 
 
 def _group_by_delivery(source: Source, matches: t.Iterable[GlobMatch]) -> dict[str, list[GlobMatch]]:
-    """Return the matches that form each delivery in the layout of a source, by the name of the delivery."""
+    """Group the matches into deliveries according to the source's layout, keyed by delivery name."""
     groups = collections.defaultdict(list)
     for match in matches:
         if source.layout == "together":
@@ -165,7 +165,7 @@ def _group_by_delivery(source: Source, matches: t.Iterable[GlobMatch]) -> dict[s
 def _match_sidecars(
     matches: t.Iterable[GlobMatch], sidecars: t.Mapping[str, dict[str, TransferFile]]
 ) -> dict[str, list[TransferFile]]:
-    """Return the sidecar files that may belong to each match, by its path. ``sidecars``: by directory and name."""
+    """Return each match's candidate sidecar files, keyed by path. ``sidecars`` is keyed by directory and name."""
     names = collections.defaultdict(list)
     for match in matches:
         if not _is_sidecar(match):
@@ -190,7 +190,7 @@ def _is_sidecar(file: GlobMatch | TransferFile) -> bool:
 
 
 class Delivery:
-    """One backup at a source, as it was when it was listed. ``name`` is its path there."""
+    """A backup at a source, in the state in which it was listed. ``name`` is its path at the source."""
 
     def __init__(
         self,
@@ -233,7 +233,7 @@ class Delivery:
         return hash_json({"host": self.source.endpoint.place, "name": self.name, "files": files})
 
     def check_merged_backups(self) -> list[Reason]:
-        """Return a reason if this looks like several backups that the path of the source does not tell apart."""
+        """Return a reason if this looks like several backups that the source path fails to separate."""
         if len(self.core) < 2:
             return []
         pattern = posixpath.dirname(self.source.path) if self.source.layout == "per_node" else self.source.path
@@ -259,7 +259,7 @@ class Delivery:
         return False
 
     def head(self) -> bytes:
-        """Read the beginning of its largest file."""
+        """Read the first bytes of the delivery's largest file."""
         largest = max(self.items, key=lambda item: item.attributes.size)
         pieces = iter([FilePiece(largest.source, 0, min(HEAD, largest.attributes.size), listed=largest.attributes)])
         try:
@@ -268,13 +268,13 @@ class Delivery:
             raise build_source_read_error(error) from None
 
     def refuse(self, code: str, message: str) -> None:
-        """Add a reason against this backup."""
+        """Add a reason to refuse this backup."""
         self.reasons.append(
             Reason(code, f"{escape_command_lookalikes(message)}.", _HARD.get(code) or _SOFT[code], code in _HARD)
         )
 
     def refuse_small(self, sizes: t.Mapping[str, int], largest: int) -> None:
-        """Refuse it if any of these paths is far smaller than the ``largest`` one beside it."""
+        """Refuse the delivery if any of these paths is far smaller than its ``largest`` sibling."""
         for name in sidecar_files.list_too_small_files(sizes, largest):
             self.refuse("TOO_SMALL", f"{name} is only {sizes[name]} bytes; the largest in its directory is {largest}")
 
@@ -339,10 +339,9 @@ class Delivery:
             self._visit(f"{path}/{name}", attributes)
 
     def _count_nodes(self, matches: list[GlobMatch]) -> int:
-        """Return how many nodes delivered their part, a directory or a file.
+        """Return how many nodes delivered their part, either as a directory or as a file.
 
-        If there are both, only directories count: otherwise a marker file could hide that the directory of a node is
-        missing.
+        If both are present, only directories count. Otherwise, a marker file could mask a node's missing directory.
         """
         directories = [match.path for match in matches if stat.S_ISDIR(match.attributes.mode)]
         files = [match.path for match in matches if match.path not in directories and not _is_sidecar(match)]

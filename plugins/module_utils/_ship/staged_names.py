@@ -21,7 +21,7 @@ _MAY_BE_CODE = re.compile(r"""[$`;&|<>()'"\\*?\[\]{}!#]|^[-~]|(?<= )[-~]""")
 
 
 def build_safe_file_names(manifest: Manifest) -> dict[str, str]:
-    """Return the new path of each file, by its path in the backup."""
+    """Return each file's new path, keyed by its path in the backup."""
     if manifest.archive:
         # This name is inserted into a command, where a space would start a new argument.
         return {manifest.archive.path: _make_name_safe(manifest.archive.path).replace(" ", "_")}
@@ -29,7 +29,7 @@ def build_safe_file_names(manifest: Manifest) -> dict[str, str]:
 
 
 def build_safe_tree_names(paths: t.Iterable[str]) -> dict[str, str]:
-    """Return the new path of each file. No two files or directories get the same one."""
+    """Return each file's new path, ensuring that no two files or directories collide."""
     files = list(paths)
     entries = {path.rsplit("/", depth)[0] for path in files for depth in range(path.count("/") + 1)}
     renamed = {"": ""}

@@ -55,7 +55,7 @@ def choose_backup(store: ClusterStore, wanted: str) -> str:
 
 
 def stage_backup(options: arguments.Options, write: bool) -> tuple[bool, dict[str, t.Any]]:
-    """Copy a backup to a node unless it is there. Returns whether the node changed, and the results of the module."""
+    """Copy a backup to a node unless it is already there. Return whether the node changed, and the module's results."""
     push = options["push"]
     fingerprint = (options["cluster"] or {}).get("fingerprint") or ""
     mistakes = [] if fingerprint or options["cluster_id"] else ["set cluster_id or cluster to select the cluster"]
@@ -99,7 +99,7 @@ def build_staged_result(manifest: Manifest, directory: str) -> dict[str, t.Any]:
 
 
 def read_published_file(directory: str, backup_id: str, file: FileEntry) -> t.Iterator[bytes]:
-    """Read a file of a backup in the store. Raises :class:`Unreadable` if it changed since it was published."""
+    """Read a stored backup's file. Raises :class:`Unreadable` if it has changed since publication."""
     hasher = hashlib.sha256()
     with contextlib.suppress(OSError):
         for piece in read_in_chunks(os.path.join(directory, file.path)):
@@ -130,9 +130,9 @@ class _StagedCopy:
         self.directories = sorted({str(above) for path in self.files for above in PurePosixPath(path).parents} - {"."})
 
     def copy_to_node(self, write: bool) -> bool:
-        """Copy the backup into a hidden directory, and rename that. Returns False if the node has it already.
+        """Copy the backup into a hidden directory and rename it. Return False if the node already has the backup.
 
-        An unfinished copy is not continued: reading it back would take as long as sending it again.
+        An unfinished copy is not resumed, because reading it back would take as long as sending it again.
         """
         self.sftp = t.cast(SftpSession, self.link.session)
         if self._is_complete(self.target) and all(map(self._is_right, self.files)):
@@ -176,14 +176,14 @@ class _StagedCopy:
         return True
 
     def _content(self, file: FileEntry) -> t.Iterator[bytes]:
-        """Read a file of the backup in the store, no faster than the limit."""
+        """Read a stored backup's file within the rate limit."""
         for piece in read_published_file(self.data, self.manifest.id, file):
             self.meter.throttle.wait_for(len(piece))
             yield piece
             self.meter.count(len(piece))
 
     def _is_complete(self, top: str) -> bool:
-        """Return whether a directory has the files of the backup with their sizes, and no other data."""
+        """Return whether a directory contains exactly the backup's files, with the expected sizes."""
         found = {
             path: attributes.size if stat.S_ISREG(attributes.mode) else None
             for path, attributes in self._tree(top)
@@ -226,7 +226,7 @@ class _StagedCopy:
         return False
 
     def _tree(self, top: str, below: str = "") -> t.Iterator[tuple[str, FileAttributes]]:
-        """Yield all relative paths in a directory, with the content of each directory first. Links are not followed."""
+        """Yield all relative paths under a directory, children before parents. Links are not followed."""
         if below.count("/") > DEEPEST + 2:
             raise OSError(0, "it is nested more deeply than any staged backup", top)
         with contextlib.suppress(FileNotFoundError):

@@ -66,7 +66,7 @@ def list_bundles(store: ClusterStore, part: str) -> list[Bundle]:
 
 
 def read_bundle_states(store: ClusterStore) -> dict[str, dict[str, str]]:
-    """Read all bundles and return each part's state (``ok``, ``missing`` or ``failed``), keyed by generation."""
+    """Verify the newest bundles, and return each part's state (``ok``, ``missing`` or ``failed``) per generation."""
     newest = {(bundle.fingerprint, part): bundle for part in PARTS for bundle in list_bundles(store, part)}
     generations = [generation.fingerprint for generation in store.identity.generations]
     return {

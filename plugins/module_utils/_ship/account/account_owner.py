@@ -35,7 +35,7 @@ class Owner(t.NamedTuple):
 
 
 class Claim(t.NamedTuple):
-    """The cluster of this run, and the evidence that an existing account belongs to it."""
+    """This run's cluster, and the evidence that an existing account belongs to it."""
 
     cluster: Owner
     #: prefixes of every fingerprint that the cluster has had. Each failover adds one.
@@ -45,7 +45,7 @@ class Claim(t.NamedTuple):
 
 
 def parse_owner(comment: str) -> Owner | None:
-    """Return the owner that an account's comment records."""
+    """Parse the owner from an account's comment."""
     record = _RECORD.search(comment)
     return Owner(*map(unquote, record.groups())) if record else None
 
@@ -69,9 +69,9 @@ def update_owner(recorded: Owner | None, cluster: Owner) -> Owner | None:
 
 
 def is_same_cluster(recorded: Owner, claim: Claim) -> bool | None:
-    """Return whether the recorded owner is the cluster of this run, or None if they have nothing to compare.
+    """Return whether the recorded owner is this run's cluster, or None if there is nothing to compare.
 
-    Fingerprints decide if both are known. The inventory counts only if production did not report one.
+    Fingerprints are compared if both are known. The inventory is used only if production did not report a fingerprint.
     """
     cluster = claim.cluster
     if recorded.fingerprint and cluster.fingerprint:
@@ -88,7 +88,7 @@ def is_same_cluster(recorded: Owner, claim: Claim) -> bool | None:
 
 
 def check_owner(user: str, recorded: Owner | None, claim: Claim) -> list[Reason]:
-    """Return why the cluster of this run must not change an existing account."""
+    """Check that this run's cluster is allowed to change an existing account."""
     is_same = None if recorded is None else is_same_cluster(recorded, claim)
     if is_same:
         return []

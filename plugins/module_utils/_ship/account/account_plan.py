@@ -51,7 +51,7 @@ class AccountPlan(t.NamedTuple):
         return self.account is not None and self.account.has_ageing
 
     def list_steps(self) -> list[str]:
-        """Return what is left to do. sshd is reloaded before any change, because it may not have read its file."""
+        """Return the remaining steps. sshd is reloaded before any change, in case its loaded configuration is stale."""
         user = self.wanted.user
         is_needed = {
             f"create the account {user}": self.account is None,
@@ -83,7 +83,7 @@ class AccountPlan(t.NamedTuple):
 
 
 def plan_account(context: ModuleContext) -> AccountPlan:
-    """Return the plan for the options of module ``recovery_account``, or refuse with all reasons."""
+    """Build the plan from the ``recovery_account`` module's options, or refuse with all applicable reasons."""
     params, scp = context.params, context.params["scp"]
     addresses = context.read_host_identity().addresses
     own = names.normalise_names([*params["host_names"], *addresses])
@@ -127,7 +127,7 @@ def plan_account(context: ModuleContext) -> AccountPlan:
 
 
 def _read_claim(params: t.Mapping[str, t.Any]) -> Claim:
-    """Identify the cluster of this run. The store links the fingerprints from before and after each failover."""
+    """Identify this run's cluster. The store links the fingerprints from before and after each failover."""
     given = params["cluster"]
     fingerprint = given["fingerprint"] or ""
     cluster = Owner(fingerprint[:_ID_LENGTH], names.normalise_name(given["service_name"] or ""), given["id"] or "")

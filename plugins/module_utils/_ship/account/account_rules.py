@@ -54,7 +54,7 @@ class Destination(t.NamedTuple):
 
 
 class Account(t.NamedTuple):
-    """An account that exists."""
+    """An existing account."""
 
     uid: int
     home: str
@@ -160,7 +160,7 @@ def check_other_uses(
 
 
 def is_system_account(uid: int, comment: str, login_defs: str) -> bool:
-    """Whether an account has an ID outside the range for ordinary accounts, and was not created by the playbook."""
+    """Whether an account's ID is outside the ordinary user range and the playbook did not create it."""
     limits = dict(re.findall(r'(?m)^[ \t]*(UID_MIN|UID_MAX)[ \t]+"?(\d+)', login_defs))
     lowest = int(limits.get("UID_MIN", _DEFAULT_IDS[0]))
     highest = int(limits.get("UID_MAX", _DEFAULT_IDS[-1]))
@@ -170,7 +170,7 @@ def is_system_account(uid: int, comment: str, login_defs: str) -> bool:
 
 
 def check_expiry(user: str, account: Account, has_password: bool, now: float) -> list[Reason]:
-    """Return a reason if an administrator has expired the account, or the password that the inventory has."""
+    """Return a reason if an administrator has expired the account or the password given in the inventory."""
     found = Reasons()
     if account.expiry_day is not None and account.expiry_day * _DAY <= now:
         message = f"the account {user} expired on {_format_day(account.expiry_day)}, so sshd refuses its logins"

@@ -27,7 +27,7 @@ class Routes(t.NamedTuple):
 
 
 class Exclusions(t.NamedTuple):
-    """The sshd settings that keep an account out."""
+    """The sshd settings that prevent an account from logging in."""
 
     #: keyed by node address
     of_nodes: t.Mapping[str, t.Sequence[str]] = {}
@@ -36,7 +36,7 @@ class Exclusions(t.NamedTuple):
 
 
 def is_this_host(server: str, own: t.AbstractSet[str]) -> bool:
-    """Whether a node that delivers to a server would reach the host with these names and addresses."""
+    """Whether deliveries to ``server`` would reach this host, given its names and addresses."""
     if address := names.parse_address(server):
         return address in own and not ipaddress.ip_address(address).is_loopback
     return names.normalise_name(server) in own or not own.isdisjoint(resolve_host_name(server))
@@ -64,7 +64,7 @@ def _resolve(host: str) -> list[str]:
 
 
 def read_exclusions(runner: Runner, user: str, routes: Routes) -> Exclusions:
-    """Return what keeps an account out. Nothing is known if the account is missing or sshd cannot be queried."""
+    """Return the settings that block an account's login. They are unknown if the account or sshd cannot be queried."""
 
     def read(groups: t.Sequence[str], client: str) -> list[str]:
         login = sshd_config.read_login(runner, sshd_config.CONFIG, user, client, routes.server)

@@ -19,7 +19,7 @@ DOUBT = f"the account may refuse the nodes' scp; see {_SECTION}"
 def describe_doubtful_nodes(ssh_versions: t.Mapping[str, str]) -> str:
     """Return a clause about the nodes that are not known to use SFTP, or an empty string.
 
-    :param ssh_versions: the output of ``ssh -V``, by node
+    :param ssh_versions: the output of ``ssh -V``, keyed by node
     """
     old, unknown = [], []
     for node, printed in ssh_versions.items():

@@ -68,7 +68,7 @@ def _read_logins(runner: Runner, path: str, wanted: Destination, routes: Routes)
 
 
 def _check_other_accounts(runner: Runner, candidate: str, wanted: Destination, server: str) -> list[Reason]:
-    """Compare the settings of root, of the user of this run, and of an account that no rule is likely to name."""
+    """Check that the rule does not affect root, this run's user or an arbitrary unrelated account."""
     reasons = []
     for user in sorted({"root", os.environ.get("SUDO_USER", "root"), "nobody"} - {wanted.user}):
         before = sshd_config.read_login(runner, sshd_config.CONFIG, user, server, server)

@@ -31,7 +31,7 @@ class Login(t.NamedTuple):
 
 
 def list_exclusions(user: str, groups: t.Sequence[str], login: Login) -> list[str]:
-    """Return the settings that keep an account out."""
+    """Return the settings that prevent an account from logging in."""
 
     def lists_user(patterns: str) -> bool:
         return any(_matches_user(user, login, pattern) for pattern in patterns.split())
@@ -69,7 +69,7 @@ def matches_wildcard(text: str, pattern: str) -> bool:
 
 
 def _matches_user(user: str, login: Login, pattern: str) -> bool:
-    """Match ``USER`` or ``USER@HOSTS``. One negated entry in the list of hosts outweighs all other entries."""
+    """Match ``USER`` or ``USER@HOSTS``. A negated entry in the host list overrides all other entries."""
     user_pattern, at_sign, hosts = pattern.partition("@")
     if not matches_wildcard(user, user_pattern):
         return False

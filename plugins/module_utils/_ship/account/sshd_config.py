@@ -30,7 +30,7 @@ UNCONFIRMED = "/etc/ssh/kmsops-unconfirmed-rule"
 
 
 class Addition(t.NamedTuple):
-    """A text to append to ``sshd_config``, or the content of a new drop-in file."""
+    """Text to append to ``sshd_config``, or the contents of a new drop-in file."""
 
     path: str
     text: str
@@ -63,7 +63,7 @@ def read_login(runner: Runner, path: str, user: str, client: str, server: str) -
 
 
 def _find_client_name(address: str) -> str:
-    """Return the name of an address if it resolves back to that address, as sshd requires."""
+    """Return an address's host name if that name resolves back to the address, as sshd requires."""
     try:
         name = socket.gethostbyaddr(address)[0].lower()
     except OSError:
@@ -80,7 +80,7 @@ def read_layout() -> Layout:
 
 @contextlib.contextmanager
 def write_candidate(addition: Addition) -> t.Iterator[str]:
-    """Yield the path of a temporary copy of the configuration that has the new rule."""
+    """Yield the path of a temporary copy of the configuration that includes the new rule."""
     with tempfile.TemporaryDirectory(prefix="sshd_config.") as directory:
         candidate, drop_in = os.path.join(directory, "main"), os.path.join(directory, "drop-in")
         if addition.is_drop_in:

@@ -72,7 +72,7 @@ class Layout:
         return any(user in block.user_patterns for block in (*self.blocks, *self.disabled_blocks))
 
     def allows_drop_in(self, path: str, user: str, keywords: t.Iterable[str]) -> bool:
-        """Whether sshd would read a drop-in file, and no ``Match`` of an administrator sets one of its keywords."""
+        """Whether sshd would read a drop-in file, and none of its keywords is set by an administrator's ``Match``."""
         is_included = any(_matches_glob(path, pattern) for pattern in self.includes)
         wanted = {keyword.lower() for keyword in keywords}
         for block in self.blocks:
@@ -82,7 +82,7 @@ class Layout:
         return is_included
 
     def list_overridden_restrictions(self, user: str) -> list[tuple[str, MatchBlock, MatchBlock]]:
-        """Return each restriction that comes too late for the account: its keyword, its block, and the earlier rule."""
+        """Return the account's restrictions that an earlier rule overrides, each as keyword, block and earlier rule."""
         overridden = []
         for keyword in ("PasswordAuthentication", "ChrootDirectory", "ForceCommand"):
             name = keyword.lower()
@@ -107,7 +107,7 @@ def parse_layout(path: str, text: str, read_files: FileReader) -> Layout:
     layout = Layout()
 
     def parse_file(file_path: str, content: str, block: MatchBlock | None, depth: int) -> None:
-        """An included file starts in the block of its ``Include`` line, and its own blocks end with the file."""
+        """Parse one file. It starts in its ``Include`` line's block, and its own blocks end where the file ends."""
         for number, line in enumerate(content.split("\n"), 1):
             is_comment = line.lstrip().startswith("#")
             keyword, words = _split_line(line.lstrip(" \t#"))
@@ -132,7 +132,7 @@ def parse_layout(path: str, text: str, read_files: FileReader) -> Layout:
 
 
 def _split_line(line: str) -> tuple[str, list[str]]:
-    """Return the keyword in lower case, and its arguments without quotes and without a trailing comment."""
+    """Return a line's lower-case keyword and its arguments, without quotes or a trailing comment."""
     parts = _LINE.match(line)
     if not parts:
         return "", []

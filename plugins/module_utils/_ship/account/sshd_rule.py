@@ -21,7 +21,7 @@ END_OF_RULE = "Match all\n"
 
 
 def parse_settings(printed: str) -> dict[str, str]:
-    """Return the output of ``sshd -T``. The lines of a list become one value."""
+    """Parse the output of ``sshd -T``, merging repeated keywords into one value."""
     settings: dict[str, str] = {}
     for line in printed.splitlines():
         name, _blank, value = line.partition(" ")
@@ -41,9 +41,9 @@ def is_confined(wanted: Destination, settings: Settings) -> bool:
 
 
 def format_missing_rule(wanted: Destination, logins: t.Sequence[Login], may_allow_password: bool) -> str:
-    """Return the rule to add, which is empty if these logins of the account need none.
+    """Return the rule to add, or an empty string if these logins do not need one.
 
-    :param may_allow_password: without it, the rule only restricts the account
+    :param may_allow_password: whether the rule may enable password login; if not, it only restricts the account
     """
     rule = dict(_RESTRICTIONS)
     if may_allow_password:
@@ -63,7 +63,7 @@ def format_missing_rule(wanted: Destination, logins: t.Sequence[Login], may_allo
 def check_logins(
     wanted: Destination, groups: t.Sequence[str], before: t.Sequence[Login], after: t.Sequence[Login]
 ) -> list[Reason]:
-    """Return a reason listing existing settings that the rule would replace, that override it or that block login."""
+    """Return a reason listing any existing settings that conflict with the rule or block the login."""
     conflicts: list[str] = []
     addresses = []
     for old, new in zip(before, after):

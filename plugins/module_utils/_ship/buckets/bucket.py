@@ -56,7 +56,7 @@ class BucketEndpoint:
         return BucketSession(self._requests)
 
     def _credentials(self) -> Credentials:
-        """Return the credentials from the options of the module, else from the file on the store."""
+        """Return the credentials from the module's options, falling back to the file on the store."""
         if bucket_settings.uses_instance_role(self._bucket) and not bucket_settings.has_proxy_user(self._bucket):
             return {}
         name = self._bucket["name"]
@@ -150,7 +150,7 @@ class BucketSession:
         return [""] if directory == "/" else [f"{key}/" for key in self._keys(directory)]
 
     def _keys(self, path: str) -> list[str]:
-        """Return the keys that a path may have, the usual one first."""
+        """Return the possible keys for a path, with the usual form first."""
         above, name = posixpath.split(path)
         return [longer + name for prefix in self._prefixes(above) for longer in self._with_more_slashes(prefix)]
 

@@ -28,7 +28,7 @@ _SYSTEM_CAS = ("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bund
 
 
 class ListingPage(t.NamedTuple):
-    """A part of a listing."""
+    """One page of a listing."""
 
     objects: list[FileAttributes]
     following: str  # where the next page begins; empty after the last one
@@ -45,11 +45,11 @@ class BucketService(t.Protocol):
         """List at most ``most`` objects under a prefix. ``start`` is empty or the previous page's marker."""
 
     def read(self, listed: FileAttributes, start: int, end: int) -> t.Iterator[bytes]:
-        """Yield bytes of the listed version of an object, as they are stored."""
+        """Yield the raw bytes of the listed version of an object."""
 
 
 def require_bucket_sdk(bucket: Bucket) -> None:
-    """Refuse unless this Python has the SDK for a bucket. Raises :class:`Refused` (code NO_RCLONE)."""
+    """Raise :class:`Refused` (code NO_RCLONE) unless the bucket's SDK is installed for this Python."""
     from importlib import metadata
 
     name, oldest = PACKAGES[bucket["type"]]
@@ -73,7 +73,7 @@ def build_missing_sdk_error(bucket: Bucket) -> Refused:
 
 @dataclass(frozen=True)
 class BucketAccess:
-    """How the store reaches a bucket. Times are in seconds."""
+    """The store's connection settings for a bucket. Times are in seconds."""
 
     bucket: Bucket
     credentials: Credentials = field(repr=False)
@@ -86,7 +86,10 @@ class BucketAccess:
 
     @property
     def proxy(self) -> str:
-        """The URL of the proxy with its password, from the bucket or else the environment. Empty if there is none."""
+        """The proxy URL, including its password, from the bucket settings or the environment.
+
+        Empty if there is none.
+        """
         if self.bucket.get("proxy"):
             return bucket_settings.add_proxy_password(self.bucket["proxy"], self.credentials.get("proxy_password", ""))
         server = urlsplit(bucket_settings.build_server_url(self.bucket))
@@ -97,7 +100,7 @@ class BucketAccess:
 
     @property
     def proxy_label(self) -> str:
-        """The proxy for messages: without user and password."""
+        """The proxy URL without credentials, for use in messages."""
         return self.proxy.rpartition("@")[2].rpartition("://")[2].rstrip("/")
 
     @property
@@ -108,7 +111,7 @@ class BucketAccess:
         return {"Proxy-Authorization": f"Basic {base64.b64encode(login).decode()}"} if user else {}
 
     def find_ca_file(self) -> str | bool:
-        """Return the file with the CAs to trust, or True for those of the SDK if the system has none."""
+        """Return the path of the trusted CA file, or True to use the SDK's CAs if the system has none."""
         own = self.bucket.get("ca_file")
         if not own:
             return next(filter(os.path.isfile, _SYSTEM_CAS), True)

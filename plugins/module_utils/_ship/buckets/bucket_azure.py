@@ -88,7 +88,7 @@ def _build_credential(access: BucketAccess) -> t.Any:
 
 
 def _is_folder(blob: t.Any) -> bool:
-    """Return whether a blob is a directory of a hierarchical namespace."""
+    """Return whether a blob is a directory in a hierarchical namespace."""
     metadata = {name.lower(): str(value).lower() for name, value in (blob.metadata or {}).items()}
     return not blob.size and metadata.get("hdi_isfolder") == "true"
 
@@ -124,7 +124,7 @@ def _has_web_page(answer: t.Any) -> bool:
 
 
 def _build_http_session(access: BucketAccess) -> t.Any:
-    """Return a session of requests that takes no proxy, CA or password from the environment or from ``.netrc``."""
+    """Return a ``requests`` session that ignores proxies, CAs and passwords from the environment and ``.netrc``."""
     import requests
     import requests.adapters
 

@@ -53,6 +53,6 @@ def check_bucket_credentials(bucket: Bucket, credentials: Credentials) -> t.Iter
 
 
 def read_sas_expiry(credentials: Credentials) -> str:
-    """Return when a SAS token expires, or "" if it does not say."""
+    """Return a SAS token's expiry time, or an empty string if it does not specify one."""
     said = parse_qs(credentials.get("sas_token", "")).get("se", [""])[0]
     return said if _TIME.fullmatch(said) else ""

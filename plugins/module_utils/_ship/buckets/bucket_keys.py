@@ -28,7 +28,7 @@ def build_object_attributes(key: str, size: int, mtime: int, etag: str, archived
 
 
 def split_key(key: str) -> list[str]:
-    """Return the names of the directories and of the file that a key stands for."""
+    """Split a key into its directory names and file name."""
     return [name for name in key.split("/") if name not in ("", ".")]
 
 
@@ -37,9 +37,9 @@ def convert_key_to_path(key: str) -> str:
 
 
 def build_directory_listings(top: str, objects: t.Iterable[FileAttributes]) -> dict[str, Entries]:
-    """Return the sorted entries of a directory and of all below it, by path.
+    """Return the sorted entries of a directory and all its subdirectories, keyed by path.
 
-    Different objects that get the same path are both listed, so that none hides the other.
+    If different objects map to the same path, all of them are listed so that none is hidden.
     """
     found: dict[str, Entries] = {top: []}
     depth = len(split_key(top))

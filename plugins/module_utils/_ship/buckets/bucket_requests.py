@@ -41,7 +41,7 @@ class BucketClient:
             self._service = _SERVICES[access.bucket["type"]](access)
 
     def objects(self, prefix: str) -> list[FileAttributes]:
-        """Return all objects whose keys have a prefix."""
+        """Return all objects whose keys start with a prefix."""
         found: list[FileAttributes] = []
         start = ""
         for _number in range(MOST_PAGES):
@@ -74,7 +74,7 @@ class BucketClient:
         return page._replace(objects=[one for one in page.objects if one.key.startswith(prefix)])
 
     def read(self, path: str, listed: FileAttributes, start: int, end: int) -> t.Iterator[bytes]:
-        """Yield exactly these bytes of the listed version of an object."""
+        """Yield exactly the requested byte range from the listed version of an object."""
         if start == end:
             return
         at = start

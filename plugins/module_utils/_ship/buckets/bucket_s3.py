@@ -37,7 +37,7 @@ _SIGNED_REGION = re.compile(rb"/([^/]+)/s3/aws4_request")
 
 
 class BucketAddress(t.NamedTuple):
-    """Where a bucket is, after boto3 has chosen the host and followed a redirection to another region."""
+    """A bucket's address, after boto3 has chosen the host and followed any redirect to another region."""
 
     url: str
     region: str
@@ -216,13 +216,13 @@ def _build_proxies(access: BucketAccess) -> dict[str, str]:
 
 
 def _log_in_at_proxy(connections: t.Any, access: BucketAccess) -> None:
-    """Replace the login that botocore would send to a proxy. It has no option for that."""
+    """Replace the credentials that botocore would send to a proxy, since it has no option for this."""
     if headers := access.proxy_headers:
         connections._proxy_config.proxy_headers_for = lambda _url: dict(headers)
 
 
 def _parse_time(text: str) -> datetime:
-    """Parse the time of an object. The parser of botocore knows more forms, but is slow."""
+    """Parse an object's timestamp. botocore's parser supports more formats, but is slow."""
     from botocore.utils import parse_timestamp
 
     if _USUAL_TIME.fullmatch(text):
@@ -267,7 +267,7 @@ def _parse_error(answer: t.Any) -> t.Any:
 
 
 def _build_rejection(parsed: t.Mapping[str, t.Any]) -> RequestRejectedError:
-    """Return an error that botocore has parsed."""
+    """Build an exception from an error response parsed by botocore."""
     said = parsed.get("Error") or {}
     about = parsed["ResponseMetadata"]
     code = str(said.get("Code") or "")
@@ -291,7 +291,7 @@ def _build_credentials(access: BucketAccess) -> t.Any:
 
 @contextlib.contextmanager
 def _hide_aws_settings() -> t.Iterator[None]:
-    """Hide the variables and files that botocore reads while it makes a client. It has no option for that."""
+    """Hide the AWS variables and files while botocore creates a client, since it has no option to ignore them."""
     no_files = dict.fromkeys(("AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"), os.devnull)
     hidden = {name: os.environ.pop(name) for name in list(os.environ) if name.startswith("AWS_")}
     os.environ.update(no_files)

@@ -29,14 +29,14 @@ _AZURE = re.compile(r"https://([a-z0-9]+)\.blob\.core\.windows\.net/?")
 
 
 def format_bucket_address(bucket: Bucket) -> str:
-    """Return what identifies a bucket in manifests and messages, such as ``s3://dsm-backups``."""
+    """Return a bucket's identifier for manifests and messages, such as ``s3://dsm-backups``."""
     endpoint = str(bucket.get("endpoint") or "")
     server = urlsplit(endpoint).netloc if _ENDPOINT.fullmatch(endpoint) else ""
     return f"{bucket.get('type')}://{'/'.join(filter(None, (server, str(bucket.get('name') or ''))))}"
 
 
 def normalize_bucket_path(path: str) -> str:
-    """Return the path of a source in a bucket as the store sees keys: with one slash before each name."""
+    """Normalise a source path in a bucket so that each component is preceded by exactly one slash."""
     return re.sub(r"/(\.?/)*", "/", f"/{path}")
 
 
@@ -117,7 +117,7 @@ def list_tls_warnings(sources: t.Iterable[t.Mapping[str, t.Any]]) -> t.Iterator[
 
 
 def list_missing_credentials(bucket: Bucket, credentials: object) -> list[str]:
-    """Return the names of the credentials that a bucket needs and does not have."""
+    """Return the names of any required credentials that are missing."""
     given = credentials if isinstance(credentials, t.Mapping) else {}
     needed = () if uses_instance_role(bucket) else NEEDED.get(str(bucket.get("type")), ())
     if has_proxy_user(bucket):

@@ -121,20 +121,20 @@ class SourceOwnership:
         return self._users[0] if self._users else candidates[0]
 
     def _last_running(self) -> str:
-        """Return the last of the other clusters here that is not known to have ended; "" if there is none."""
+        """Return the most recent other cluster that may still deliver here, or an empty string."""
         running = [cluster for cluster in self._others if not self._has_ended(cluster)]
         return running[-1] if running else ""
 
     def _takeovers(self, from_here: t.Sequence[Record]) -> list[Record]:
-        """Return the backups of this cluster that followed one of another cluster at this place."""
+        """Return this cluster's backups that directly followed another cluster's backup at this location."""
         successions = zip(from_here[1:], self._users, self._users[1:])
         return [record for record, previous, user in successions if user == self._mine and previous != self._mine]
 
     def _has_ended(self, cluster: str) -> bool:
         """Return whether a cluster can no longer deliver here.
 
-        This applies to a cancelled recovery whose location this cluster uses, and to a former production cluster most
-        of whose nodes have joined the current one.
+        This applies to a cancelled recovery if this cluster now uses its location. It also applies to a former
+        production cluster once most of its nodes have joined the current cluster.
         """
         if self._log.is_called_off(cluster):
             return self.is_used
@@ -143,7 +143,7 @@ class SourceOwnership:
         return self._log.is_retired(cluster) and is_majority(sum(moved), len(moved))
 
     def describe_other_owner(self, written: float, created: str) -> str:
-        """Return why an unrequested backup belongs to another cluster, or an empty string.
+        """Return the reason why an unrequested backup belongs to another cluster, or an empty string.
 
         ``created`` is the time at which this cluster was restored.
         """

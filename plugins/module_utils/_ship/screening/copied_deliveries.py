@@ -108,7 +108,7 @@ def _compute_date_end(date: float) -> float:
 
 
 def _find_quick_copies(oldest_first: t.Sequence[ListedDelivery]) -> t.Iterator[CopiedGroup]:
-    """Yield the groups of new deliveries whose times are too close for backups."""
+    """Yield groups of new deliveries whose timestamps are too close together for separate backups."""
     for close in _split_at_pauses(oldest_first, _CLOSE_WITH_DATES):
         dates = {one: date for one in close if (date := _find_date_in_name(one)) is not None}
         spread = max(dates.values(), default=0) - min(dates.values(), default=0)
@@ -144,7 +144,7 @@ def _names_count_up(names: t.Sequence[str]) -> bool:
 
 
 def _find_date_in_name(one: ListedDelivery) -> float | None:
-    """Return the last date in the path of a delivery. In another time zone, it may seem later than the files."""
+    """Return the last date in a delivery's path. It may appear later than the files if the time zones differ."""
     for fields in reversed(_DATE.findall(one.name)):
         year, month, day, hour, minute, second = (int(field or 0) for field in fields)
         with contextlib.suppress(ValueError):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Detects far more deliveries than the backup schedule can explain."""
+"""Detects when far more deliveries arrive than the backup schedule can explain."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def check_delivery_flood(
 def check_past_delivery_flood(
     written: t.Sequence[BackupTime], schedules: t.Mapping[str, float]
 ) -> list[DocumentProblem]:
-    """Return a problem if old deliveries are far more than were scheduled between the first and the last of them."""
+    """Return a problem if there are far more old deliveries than were scheduled during the period they span."""
     if not written:
         return []
     since = max(0.0, min(taken.earliest for taken in written))
@@ -73,7 +73,7 @@ def _counts_for_the_day(manifest: Manifest, day_begins: float, last_before: Mani
 
 
 def _count_scheduled(schedules: t.Mapping[str, float], since: float, enough: int) -> int:
-    """Return how many backups were due since a time, by the schedules that were in force."""
+    """Return how many backups were due since a given time, according to the schedules in force."""
     due = 0
     for text, until in schedules.items():
         schedule = parse_backup_schedule(text)

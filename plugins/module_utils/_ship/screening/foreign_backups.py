@@ -41,7 +41,7 @@ class ForeignBackupCheck:
         self._schedule = parse_backup_schedule(options["cron_schedule"])
 
     def check_delivery(self, delivery: Delivery, content: str) -> list[DocumentProblem]:
-        """Return why a delivery with this content may be a backup of another cluster."""
+        """Return the reason why a delivery with this content may be another cluster's backup."""
         is_vouched_for = self._options["identify_argv"] or suspects.IN_DOUBT in parse_accepted_codes(
             self._options["accept"]
         )
@@ -82,7 +82,7 @@ class ForeignBackupCheck:
         return find_scheduled_start(self._schedule, written) if self._schedule else None
 
     def _about_requested(self, delivery: Delivery, content: str) -> str:
-        """Return why the requested delivery may be another cluster's, whose backup could have started earlier."""
+        """Return the reason why the requested delivery may be a backup that another cluster started earlier."""
         rival = self._arrivals.places[delivery.source].rival
         for backup in self._history.trusted:
             if backup.content == content and backup.fingerprint != self._mine:

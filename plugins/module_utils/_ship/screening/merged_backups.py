@@ -25,7 +25,7 @@ REMEDY = (
 
 
 class DeliveredFile(t.NamedTuple):
-    """A file of a delivery."""
+    """A file in a delivery."""
 
     path: str  # relative to the delivery
     size: int
@@ -33,7 +33,7 @@ class DeliveredFile(t.NamedTuple):
 
 
 def check_single_backup(name: str, files: t.Sequence[DeliveredFile], is_named_by_wildcard: bool) -> list[Reason]:
-    """Return a reason against storing a delivery as one backup."""
+    """Return a reason if a delivery should not be stored as a single backup."""
     found = find_separate_backups(files, is_named_by_wildcard)
     if not found:
         return []
@@ -61,7 +61,7 @@ def find_separate_backups(files: t.Sequence[DeliveredFile], is_named_by_wildcard
 
 
 def _group_by_entry(files: t.Iterable[DeliveredFile], depth: int) -> dict[str, list[DeliveredFile]]:
-    """Return the files of each entry at a depth, with their paths below it."""
+    """Group files by their directory entry at the given depth, with paths relative to that entry."""
     entries = collections.defaultdict(list)
     for file in files:
         parts = file.path.split("/")
@@ -85,7 +85,7 @@ def _select_large_entries(entries: t.Mapping[str, list[DeliveredFile]]) -> dict[
 
 
 def _may_be_a_copy(files: t.Sequence[DeliveredFile], other: t.Sequence[DeliveredFile]) -> bool:
-    """Whether two entries may hold the same database. The tables of one snapshot may keep their own, old times."""
+    """Whether two entries may hold the same database. Tables in one snapshot may keep their original timestamps."""
     tables, other_tables = (
         {posixpath.dirname(file.path) for file in entry if file.path.endswith("-Data.db")} for entry in (files, other)
     )

@@ -22,7 +22,7 @@ REMEDY = (
 
 
 def refuse_split_file_parts(found: t.Iterable[Delivery], settled: t.Container[str] = ()) -> None:
-    """Add a reason to those deliveries of a source that are parts of one file.
+    """Refuse any of a source's deliveries that are parts of a single split file.
 
     :param settled: the keys of deliveries that need no transfer
     """

@@ -69,16 +69,16 @@ class SuspectScreening:
                 self._find_floods(source, [delivery for delivery in new if delivery.source is source])
 
     def check_at_source(self, delivery: Delivery) -> list[DocumentProblem]:
-        """Return why a delivery is suspect, as far as that shows without transferring it."""
+        """Return any reasons for suspicion that can be detected without transferring the delivery."""
         problems = self._judged(delivery, _peek_at_source(delivery) if self._before(delivery.source) else [])
         if delivery in self._familiar:
             return [problem for problem in problems if problem.code != "FLOOD"]
         return problems
 
     def landed(self, delivery: Delivery, manifest: Manifest, data: Path) -> Manifest:
-        """Return the manifest of a delivery that was transferred to ``data``, with the reasons why it is suspect.
+        """Return the manifest of a delivery transferred to ``data``, with any reasons for suspicion.
 
-        Another copy of a good backup has none.
+        A duplicate of a good backup is never suspect.
         """
         heads = _read_heads(data, manifest)
         problems = [] if manifest.content in self._contents else self._judged(delivery, heads)
@@ -127,7 +127,7 @@ class SuspectScreening:
         )
 
     def _of(self, source: Source) -> list[Manifest]:
-        """Return the trusted backups that the cluster of a source has delivered there, oldest first."""
+        """Return the trusted backups that a source's cluster has delivered to it, oldest first."""
         if source not in self._trusted:
             place = self._arrivals.places[source]
             cluster = place.rival if place.is_foreign and source.named_for else self._arrivals.mine
@@ -191,7 +191,7 @@ def _build_delivery_shape(delivery: Delivery, heads: t.Sequence[bytes]) -> Backu
 
 
 def _build_shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes]) -> BackupShape:
-    """Return the shape of a backup. ``heads``: the beginnings of those large files that were read."""
+    """Return a backup's shape. ``heads`` holds the first bytes of each large file that was read."""
     if any(path.endswith(f"-{sstable.CONTENTS}") for path in paths):
         return BackupShape(name, size, frozenset({"snapshot"}))
     is_single = len(paths) == 1 and bool(heads)
@@ -201,7 +201,7 @@ def _build_shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence
 
 
 def _read_heads(data: Path, manifest: Manifest) -> list[bytes]:
-    """Return the beginnings of the largest file of a backup, and of those that are not much smaller."""
+    """Return the first bytes of a backup's largest file and of any files of similar size."""
     files = sorted(manifest.files, key=lambda file: file.size, reverse=True)[:_MOST_READ]
     heads = []
     for large in (file for file in files if file.size * suspects.BLOATED >= files[0].size):

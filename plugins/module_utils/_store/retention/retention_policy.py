@@ -309,7 +309,7 @@ def _list_expiry_reasons(
 def _list_reasons_to_stay(
     item: RetentionItem, policy: RetentionPolicy, newer: int, frozen: str
 ) -> list[DocumentProblem]:
-    """Return why an item has not expired."""
+    """Return the reasons why an item has not expired."""
     if item.copy_of:
         return [DocumentProblem("COPY", f"identical to {item.copy_of}: they count as one")]
     if item.part_of and not item.suspect:
