@@ -83,9 +83,9 @@ class JobBlock:
         return disabled - active
 
     def update_lines(self, active: t.Mapping[str, str], wanted: t.Mapping[str, str]) -> list[str]:
-        """Return the new lines of the block. Existing lines stay in their order, so comments stay beside their jobs.
+        """Return the new lines of the block. Existing lines keep their order, so comments stay next to their jobs.
 
-        :param active: the lines of the jobs to schedule, by playbook
+        :param active: the lines of the jobs to schedule, keyed by playbook
         :param wanted: the lines of all jobs. A disabled line is updated too, so that it works when it is uncommented.
         """
         managed = {call.position: call for call in self.managed.values()}
@@ -103,7 +103,10 @@ class JobBlock:
 
 
 def _find_managed_calls(calls: t.Sequence[ScriptCall], wanted: t.Sequence[ScriptCall]) -> dict[str, ScriptCall]:
-    """Return at most one call per playbook: one that has generated times, and the command of the other jobs."""
+    """Identify the managed call for each playbook.
+
+    A managed call has generated times and uses the same command as the other jobs.
+    """
     regular = [call for call in calls if not is_extra_run(call.command[1])]
     generated = [call for call in regular if has_generated_times(call.playbook, call.times)]
     commands = Counter(call.command for call in generated)

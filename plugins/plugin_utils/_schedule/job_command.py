@@ -43,7 +43,7 @@ _PROMPT_IDENTITY = re.compile(r"(.*@)?prompt(_ask_vault_pass)?")
 
 
 class JobCommand(t.NamedTuple):
-    """How each job of a site starts its playbook."""
+    """The command that each of a site's jobs uses to start its playbook."""
 
     program: str
     options: list[str]
@@ -55,7 +55,7 @@ class JobCommand(t.NamedTuple):
 
 
 def build_job_command(run: RunInvocation, inventories: t.Sequence[str]) -> JobCommand:
-    """Return the command of the jobs. It has the options that a summary would print for another playbook."""
+    """Build the jobs' command, using the same options that a summary would print for another playbook."""
     printed = format_pasteable_command(replace(run, inventory="inventory"), AnsibleCommand("ship_backups", {}))
     repeated = shlex.split(printed.partition(f"{COLLECTION}.ship_backups")[2])
     options = [word for inventory in inventories for word in ("-i", _restore_link(inventory))]
@@ -72,7 +72,7 @@ def build_job_command(run: RunInvocation, inventories: t.Sequence[str]) -> JobCo
 
 
 def list_omitted_settings(run: RunInvocation, command: JobCommand) -> list[str]:
-    """Return the names of the typed variables and Ansible settings that this run has, and that the jobs lack."""
+    """Return the names of this run's command-line variables and Ansible settings that are not passed on to the jobs."""
     received = _read_extra_variables(command.options)
     options = set()
     for name, value in run.typed.items():
@@ -99,7 +99,7 @@ def _read_extra_variables(options: t.Sequence[str]) -> dict[str, t.Any]:
 
 
 def _restore_link(path: str) -> str:
-    """Return a path in the working directory as the shell spells it, so that jobs follow a link such as ``current``."""
+    """Rewrite a path under the working directory using ``$PWD``, so that jobs follow a symlink such as ``current``."""
     physical, typed = os.getcwd(), os.path.normpath(os.environ.get("PWD", ""))
     is_same_directory = os.path.isabs(typed) and os.path.realpath(typed) == physical
     if is_same_directory and Path(path).is_relative_to(physical):
@@ -123,7 +123,10 @@ def _has_asked_for_vault_password() -> bool:
 
 
 def _find_ansible_playbook() -> str:
-    """Return the program of this run. A link, as pipx makes it, is not followed, because it outlives upgrades."""
+    """Return the path of this run's ``ansible-playbook``.
+
+    Symlinks, such as those created by pipx, are not resolved because they survive upgrades.
+    """
     started = shutil.which(sys.argv[0]) if os.path.basename(sys.argv[0]) == "ansible-playbook" else None
     return os.path.abspath(started or Path(sys.executable).with_name("ansible-playbook"))
 

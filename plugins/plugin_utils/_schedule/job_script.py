@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Writes the shell script through which cron runs the playbooks of a site.
+"""Generates the shell script that cron uses to run a site's playbooks.
 
 The script sets the environment and the recipients, because a setting in a crontab would apply to all jobs below it.
 """
@@ -24,19 +24,19 @@ _COMMAND = re.compile(r'(?ms)^ +cd (.*?) "\$@"$')
 
 
 class Mailer(t.NamedTuple):
-    """The program ``sendmail``, and who gets the mails."""
+    """The ``sendmail`` program and the mail recipients."""
 
     program: str
     recipients: t.Sequence[str]
 
     @property
     def argv(self) -> list[str]:
-        """The command that sends the mail on its standard input."""
+        """The command that sends a mail read from standard input."""
         return [self.program, "-oi", *self.recipients]
 
     @property
     def headers(self) -> str:
-        """All headers but the subject. The mail agent adds the sender and the date."""
+        """All headers except the subject. The mail agent adds the sender and the date."""
         lines = (
             textwrap.fill(f"To: {', '.join(self.recipients)}", 900, subsequent_indent=" ", break_on_hyphens=False),
             "Auto-Submitted: auto-generated",
@@ -48,7 +48,7 @@ class Mailer(t.NamedTuple):
 
 
 def list_command_words(script: str) -> list[str]:
-    """Return the words with which an existing script starts Ansible: its directory, environment and program."""
+    """Return the words of an existing script's Ansible command: its directory, environment and program."""
     found = _COMMAND.search(script)
     try:
         return shlex.split(found[1]) if found else []
@@ -57,7 +57,10 @@ def list_command_words(script: str) -> list[str]:
 
 
 def format_job_script(site: str, folder: Path, command: JobCommand, mailer: Mailer) -> str:
-    """Return the script. ``folder`` gets the lock and the last output of each job."""
+    """Return the text of the job script.
+
+    :param folder: the directory for each job's lock file and latest output
+    """
     settings = [f"{name}={value}" for name, value in sorted(command.environment.items())]
     values = {
         "command": " \\\n        ".join(map(shlex.quote, [*settings, command.program])),

@@ -31,7 +31,10 @@ _MINUTE = timedelta(minutes=1)
 
 
 def choose_job_times(backups: CronSchedule, now: datetime) -> dict[str, str]:
-    """Return the five fields of cron for each playbook. ``now`` has the time zone of the controller."""
+    """Return the five cron fields for each playbook.
+
+    :param now: the current time in the controller's time zone
+    """
     starts = _list_backup_minutes(backups, now)
     gaps = [later - start for start, later in zip(starts, [*starts[1:], starts[0] + 60])]
     shipments = sorted((start + min(_SHIPPING_DELAY, gap * 2 // 3)) % 60 for start, gap in zip(starts, gaps))
@@ -49,7 +52,10 @@ def has_generated_times(playbook: str, times: str) -> bool:
 
 
 def _list_backup_minutes(backups: CronSchedule, now: datetime) -> list[int]:
-    """Return the minutes of the controller's clock at which backups start. Some zones are half an hour off."""
+    """Return the minutes past the hour at which backups start on the controller's clock.
+
+    Some time zones have a half-hour offset.
+    """
     if backups.every:
         # Only the cluster knows when the interval begins, so any minutes that are close enough will do.
         return list(range(0, 60, max(1, backups.every // _MINUTE)))

@@ -44,7 +44,7 @@ class _Failure(t.NamedTuple):
 
 
 def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Reason]:
-    """Return why a scheduled job could not read its secrets or log in to these hosts."""
+    """Return the reasons why a scheduled job could not read its secrets or log in to these hosts."""
     expected = json.dumps({"__dsm_scheduled_hosts": hosts})
     argv = [command.program, TRIAL, *command.options, "-e", expected]
     job = command._replace(environment={**command.environment, **_TRIAL_OUTPUT})
@@ -66,7 +66,7 @@ def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Reason]:
 
 
 def _list_credential_fixes(errors: str) -> list[str]:
-    """Return a fix for each kind of credential that the errors show to be missing."""
+    """Return a fix for each kind of missing credential that appears in the errors."""
     fixes = []
     if is_closed_vault(errors) or has_vault_remedy(errors) or _VAULT_PASSWORD_ERROR.search(errors):
         fixes.append(f"save the vault password in {VAULT_PASSWORD_FILE}, or specify its file or script with --vault-id")
@@ -80,7 +80,10 @@ def _list_credential_fixes(errors: str) -> list[str]:
 
 
 def _quote_failures(failures: t.Iterable[_Failure]) -> str:
-    """Return each message once, with its hosts. Its advice is omitted, because it applies to interactive runs."""
+    """Return each distinct message with its hosts.
+
+    Any advice is removed, because it applies only to interactive runs.
+    """
     hosts_of: dict[str, list[str]] = {}
     for host, message in failures:
         lines = _SSH_PREAMBLE.sub("", message).split("\n")

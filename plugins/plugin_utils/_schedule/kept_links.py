@@ -20,7 +20,7 @@ _PATH_WORD = re.compile(r"(?s)(?P<prefix>@|\w+=)?(?P<path>/.*)")
 
 
 def keep_links(command: JobCommand, old_words: t.Iterable[str]) -> JobCommand:
-    """Return the command with the links of the existing jobs, wherever they still lead to the same files.
+    """Rewrite the command to use the existing jobs' symlinks wherever they still point to the same files.
 
     :param old_words: the words of the existing managed lines, and of the command in their script
     """
@@ -50,7 +50,10 @@ def _list_paths(words: t.Iterable[str]) -> list[Path]:
 
 
 def _restore_link(path: str, old_paths: t.Sequence[Path]) -> str:
-    """Return the path through an old link to it or to a parent. A path with a link of its own stays as it was typed."""
+    """Rewrite a path to use an old symlink to it or to one of its parents.
+
+    A path that has its own symlink is unchanged.
+    """
     old_places = dict.fromkeys(place for old_path in old_paths for place in (old_path, *old_path.parents))
     for place in (Path(path), *Path(path).parents):
         if place in old_paths:

@@ -25,7 +25,10 @@ _UP_TO_SEVEN = re.compile(r"(?:(?P<first>[0-7])-)?7(?:/(?P<step>[1-9]))?")
 
 
 def find_defect(job: CronJob, script: Path) -> str:
-    """Return why a line cannot work, or nothing. ``script`` counts as present, because this run writes it."""
+    """Return the reason why a crontab line cannot work, or "".
+
+    ``script`` is assumed to exist, because this run writes it.
+    """
     if job.has_carriage_return:
         return "it ends in a carriage return (a Windows line ending)"
     for program in job.programs:
@@ -35,7 +38,9 @@ def find_defect(job: CronJob, script: Path) -> str:
 
 
 def warn_if_rare(playbook: str, managed_times: str, jobs: t.Iterable[CronJob], site: SiteJobs) -> t.Iterator[str]:
-    """Yield a warning if the jobs that replace shipping or readiness miss the target for data loss or the heartbeat."""
+    """Yield a warning if the user's shipping or readiness jobs run too infrequently for the RPO target or the
+    heartbeat.
+    """
     if playbook not in (_SHIPPING, _READINESS):
         return
     schedules = _parse_times(job.times for job in jobs)
@@ -66,7 +71,7 @@ def _describe_consequence(playbook: str, gap: int, site: SiteJobs) -> str:
 
 
 def _parse_times(times: t.Iterable[str]) -> list[cron.CronSchedule]:
-    """Return the schedules of crontab lines, without those that never fire or have no period, such as ``@reboot``."""
+    """Parse the schedules of crontab lines, skipping any that never fire or are not periodic, such as ``@reboot``."""
     schedules = []
     for text in times:
         fields, space, weekdays = text.rpartition(" ")

@@ -35,7 +35,7 @@ _NOT_SCHEDULED = "No job was scheduled."
 
 
 class Scheduler:
-    """The schedule of one site in the crontab of this account."""
+    """Manages one site's schedule in the current account's crontab."""
 
     def __init__(self, site: SiteJobs, command: JobCommand) -> None:
         self._site = site
@@ -79,7 +79,7 @@ class Scheduler:
         return CrontabPlan(account.read_crontab(), self._site, self._command, times)
 
     def _read_existing_words(self) -> list[str]:
-        """Return the words of the existing jobs. The script of a block that the user has deleted does not count."""
+        """Return the words of the existing jobs' commands. The script is ignored if the user has deleted its block."""
         plan = self._plan_crontab()
         words = []
         for line in plan.old_managed_lines.split("\n"):

@@ -22,7 +22,7 @@ from .site_jobs import SiteJobs
 
 
 class SiteIdentity:
-    """A cluster as the crontab knows it: by its name, its inventories, and the options that select it."""
+    """Identifies a cluster in the crontab by its name, its inventories and the options that select it."""
 
     def __init__(self, site: SiteJobs, command: JobCommand) -> None:
         self._site = site
@@ -36,7 +36,10 @@ class SiteIdentity:
         return crontab_text.list_jobs("\n".join(lines), self._command.environment["HOME"], self._command.directory)
 
     def owns_job(self, job: CronJob) -> bool:
-        """Return whether a job is for this cluster. In doubt it is not: a duplicate is safer than a missing job."""
+        """Return whether a job belongs to this cluster.
+
+        If in doubt, return False, as a duplicate is safer than a missing job.
+        """
         if not self._has_same_choices(job):
             return False
         if job.target.inventories:
@@ -48,7 +51,10 @@ class SiteIdentity:
         return key.rpartition("-")[0] == self._site.name
 
     def find_blocks(self, crontab: str) -> dict[str, list[str]]:
-        """Return the lines of this cluster's blocks, by key. The block with the current key comes first."""
+        """Return the lines of this cluster's blocks, keyed by block name.
+
+        The block with the current key comes first.
+        """
         # Release 0.6.0 resolved links before it built the key.
         keys = (self.key, self._build_key(_resolve_paths(self._target.inventories)))
         blocks = crontab_text.read_blocks(crontab)
@@ -93,7 +99,7 @@ class SiteIdentity:
 
 
 def _resolve_paths(paths: t.Iterable[str]) -> list[str]:
-    """Return real paths. Users specify the same inventory by its directory or by its ``hosts.yml``."""
+    """Return real paths. Users may specify the same inventory by its directory or by its ``hosts.yml``."""
     return sorted(os.path.realpath(path).removesuffix("/hosts.yml") for path in paths)
 
 

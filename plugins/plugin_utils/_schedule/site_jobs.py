@@ -101,7 +101,7 @@ def check_recipients(recipients: t.Sequence[str]) -> list[Reason]:
 
 
 def _read_heartbeat(settings: Settings, store: str, run: RunInvocation) -> Heartbeat:
-    """Check the URL as ``report_readiness`` does, which reads it from the store's variables."""
+    """Check the heartbeat URL in the store's variables, in the same way as ``report_readiness``."""
     if _HEARTBEAT_URL in run.typed:
         return Heartbeat.TYPED
     url = settings.read_for_host(store, [_HEARTBEAT_URL]).get(_HEARTBEAT_URL)

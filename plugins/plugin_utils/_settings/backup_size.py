@@ -32,9 +32,9 @@ def estimate_backup_size(
 ) -> int:
     """Estimate the size of one backup in bytes.
 
-    :param objects: expected number of objects of each kind in :data:`GUIDELINE`
-    :param seen: sizes of existing backups, the newest last. If there are any, they replace the guideline.
-    :param objects_then: number of objects in the newest of these backups, to estimate growth
+    :param objects: the expected number of objects of each kind in :data:`GUIDELINE`
+    :param seen: the sizes of existing backups, oldest first. If given, they are used instead of the guideline.
+    :param objects_then: the number of objects in the newest existing backup, used to estimate growth
     """
     wrong = sorted({*objects, *(objects_then or {})} - set(GUIDELINE))
     if wrong:
@@ -47,7 +47,7 @@ def estimate_backup_size(
 
 
 def count_retained_backups(known: t.Mapping[str, t.Any], now: datetime) -> int | None:
-    """Return how many backups retention keeps at most, or None if it does not delete any.
+    """Return the maximum number of backups that retention keeps, or None if it never deletes any.
 
     :param known: the retention variables, and ``schedule``
     """
@@ -66,7 +66,7 @@ def count_retained_backups(known: t.Mapping[str, t.Any], now: datetime) -> int |
 
 
 def read_history_counts(known: t.Mapping[str, t.Any]) -> dict[str, int]:
-    """Return ``dsm_keep_history`` with numbers. Raises ValueError if it is invalid."""
+    """Return ``dsm_keep_history`` with its counts converted to integers. Raises ValueError if it is invalid."""
     counts = known.get("dsm_keep_history") or {}
     for problem in retention_history.check_history_counts("dsm_keep_history", counts):
         raise ValueError(problem)
@@ -103,7 +103,8 @@ def forecast_store_space(
 ) -> tuple[list[str], list[Reason]]:
     """Return lines that describe the required space, or a reason if the backup store is too small.
 
-    :param free: free bytes in the store; ``stored``: bytes of its current backups
+    :param free: the store's free space, in bytes
+    :param stored: the total size of its current backups, in bytes
     :param history: the sum of the counts in ``dsm_keep_history``
     """
     if kept is None:
@@ -127,6 +128,8 @@ def forecast_store_space(
 
 
 def _estimate_by_guideline(objects: t.Mapping[str, float]) -> int:
-    """Scale the guideline by the object kind that exceeds it most, because it gives no size per object."""
+    """Scale the guideline by the object kind with the highest ratio to it, because the vendor gives no
+    size per object.
+    """
     share = max((float(objects.get(kind) or 0) / number for kind, number in GUIDELINE.items()), default=0.0)
     return math.ceil(GUIDELINE_BYTES * share)

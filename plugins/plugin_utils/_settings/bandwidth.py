@@ -29,7 +29,7 @@ def parse_bandwidth_limit(value: t.Any) -> int:
 
 
 def check_bandwidth_limit(value: t.Any) -> list[Reason]:
-    """Return why a limit cannot be used."""
+    """Return the reasons why a limit cannot be used."""
     if parse_bandwidth_limit(value) != INVALID:
         return []
     why = "is less than 1kB/s"

@@ -64,7 +64,7 @@ def list_inventory_choices(hostvars: t.Any, host: str) -> list[InventoryChoice]:
 
 
 def _list_inventory_overrides(origins: _Origins) -> list[InventoryChoice]:
-    """Return the inventory's lasting overrides about data, unless ``-e`` overrides the same refusal."""
+    """Return the inventory's undated data loss overrides, except any whose refusal is also overridden with ``-e``."""
     typed_codes: set[str] = set()
     for name in _OVERRIDE_NAMES:
         typed_codes.update(token.partition(":")[0] for token in parse_accepted_codes(origins.typed.get(name)))
@@ -97,9 +97,10 @@ def is_from_inventory(context: t.Any, option: str) -> bool:
 @reads_undefined
 @jinja2.pass_context
 def drop_overridden_options(context: t.Any, options: t.Iterable[str]) -> list[str]:
-    """Return the names of role options, without any inventory option whose variable was given with ``-e``.
+    """Return the role option names, omitting any inventory option whose variable was given with ``-e``.
 
-    A role option normally takes precedence over its variable, but a forgotten line must not outrank a typed choice.
+    A role option normally takes precedence over its variable, but a forgotten inventory line must not override the
+    command line.
     """
     return [option for option in options if not _is_overridden(context, option)]
 
@@ -107,7 +108,7 @@ def drop_overridden_options(context: t.Any, options: t.Iterable[str]) -> list[st
 @reads_undefined
 @jinja2.pass_context
 def read_requested_backup(context: t.Any, option_value: t.Any) -> str:
-    """Return the backup to restore: the value of ``dr_restore_backup``, unless a typed variable overrides it."""
+    """Return the backup to restore: the value of ``dr_restore_backup``, unless it is overridden with ``-e``."""
     if _is_overridden(context, RESTORE_OPTIONS[BACKUP]):
         return str(look_up_setting(context, BACKUP))
     return str(option_value)
@@ -139,7 +140,7 @@ def _read_origins(hostvars: t.Any, host: str) -> _Origins:
 
 
 def _read_texts(variables: t.Any) -> dict[str, str]:
-    """Return the choices among some variables as text. Other checks report a value that cannot be read."""
+    """Return the choice variables as text. Unreadable values are skipped, because other checks report them."""
     texts = {}
     for name in NAMES:
         with contextlib.suppress(*host_variables.FAILURES):

@@ -20,8 +20,8 @@ _SEARCHED = " (searched in "
 def find_controller_file(given: t.Any, inventories: t.Iterable[str] = ()) -> str:
     """Return the path of a file or directory on the controller.
 
-    If a relative path does not exist, the returned text also names the searched directories, so that they appear in
-    each message that says "... does not exist".
+    If a relative path does not exist, the returned text also names the searched directories, so that they appear in any
+    "does not exist" message.
     """
     name = os.path.expanduser(str(given or ""))
     if not name or os.path.isabs(name) or _SEARCHED in name:
@@ -40,7 +40,7 @@ def find_controller_file(given: t.Any, inventories: t.Iterable[str] = ()) -> str
 def resolve_output_path(given: t.Any, host: str) -> str:
     """Return the path of a file that is written on the controller or on another host.
 
-    A relative path starts in the working directory on the controller, and in the home directory on another host.
+    Relative paths are resolved against the working directory on the controller, and the home directory on other hosts.
     """
     name = str(given or "")
     if host != "localhost":

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Derives host variables that the inventory omits from other variables. No side effects."""
+"""Derives missing host variables from other inventory variables. No side effects."""
 
 from __future__ import annotations
 

@@ -48,7 +48,7 @@ KEYS = {
 
 
 def check_variable_keys(name: str, value: t.Any) -> list[Reason]:
-    """Return the unknown and the missing keys of a variable. Messages contain no values."""
+    """Report a variable's unknown and missing keys. The messages never contain values."""
     if not value:
         return []
     reasons = []
@@ -120,7 +120,7 @@ def _check_entry(place: str, entry: t.Any, shape: AllowedKeys) -> list[Reason]:
 
 
 def _check_source(place: str, source: Known) -> list[Reason]:
-    """Return the problems in a source that would make ``ship_backups`` refuse it."""
+    """Return the problems that would cause ``ship_backups`` to reject a source."""
     reasons = Reasons()
     is_on_a_host = bool(source.get("path")) and not source.get("bucket")
     if is_on_a_host and not str(source["path"]).startswith("/"):

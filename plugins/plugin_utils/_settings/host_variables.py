@@ -27,7 +27,10 @@ BEFORE_2_19 = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)
 
 
 class GatheredVariables(t.Dict[str, t.Any]):
-    """The requested variables that are set. Looking up any other name raises, so it cannot be mistaken for unset."""
+    """The requested variables that are set.
+
+    Looking up a name that was not requested raises an error, so that it cannot be mistaken for an unset variable.
+    """
 
     def __init__(self, names: t.Iterable[str], values: t.Mapping[str, t.Any]) -> None:
         super().__init__(values)
@@ -53,7 +56,7 @@ def read_variables(known: t.Mapping[str, t.Any], names: t.Collection[str] = SOUR
 
 
 def evaluate_variables(known: t.Mapping[str, t.Any], names: t.Collection[str]) -> dict[str, t.Any]:
-    """Return variables as plain values, without those whose templates cannot be evaluated."""
+    """Return variables as plain values, omitting any whose templates cannot be evaluated."""
     found = GatheredVariables(names, {})
     for name, value in read_variables(known, names).items():
         with contextlib.suppress(*FAILURES):
@@ -90,7 +93,7 @@ def _describe_error(error: Exception) -> str:
 
 
 def protect_from_templating(value: t.Any) -> t.Any:
-    """Return a copy of a value in which Ansible leaves ``{{ ... }}`` as it is."""
+    """Return a copy of a value that Ansible will not evaluate as a template."""
     if isinstance(value, t.Mapping):
         return {str(key): protect_from_templating(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
@@ -105,7 +108,7 @@ def protect_from_templating(value: t.Any) -> t.Any:
 
 
 def evaluate_value(value: t.Any) -> t.Any:
-    """Convert a value to plain types, which also evaluates templates and decrypts vaults in it."""
+    """Convert a value to plain types, evaluating any templates and decrypting any vault values."""
     if isinstance(value, t.Mapping):
         return {key if isinstance(key, bool) else str(key): evaluate_value(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):

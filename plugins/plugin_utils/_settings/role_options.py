@@ -106,7 +106,7 @@ def map_options_to_variables(names: t.Iterable[str], role: str) -> list[dict[str
 def key_values_by_variable(values: t.Iterable[t.Any], given: t.Iterable[t.Mapping[str, str]]) -> dict[str, t.Any]:
     """Return the options' plain values, keyed by the corresponding variables.
 
-    :param given: the options in the same order, as :func:`map_options_to_variables` returns them
+    :param given: the options in the same order, as returned by :func:`map_options_to_variables`
     """
     found = {option["variable"]: value for option, value in zip(given, values)}
     return dict(host_variables.evaluate_variables(found, found))

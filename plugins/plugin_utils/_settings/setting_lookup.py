@@ -44,10 +44,10 @@ Evaluate = t.Callable[[t.Any], t.Any]
 
 
 class Settings:
-    """The settings as one task sees them.
+    """The settings as seen by one task.
 
-    :param evaluate: returns the value of a variable of the task
-    :param evaluate_of_host: returns the value of a variable from ``hostvars``, whose templates Ansible has evaluated
+    :param evaluate: a function that evaluates a task variable
+    :param evaluate_of_host: a function that evaluates a ``hostvars`` value, which Ansible has already templated
     """
 
     def __init__(
@@ -69,8 +69,9 @@ class Settings:
 
         A value that refers to an undefined variable is treated as unset. Call :meth:`check_values` to detect that.
 
-        :param host: the host that it is needed for
-        :param anywhere: whether to use a value that is set only for other hosts, as group variables always do
+        :param host: the host to look up the setting for
+        :param anywhere: also accept a value that is set only for other hosts. This always applies to variables that
+            specify a group.
         """
         if variables.BY_NAME[name].scope is VariableScope.STRICTEST:
             return min(self.list_site_values(name), key=_rank_duration, default="")
@@ -135,7 +136,7 @@ class Settings:
         return build_duration_refusal(name, duration) if is_invalid_duration(duration) else None
 
     def _read_inventory_value(self, host: str, name: str) -> t.Any:
-        """Return a variable of a host as a plain value, or None if it cannot be read."""
+        """Return a host variable as a plain value, or None if it cannot be read."""
         with contextlib.suppress(*host_variables.FAILURES):
             return host_variables.evaluate_variables({name: self._of_inventory(host, name)}, [name]).get(name)
         return None
@@ -226,7 +227,10 @@ class Settings:
             return None
 
     def _of_inventory(self, host: str, name: str) -> t.Any:
-        """Return a variable of a host, or None. Ansible collects all variables of a host each time it is looked up."""
+        """Return a host variable, or None.
+
+        Each host's variables are cached, because Ansible rebuilds them on every lookup.
+        """
         if host not in self._hosts:
             hostvars = self._task_vars.get("hostvars")
             is_known = hostvars is not None and bool(host) and host in hostvars
@@ -290,7 +294,7 @@ def look_up_setting_or_default(context: t.Any, name: str) -> t.Any:
 @reads_undefined
 @jinja2.pass_context
 def check_settings(context: t.Any, names: t.Iterable[str]) -> list[dict[str, t.Any]]:
-    """Return why the task's settings are unreadable: ``['dsm_keep'] | kmsops.fortanix_dsm._check_settings``."""
+    """Return a reason for each unreadable setting: ``['dsm_keep'] | kmsops.fortanix_dsm._check_settings``."""
     found = Settings(context, lambda value: value).check_values(context["inventory_hostname"], names)
     return [{**reason.as_dict(), "variable": name} for name, reason in found.items()]
 

@@ -18,7 +18,7 @@ _FALSE = ("false", "no", "off", "n", "f", "0")
 
 
 def check_typed_value(name: str, kind: str, value: t.Any) -> list[Reason]:
-    """Return why the value of a variable does not fit one of :data:`TYPES`."""
+    """Return a reason if a variable's value is not valid for its type, which is one of :data:`TYPES`."""
     text = _read_text(value)
     if kind == "bool" and text not in (*_TRUE, *_FALSE):
         return [Reason("VARIABLE_TYPE", f"{name} must be true or false", f"write {name}: true or {name}: false")]
@@ -30,7 +30,7 @@ def check_typed_value(name: str, kind: str, value: t.Any) -> list[Reason]:
 
 
 def parse_typed_value(name: str, kind: str, value: t.Any) -> int | float | bool:
-    """Return the value of a variable as one of :data:`TYPES`, or refuse it."""
+    """Convert a variable's value to one of :data:`TYPES`. Raises :class:`Refused` if the value is invalid."""
     refuse_unless_accepted(check_typed_value(name, kind, value), (), "A setting has an invalid value.")
     text = _read_text(value)
     if kind == "bool":

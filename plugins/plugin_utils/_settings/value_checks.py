@@ -57,16 +57,16 @@ _SCP = ("server_ip", "authmode", "username", "password", "path")
 
 
 class _Mistake(t.NamedTuple):
-    """What is wrong with a value, as the rest of a sentence that begins with the name of its variable."""
+    """A problem with a value, phrased to follow the variable's name in a sentence."""
 
     predicate: str
     remedy: str
 
 
 def check_run_variables(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
-    """Return what is wrong with the variables that the user set for this run.
+    """Return the problems with the variables that the user set for this run.
 
-    :param hosts: names of the hosts in the inventory and in Kubernetes
+    :param hosts: the hosts' inventory and Kubernetes names
     """
     found = []
     known = {names.normalise_name(host): host for host in hosts}
@@ -146,7 +146,7 @@ def list_disaster_time_typos(given: t.Iterable[t.Any]) -> list[str]:
 
 
 def check_disaster_time_typos(similar: Known) -> list[Reason]:
-    """Find a disaster time under a mistyped name. A failover would ignore it and allow data that is a day older."""
+    """Find a disaster time under a mistyped name. A failover would ignore it and accept data up to a day older."""
     with_a_time = [name for name, value in similar.items() if parse_zoned_time(str(value))]
     return [
         Reason("VARIABLE_UNKNOWN", f"{name} specifies a time, but no playbook reads it", "rename it to dsm_disaster_at")
@@ -165,7 +165,7 @@ def check_variable_name(name: str) -> list[Reason]:
 
 
 def check_variable_value(name: str, value: t.Any) -> list[Reason]:
-    """Return what is wrong with a value. Messages contain no values, except for numbers and words of commands."""
+    """Return the problems with a value. The messages never quote values, except for numbers and command arguments."""
     if name not in variables.BY_NAME or value is None or value == "":
         return []
     variable = variables.BY_NAME[name]
@@ -199,7 +199,7 @@ def _check_type(variable: Variable, value: t.Any) -> list[Reason]:
 
 
 def _apply_check(check: Check | OneOf, name: str, value: t.Any) -> list[Reason]:
-    """Apply one declared check. A check that needs more than the value is applied elsewhere, and finds nothing here."""
+    """Apply one declared check. Checks that need more than the value are applied elsewhere, and return nothing here."""
     if isinstance(check, OneOf):
         return _check_choice(name, value, check.choices)
     if check in FORMAT_CHECKS:
@@ -249,7 +249,7 @@ def _check_quoting(variable: Variable, value: t.Any) -> list[Reason]:
 
 
 def _find_command_mistake(variable: Variable, value: t.Any) -> _Mistake | None:
-    """Return why a command or a list of steps cannot be run, or None."""
+    """Return the reason why a command or a list of steps cannot be run, or None."""
     name = variable.name
     if variable.type == variables.COMMAND:
         if isinstance(value, str) and len(value.split()) > 1:
@@ -297,7 +297,7 @@ def _describe_misread_boolean(value: t.Any) -> _Mistake:
 
 
 def _find_type_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
-    """Return why a value does not have the type of its variable, or None."""
+    """Describe the mismatch between a value and its variable's type, or return None."""
     if kind == "dict" and not isinstance(value, t.Mapping):
         return _Mistake("must be a dictionary", "indent its keys below it, as in examples/inventory")
     if kind == "list" and not isinstance(value, (str, list, tuple)):

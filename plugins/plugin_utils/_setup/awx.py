@@ -56,7 +56,7 @@ PROMPTS = {
 
 
 class InventoryValues(t.NamedTuple):
-    """Values from the inventory: names of the DR nodes and of the store, its directory, and the CA file of the API."""
+    """The inventory values that the AWX setup needs, such as the DR nodes, the store and the API's CA file."""
 
     dr_nodes: t.Sequence[str] = ()
     store: str = ""
@@ -76,12 +76,12 @@ class InventoryValues(t.NamedTuple):
 
 
 def to_text(value: t.Any) -> str:
-    """Return a variable as text. It may be missing, null or a number."""
+    """Convert a variable to a string. The variable may be missing, null or a number."""
     return "" if value is None else str(value).strip()
 
 
 def check_awx_settings(kit: Data, wish: Data, site: InventoryValues, environment: t.Mapping[str, str]) -> list[Reason]:
-    """Return everything that is missing or wrong, before the first request to AWX."""
+    """Return all missing or invalid settings. This check runs before the first request to AWX."""
     return [
         *_check_required_settings(wish, environment),
         *_check_inventory(site),
@@ -110,7 +110,7 @@ def _check_required_settings(wish: Data, environment: t.Mapping[str, str]) -> li
 
 
 def _check_inventory(site: InventoryValues) -> list[Reason]:
-    """Return reasons unless the inventory has a store and exactly one DR node."""
+    """Check that the inventory has a store and exactly one DR node."""
     found = Reasons()
     if not site.store:
         remedy = "rerun with the site's inventory (-i inventory)"
@@ -138,7 +138,7 @@ def _read_own_variables(wish: Data) -> Data:
 
 
 def _check_host_key_settings(wish: Data, site: InventoryValues) -> list[Reason]:
-    """Return why jobs that check host keys could not run."""
+    """Return the reasons why jobs with host key checking could not run."""
     if not _uses_team_host_keys(wish, site):
         return []
     found = Reasons()
@@ -163,7 +163,10 @@ def _list_host_key_warnings(wish: Data, site: InventoryValues) -> list[str]:
 
 
 def _check_entry_names(kit: Data, wish: Data, kind: str) -> list[Reason]:
-    """Return reasons unless a variable is a dictionary of what the kit has. ``kind``: schedules or credentials."""
+    """Check that a variable is a dictionary whose keys are all defined in the kit.
+
+    :param kind: ``schedules`` or ``credentials``
+    """
     given = wish.get(kind) or {}
     choices = ", ".join(kit[kind])
     if not isinstance(given, t.Mapping):
@@ -194,13 +197,13 @@ def _check_schedules(kit: Data, wish: Data) -> list[Reason]:
 
 
 def _read_approval_timeout(wish: Data) -> int | None:
-    """Return the time limit of approvals in seconds, or None if it is unclear or negative."""
+    """Return the approval timeout in seconds, or None if it is invalid or negative."""
     seconds = durations.parse_duration(to_text(wish.get("approval_timeout")) or "4h")
     return None if seconds is None or seconds < 0 else math.ceil(seconds)
 
 
 def _check_values(wish: Data) -> list[Reason]:
-    """Return what is wrong with the time zone, the time limit of approvals and the notification."""
+    """Check the time zone, the approval timeout and the notification."""
     found = Reasons()
     if not re.fullmatch(r"[A-Za-z0-9_+\-]+(/[A-Za-z0-9_+\-]+)*", _read_time_zone(wish)):
         remedy = "use a name such as Europe/Madrid"
@@ -246,7 +249,7 @@ def _read_time_zone(wish: Data) -> str:
 
 
 def build_schedule_rule(schedule: Data, zone: str) -> str:
-    """Return the rule of a schedule. AWX requires a time zone and an interval in it."""
+    """Return a schedule's recurrence rule. AWX requires the rule to include a time zone and an interval."""
     hour, minute = to_text(schedule["at"]).split(":")
     parts = [f"FREQ={FREQUENCIES[schedule['every']]}", "INTERVAL=1"]
     if schedule["every"] == "week":
@@ -259,9 +262,9 @@ def build_schedule_rule(schedule: Data, zone: str) -> str:
 
 
 def plan_awx_objects(kit: Data, wish: Data, site: InventoryValues, found: Data) -> dict[str, t.Any]:
-    """Return all objects that AWX should have, by kind.
+    """Return all objects that should exist in AWX, keyed by kind.
 
-    :param found: the objects that AWX has, by endpoint, and ``notified`` with the notifications of each
+    :param found: the existing AWX objects, keyed by endpoint, plus their notifications under ``notified``
     """
     organization = _read_organization(wish)
     existing = {}
@@ -322,7 +325,7 @@ def _lacks_notification(template: str, wanted: Data, links: awx_notifications.No
 
 
 def _plan_success_links(wanted: Data, links: awx_notifications.NotificationLinks) -> dict[str, list[str]]:
-    """Return the success notifications by job template. The success notifications of other templates are left alone.
+    """Return the success notifications, keyed by report template. Other templates' success notifications are unchanged.
 
     A workflow's report is always sent, because it lists what operators still have to do.
     """
@@ -330,7 +333,7 @@ def _plan_success_links(wanted: Data, links: awx_notifications.NotificationLinks
 
 
 def _plan_notification_links(wanted: Data, links: awx_notifications.NotificationLinks) -> dict[str, t.Any]:
-    """Return the notifications of failures by the name of each object. A workflow has them by event."""
+    """Return the failure notifications, keyed by object name. A workflow's notifications are also keyed by event."""
     notify: dict[str, t.Any] = {
         # Jobs inherit their project's notifications, including jobs that are expected to fail.
         wanted["project"]: links.plan("projects", wanted["project"], with_own=False),
@@ -354,13 +357,13 @@ def _read_organization(wish: Data) -> str:
 
 
 def _build_object_name(wish: Data, name_in_kit: str) -> str:
-    """Return the name that an object has in AWX."""
+    """Return an object's name in AWX."""
     prefix = to_text(wish.get("prefix")) or "DSM"
     return f"{prefix} {name_in_kit}"
 
 
 def _plan_credentials(kit: Data, wish: Data, existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
-    """Return the credentials of the kit that AWX has already, or for which the user has given values."""
+    """Return the kit's credentials that already exist in AWX or that the user has supplied values for."""
     saved_inputs = {credential["name"]: credential.get("inputs") or {} for credential in existing}
     given = wish.get("credentials") or {}
     credentials = []
@@ -385,7 +388,7 @@ def _plan_credentials(kit: Data, wish: Data, existing: t.Iterable[Data]) -> list
 
 
 def _choose_switches(credential: Data, given: t.Any) -> dict[str, t.Any]:
-    """Return the fields of a credential that the kit sets unless the user does."""
+    """Return the credential fields that the kit sets, with any user overrides applied."""
     switches = dict(credential.get("switches", {}))
     if isinstance(given, t.Mapping):
         switches.update({name: given[name] for name in switches if given.get(name) not in (None, "")})
@@ -404,7 +407,7 @@ def _select_credentials(kit: Data, credentials: t.Iterable[Data], purpose: str) 
 
 
 def _check_login_credential(kit: Data, wish: Data, credentials: t.Iterable[Data]) -> list[Reason]:
-    """Return a reason if there is no credential with which jobs log in to hosts."""
+    """Return a reason if jobs have no credential for logging in to hosts."""
     if any(credential["key"] == "hosts" for credential in credentials):
         return []
     name = _build_object_name(wish, kit["credentials"]["hosts"]["name"])
@@ -417,7 +420,7 @@ def _check_login_credential(kit: Data, wish: Data, credentials: t.Iterable[Data]
 
 
 def _build_template_fields(kit: Data, wish: Data, credentials: t.Sequence[Data]) -> dict[str, Data]:
-    """Return the fields in which job templates differ, by their key in the kit."""
+    """Return the fields that are specific to each job template, keyed by the template's key in the kit."""
     folder = to_text(wish.get("project_path")).strip("/")
     for_every_job = _select_credentials(kit, credentials, "")
     return {
@@ -449,7 +452,10 @@ def _build_job_variables(wish: Data, site: InventoryValues) -> dict[str, t.Any]:
 
 
 def _build_project_path(wish: Data, beside_inventory: str) -> str:
-    """Return the path of a file for jobs. AWX passes the inventory as one file, so only the project has the others."""
+    """Return a file's path within the project.
+
+    AWX passes the inventory to jobs as a single file, so related files must come from the project.
+    """
     source = to_text(wish.get("inventory_path")) or "inventory"
     is_file = bool(posixpath.splitext(source)[1])
     return posixpath.join(posixpath.dirname(source) if is_file else source, beside_inventory)
@@ -467,14 +473,14 @@ def _add_survey_choices(survey: Data, control_host: str, site: InventoryValues) 
 
 
 def _read_role_ids(found: t.Iterable[Data], name: str) -> dict[str, int]:
-    """Return the IDs of the roles of the object with this name, by the names that ``awx.awx.role`` has for them."""
+    """Return the role IDs of the named object, keyed by the role names that ``awx.awx.role`` uses."""
     summary: Data = next((one.get("summary_fields") or {} for one in found if one["name"] == name), {})
     roles = summary.get("object_roles") or {}
     return {re.sub("_role$", "", field): role["id"] for field, role in roles.items()}
 
 
 def list_role_holders(answers: t.Iterable[Data]) -> list[dict[str, t.Any]]:
-    """Return each ``role`` that anybody holds, with the IDs of its ``users`` and ``teams``, and their ``names``.
+    """Return each assigned ``role``, with the IDs of its ``users`` and ``teams``, and their ``names``.
 
     :param answers: the results of ``playbooks/private/awx/holders.yml``
     """
@@ -504,18 +510,21 @@ def _build_job_templates(templates: Data, variables: Data, wanted: Data) -> list
 
 
 def _mark_unchanged(wanted: t.Iterable[Data], existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
-    """Return the wanted objects, each with ``same``: whether AWX has it with these fields."""
+    """Return the desired objects, each with a ``same`` flag that is true if AWX already has an identical object."""
     by_name = {entry["name"]: entry for entry in existing}
     return [dict(entry, same=_has_same_fields(entry, by_name.get(entry["name"]))) for entry in wanted]
 
 
 def _has_same_fields(wanted: Data, found: Data | None) -> bool:
-    """Whether AWX has an object with these fields."""
+    """Return whether the object exists in AWX with these field values."""
     return found is not None and all(_read_field(found, key) == value for key, value in wanted.items())
 
 
 def _read_field(found: Data, key: str) -> t.Any:
-    """Return a field as it was sent. AWX returns the names of other objects in a summary, and variables as text."""
+    """Return a field in the form in which it was sent.
+
+    AWX returns the names of related objects in a summary, and variables as text.
+    """
     other = (found.get("summary_fields") or {}).get(key)
     if isinstance(other, list):
         return sorted(entry["name"] for entry in other)
@@ -531,13 +540,13 @@ def _read_field(found: Data, key: str) -> t.Any:
 
 
 def _belongs_to_organization(awx_object: Data, organization: str) -> bool:
-    """Whether an object in AWX belongs to this organization or to none."""
+    """Return whether an AWX object belongs to this organisation or to no organisation."""
     owner = (awx_object.get("summary_fields") or {}).get("organization") or {}
     return bool(owner.get("name", organization) == organization)
 
 
 def _list_missing_objects(organization: str, wanted: Data, found: Data) -> dict[str, t.Any]:
-    """Return the objects that AWX lacks, and for each kind whether AWX has all objects that it may refer to."""
+    """Return the objects that are missing from AWX, and whether the prerequisites for each kind of object exist."""
     names = {
         "organizations": [organization],
         "credential_types": [entry["name"] for entry in wanted["credential_types"]],
@@ -563,7 +572,7 @@ def _list_missing_objects(organization: str, wanted: Data, found: Data) -> dict[
 def _build_schedules(
     kit: Data, wish: Data, site: InventoryValues, templates: Data, wanted: Data
 ) -> list[dict[str, t.Any]]:
-    """Return all schedules. Those that the user switched off are created, but disabled."""
+    """Return all schedules. Any that the user has turned off are still created, but disabled."""
     given = wish.get("schedules") or {}
     schedules = []
     for key, entry in kit["schedules"].items():
@@ -632,14 +641,14 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
 
 
 def _describe_early_end(step: Data) -> str:
-    """Return what the report says if the workflow stops at this step."""
+    """Return the report message for a workflow that stops at this step."""
     if "approval" not in step:
         return f'The step "{step["step"]}" failed.'
     return f'The approval "{step["step"]}" was not given. {step.get("if_not_given", "")}'.strip()
 
 
 def _build_node(step: Data, wish: Data, site: InventoryValues, templates: Data) -> dict[str, t.Any]:
-    """Return an approval or a job of a workflow, without its links."""
+    """Return a workflow's approval node or job node, without its links."""
     if "approval" in step:
         approval = {
             "name": step["step"],
@@ -666,7 +675,7 @@ def _build_node(step: Data, wish: Data, site: InventoryValues, templates: Data) 
 
 
 def is_workflow_complete(wanted: t.Iterable[Data], found: t.Iterable[Data]) -> bool:
-    """Whether the workflow in AWX has all nodes with the right jobs and variables, and all links."""
+    """Return whether the workflow in AWX has all the expected nodes, jobs, variables and links."""
     listed = list(found)
     here = {node["identifier"]: node for node in listed}
     names = {node["id"]: node["identifier"] for node in listed}
@@ -675,7 +684,10 @@ def is_workflow_complete(wanted: t.Iterable[Data], found: t.Iterable[Data]) -> b
 
 
 def _is_same_node(wanted: Data, found: Data, names: t.Mapping[int, str]) -> bool:
-    """Whether a node in AWX is as wanted. ``names``: the identifier of each node of the workflow, by its ID."""
+    """Return whether a workflow node in AWX matches the desired node.
+
+    :param names: the workflow's node identifiers, keyed by ID
+    """
     for edge in EDGES:
         if {names.get(to) for to in found[edge]} != {to["identifier"] for to in wanted["related"].get(edge, ())}:
             return False

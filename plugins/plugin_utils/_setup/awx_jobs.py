@@ -22,11 +22,11 @@ _LONGEST_PROBLEM = 200
 
 
 def format_workflow_steps(found: t.Iterable[Data], approvals: t.Iterable[Data] = ()) -> list[str]:
-    """Return the status of each step of a workflow that ran, in the order of their start. AWX calls them nodes.
+    """Return the status of each workflow step that ran, in start order. AWX calls these steps nodes.
 
-    An approval that was denied or timed out has the status of a failed job in AWX.
+    AWX reports a denied or timed-out approval as a failed job.
 
-    :param approvals: results of module ``uri`` for the approvals among them
+    :param approvals: the ``uri`` results for the approval steps
     """
     read = [result["json"] for result in approvals if "id" in (result.get("json") or {})]
     users = {approval["id"]: approval["summary_fields"].get("approved_or_denied_by") for approval in read}
@@ -46,9 +46,9 @@ def format_workflow_steps(found: t.Iterable[Data], approvals: t.Iterable[Data] =
 
 
 def explain_unread_steps(nodes: Data) -> list[str]:
-    """Return a line if AWX has not listed the steps of a workflow.
+    """Return an explanation if AWX did not list the workflow's steps.
 
-    :param nodes: the result of module ``uri``. Its message may quote the token.
+    :param nodes: the ``uri`` result. Its message is not shown, because it may contain the token.
     """
     if "results" in (nodes.get("json") or {}):
         return []
@@ -64,10 +64,10 @@ def explain_unread_steps(nodes: Data) -> list[str]:
 
 
 def explain_failed_import(result: Data, output: t.Sequence[Data]) -> str:
-    """Return why AWX has not read the hosts.
+    """Return the reason why AWX could not import the hosts.
 
-    :param result: of the task that has failed. Once the import has begun, its message is a whole record of the API.
-    :param output: the answer of AWX with what the import has printed, if there is one
+    :param result: the result of the failed task. If the import had started, its message is a complete API record.
+    :param output: the AWX response that contains the import's output, if any
     """
     if "id" not in result:
         return str(result["msg"])

@@ -31,13 +31,13 @@ _EVENTS = {
 
 
 def build_notification_fields(given: Data) -> dict[str, t.Any]:
-    """Return the fields of a notification as AWX saves them."""
+    """Return a notification's fields in the form in which AWX saves them."""
     fields = {key: secret_trimming.trim_line_break(value) for key, value in given.items() if key != "type"}
     return {**MAIL, **fields} if given.get("type") == "email" else fields
 
 
 def plan_notification(kit: Data, given: Data, name: str, existing: Data) -> dict[str, t.Any]:
-    """Return the notification without its secrets. ``same``: AWX already has it, as far as it shows."""
+    """Return the notification without its secrets. ``same`` is true if all visible fields already match in AWX."""
     if not given:
         return {}
     fields = build_notification_fields(given)
@@ -93,7 +93,7 @@ def _format_questions(kit: Data) -> str:
 
 
 def list_notification_paths(found: Data) -> list[str]:
-    """Return the paths of the API that list the notifications of existing objects."""
+    """Return the API paths that list the notifications of existing objects."""
     return [
         _format_path(endpoint, owner, event)
         for endpoint, events in _EVENTS.items()
@@ -111,7 +111,9 @@ def _find_named(objects: t.Sequence[Data], *names: str) -> Data:
 
 
 class NotificationLinks:
-    """Which notifications the objects in AWX have. The modules of ``awx.awx`` remove all that they are not given.
+    """The notifications attached to each AWX object.
+
+    The ``awx.awx`` modules detach any notification that is not passed to them.
 
     :param own: the result of :func:`plan_notification`
     :param answers: each ``path`` of :func:`list_notification_paths`, with its ``ids``
@@ -123,7 +125,10 @@ class NotificationLinks:
         self._ids = {answer["path"]: answer["ids"] for answer in answers}
 
     def plan(self, endpoint: str, *names: str, event: str = "error", with_own: bool = True) -> list[str]:
-        """Return the notifications for the first object that has one of these names. Those of the team are IDs."""
+        """Return the notifications for the first object that has one of these names.
+
+        The team's own notifications are given by ID.
+        """
         others = [str(number) for number in self._read(endpoint, names, event) if number != self._own.get("id")]
         return [*others, self._own["name"]] if self._own and with_own else others
 

@@ -19,10 +19,11 @@ Result = t.Mapping[str, t.Any]
 
 
 def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> list[dict[str, t.Any]]:
-    """Return why no file may be changed. Missing files, empty files and unreachable hosts only matter if no other host
-    has the file.
+    """Return the reasons why the configuration files must not be changed.
 
-    :param found: for each host the result of ``backup_config`` in check mode
+    Missing files, empty files and unreachable hosts matter only if no other host has the file.
+
+    :param found: each host's ``backup_config`` result from check mode
     """
     read = {}
     refused = {}
@@ -58,8 +59,11 @@ def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: 
 
 
 def choose_config_host(found: t.Sequence[Result], hosts: t.Sequence[str]) -> str:
-    """Return the host whose file is applied, or an empty string if no host has one. A file that an earlier run changed
-    but did not apply comes first, then one that this run changes, then one that the cluster was configured with."""
+    """Return the host whose file should be applied, or an empty string if no host has one.
+
+    The first choice is a file that an earlier run changed but did not apply. Next comes a file that this run changes,
+    and then the file that the cluster was configured with.
+    """
     read = {host: result for host, result in zip(hosts, found) if "config" in result}
 
     def order(host: str) -> tuple[bool, bool, bool]:
@@ -77,7 +81,7 @@ def _changes_backup_sections(result: Result) -> bool:
 
 
 def _check_configs_agree(read: t.Mapping[str, Result], path: str) -> list[Reason]:
-    """Check that the files differ in their backup sections only, which this run sets."""
+    """Check that the files differ only in their backup sections, which this run overwrites."""
     versions = group_by_key((repr(sorted(result["settings"].items())), host) for host, result in read.items())
     if len(versions) < 2:
         return []

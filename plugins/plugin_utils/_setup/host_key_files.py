@@ -27,7 +27,7 @@ _CONNECTION = ("ansible_host", "ansible_port", "ansible_ssh_host", "ansible_ssh_
 
 
 class _SshRoute(t.NamedTuple):
-    """How Ansible reaches a host."""
+    """The SSH connection details for a host."""
 
     address: str
     port: str
@@ -35,13 +35,16 @@ class _SshRoute(t.NamedTuple):
 
     @property
     def pattern(self) -> str:
-        """Its name in ``known_hosts``."""
+        """The host's name in ``known_hosts``."""
         port = int(self.port) if self.port.isdecimal() else 22
         return names.format_known_hosts_name(self.address.lower(), port)
 
 
 def _read_ssh_route(host: str, hostvars: Hostvars, usual_port: t.Any = "") -> _SshRoute:
-    """Return how a host is reached. ``usual_port``: that of the command line, and of hosts outside the inventory."""
+    """Return a host's SSH connection details.
+
+    :param usual_port: the port from the command line, which also applies to hosts outside the inventory
+    """
     given = host_variables.read_variables(hostvars[host], _CONNECTION) if host in hostvars else {}
     address = given.get("ansible_ssh_host") or given.get("ansible_host") or host
     port = given.get("ansible_ssh_port") or given.get("ansible_port") or usual_port or ""
@@ -56,11 +59,11 @@ def build_known_hosts_file(
     path: str,
     accept: t.Any,
 ) -> dict[str, t.Any]:
-    """Return the ``text`` of the file with the host keys, whether it ``differs``, and what people are ``told``.
+    """Return the host key file's ``text``, whether it ``differs``, and the operator messages (``told``).
 
-    :param hosts: those of the play, which have registered their keys
+    :param hosts: the play's hosts, which have registered their keys
     :param others: the results of the same command on other hosts
-    :param existing: the result of ``slurp`` for the file
+    :param existing: the ``slurp`` result for the existing file
     """
     ports = {host: (hostvars[host].get("__discover_connection") or {}).get("ansible_port") for host in hosts}
     usual_ports = {str(port or "") for port in ports.values()}
@@ -78,7 +81,7 @@ def build_known_hosts_file(
 
 
 def read_inventory_host_keys(hostvars: Hostvars, hosts: t.Iterable[str], directory: str) -> dict[str, t.Any]:
-    """Return the fields of :class:`awx.InventoryValues` about the host keys in the directory of an inventory."""
+    """Return the host key fields of :class:`awx.InventoryValues`, using the key file in an inventory's directory."""
     lines = _read_lines(os.path.join(directory, team_host_keys.FILE)) if directory else []
     reached = {host: _read_ssh_route(host, hostvars) for host in hosts if host not in ("localhost", "127.0.0.1")}
     return {
@@ -91,10 +94,10 @@ def read_inventory_host_keys(hostvars: Hostvars, hosts: t.Iterable[str], directo
 def plan_job_host_keys(
     hostvars: Hostvars, hosts: t.Iterable[str], path: str, checking: t.Any, accept: t.Any
 ) -> dict[str, t.Any]:
-    """Return what a job in AWX has ``told`` about host keys, and the commands that ``learn`` the accepted ones.
+    """Return an AWX job's host key messages (``told``), and the commands that fetch accepted keys (``learn``).
 
-    :param path: of the file with the keys, if ``awx_setup`` has given the job one
-    :param checking: the value of ``ansible_host_key_checking``, else of the same setting
+    :param path: the path of the host key file, if ``awx_setup`` configured one for the job
+    :param checking: the value of ``ansible_host_key_checking`` or, if that is unset, the equivalent Ansible setting
     """
     if not path:
         return {"told": [] if boolean(checking, strict=False) else [team_host_keys.UNCHECKED], "learn": []}

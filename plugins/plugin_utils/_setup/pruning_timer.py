@@ -39,9 +39,9 @@ def check_pruning_timer(
 ) -> dict[str, t.Any]:
     """Return the ``timers`` that may run, whether the pruning timer ``is_stopped``, and ``warnings``.
 
-    :param given: the variables that the timers get
+    :param given: the variables that are passed to the timers
     :param names: the names of all the store's variables, because a mistyped variable never reaches a timer
-    :param unreadable: why variables cannot be read, each reason with its ``variable``
+    :param unreadable: a reason for each unreadable variable, with its name in ``variable``
     """
     others = [timer for timer in timers if timer["job"] != "prune"]
     has_pruning_timer = len(others) < len(timers)

@@ -27,10 +27,10 @@ _OF_PRODUCTION = ("dsm_backup", "dsm_audit_backup")
 def read_account_options(
     hostvars: ByHost, store: str, standby: t.Sequence[str], members: t.Sequence[str] = ()
 ) -> dict[str, t.Any]:
-    """Return options of module ``recovery_account``, and the ``reasons`` for which its variables cannot be used.
+    """Return the ``recovery_account`` module's options, and the ``reasons`` why any of its variables are unusable.
 
-    :param standby: the DR nodes and spare nodes. A recovery has the variables of the first one.
-    :param members: the nodes of production
+    :param standby: the DR nodes and spare nodes. A recovery uses the first node's variables.
+    :param members: the production nodes
     """
     given, broken = host_variables.read_dsm_variables(hostvars[next(iter(standby), store)])
     unreadable = {BACKUP: broken[BACKUP]} if BACKUP in broken else {}
@@ -56,7 +56,7 @@ def read_account_options(
 
 
 def find_production_fingerprint(reports: t.Iterable[Known]) -> str:
-    """Return the fingerprint that most nodes report in module ``cluster_info``, or an empty string."""
+    """Return the most common fingerprint in the nodes' ``cluster_info`` results, or an empty string."""
     counts = Counter(report["fingerprint"] for report in reports if report.get("fingerprint"))
     return str(counts.most_common(1)[0][0]) if counts else ""
 
@@ -64,7 +64,7 @@ def find_production_fingerprint(reports: t.Iterable[Known]) -> str:
 def read_sender_options(
     hostvars: ByHost, standby: t.Sequence[str], results: t.Sequence[Known] | None = None
 ) -> dict[str, t.Any]:
-    """Return the options of module ``delivery_trial`` that describe the nodes of a restored cluster.
+    """Return the ``delivery_trial`` options that describe a restored cluster's nodes.
 
     :param results: the results of ``ssh -V`` on these nodes, unless each node has registered its own
     """
@@ -92,9 +92,9 @@ def _read_ssh_versions(
 
 
 def list_scp_notes(hostvars: ByHost, standby: t.Collection[str], account: Known) -> list[str]:
-    """Return a note if the account's rule may refuse the ``scp`` of a node. It is for runs that test no delivery.
+    """Return a note if the account's sshd rule may reject a node's ``scp``. Used by runs that do not test delivery.
 
-    :param account: the result of module ``recovery_account``
+    :param account: the ``recovery_account`` module's result
     """
     doubtful = old_scp.describe_doubtful_nodes(_read_ssh_versions(hostvars, standby))
     if not doubtful or not account.get("is_sftp_only"):
@@ -115,13 +115,16 @@ def list_first_backup_hints(result: Known, host: str) -> list[str]:
 
 
 def check_account_owner(account: Known) -> list[Reason]:
-    """Return a soft reason if module ``recovery_account`` has found that the account belongs to another cluster."""
+    """Return a soft reason if the ``recovery_account`` module found that the account belongs to another cluster."""
     other_owner = (account.get("details") or {}).get("other_owner") or ()
     return [replace(Reason.from_dict(reason), hard=False) for reason in other_owner]
 
 
 def list_confinement_notes(account: Known) -> list[str]:
-    """Return what is wrong with an existing account. Its rule is lost when a template replaces ``sshd_config``."""
+    """Return the problems with an existing account.
+
+    For example, its sshd rule is lost if a template overwrites ``sshd_config``.
+    """
     if not account.get("exists"):
         return []
     notes = []

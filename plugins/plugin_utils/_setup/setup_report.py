@@ -60,7 +60,7 @@ _RESULTS = (
 
 
 class _Setup:
-    """The inventory, and what role ``setup_check`` has found on its hosts."""
+    """The inventory, together with the ``setup_check`` role's results for each host."""
 
     def __init__(self, hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], renamed: t.Mapping[str, str]) -> None:
         self.hostvars = hostvars
@@ -94,15 +94,15 @@ class _Setup:
         self.folded_log: FoldedLog = self.store["events"].get("folded") or FoldedLog()
 
     def hosts_of(self, *groups: str) -> list[str]:
-        """Return the hosts of some groups, which are given by their default names."""
+        """Return the hosts in the groups with these default names."""
         return [host for group in groups for host in self.members[group]]
 
     def node_name(self, host: str) -> str:
-        """Return the name that a host has in Kubernetes."""
+        """Return a host's Kubernetes name."""
         return str(self.variables[host].get("dsm_node_name") or host)
 
     def described(self, host: str) -> InventoryHost:
-        """Return a node as plans know it from the inventory."""
+        """Return a node's inventory settings in the form that the planner uses."""
         address = derived_variables.derive_host_address(
             host, host_variables.evaluate_variables(self.hostvars[host], ("ansible_host", "dsm_address"))
         )
@@ -113,7 +113,7 @@ class _Setup:
         )
 
     def _recovery_address_owner(self, node: str) -> str:
-        """Return the store or delivery host that has the address for a recovery on a node."""
+        """Return the store or delivery host that already uses a node's recovery address."""
         report = self.results[node]["cluster"]
         if not observed_appliance.read_recovery_address(report):
             return ""
@@ -132,13 +132,13 @@ class _Setup:
         return observed_appliance.find_recovery_address_owner(addresses, report)
 
     def is_prepared(self, host: str) -> bool:
-        """Whether a host is a DR node that has joined production once."""
+        """Return whether a host is a DR node that has previously joined production."""
         return host in self.members["dsm_dr_nodes"] and bool(
             EventLog(self.folded_log).find_last_join(self.node_name(host))
         )
 
     def datacenter(self, host: str) -> str:
-        """Return the data centre of a host by the inventory, or an empty string."""
+        """Return a host's data centre according to the inventory, or an empty string."""
         given = self.variables[host].get("dsm_datacenter")
         # YAML reads ON as true, which is reported as a wrong value.
         return "" if isinstance(given, bool) else str(given or "")
@@ -155,7 +155,7 @@ def build_setup_report(
     accept: t.Any = (),
     inventories: t.Sequence[str] = (),
 ) -> dict[str, t.Any]:
-    """Return all problems of the setup, and notes for the user."""
+    """Return all setup problems, plus notes for the user."""
     setup = _Setup(hostvars, groups, names)
     notes, lack_of_room = _forecast_store_space(setup)
     notes += _advise_on_safe_settings(setup)
@@ -211,7 +211,7 @@ def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
 
 
 def _check_preflight_ended(setup: _Setup) -> list[Reason]:
-    """Return a reason if hosts have failed or were lost during the checks of the next playbooks."""
+    """Return a reason if any host failed or became unreachable during the next playbooks' preflight checks."""
     begun = [host for host in setup.hosts if not setup.hostvars[host].get("__dsm_is_blocked", True)]
     unfinished = [host for host in begun if "__dsm_preflight_ended" not in setup.hostvars[host]]
     if not unfinished:
@@ -250,7 +250,7 @@ def _check_inventory_choices(setup: _Setup) -> list[Reason]:
 
 
 def _check_sources(setup: _Setup) -> list[Reason]:
-    """Return what is wrong with the places to which production and a restored cluster deliver their backups."""
+    """Check the backup destinations of production and of a restored cluster."""
     production = backup_destinations.list_production_sources(setup.members["dsm_backup_sources"], setup.hostvars)
     recovery = recovery_places.list_recovery_sources(setup.given)
     sources = [*production, *recovery]
@@ -314,7 +314,7 @@ def _list_delivery_notes(setup: _Setup) -> list[str]:
 
 
 def _check_commands(setup: _Setup) -> list[Reason]:
-    """Return what is wrong with the operator's commands, and with the place where files are written."""
+    """Check the operator's commands and the location where files are written."""
     reasons = []
     if os.path.isdir(EXECUTION_ENVIRONMENT):
         reasons += setup_check.check_execution_environment(setup.given)
@@ -334,7 +334,9 @@ def _check_commands(setup: _Setup) -> list[Reason]:
 
 
 def _check_task_files(setup: _Setup, inventories: t.Sequence[str]) -> list[Reason]:
-    """Return why the task files that isolate nodes and redirect clients could not run on this controller."""
+    """Return the reasons why the task files that isolate nodes and redirect clients could not run on this
+    controller.
+    """
     return [
         reason
         for host in setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
@@ -344,7 +346,7 @@ def _check_task_files(setup: _Setup, inventories: t.Sequence[str]) -> list[Reaso
 
 
 def _check_hosts(setup: _Setup) -> list[Reason]:
-    """Return what the results of each host show, and the hosts that have another serial number than expected."""
+    """Check each host's results, serial number, hostname and configuration files."""
     nodes = setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
     reasons = []
     for host in setup.hosts:
@@ -376,7 +378,7 @@ def _check_hostnames(setup: _Setup, nodes: t.Iterable[str]) -> list[Reason]:
 
 
 def _resolve_service(setup: _Setup) -> list[ReportedEndpoint]:
-    """Return the addresses of the service name, which plans take from DNS unless the inventory has one."""
+    """Resolve the service name through DNS, as a plan would. Return nothing if the inventory specifies its address."""
     name = str(setup.given.get("dsm_service_name") or "").strip()
     if not name or setup.given.get("dsm_service_address"):
         return []
@@ -408,7 +410,9 @@ def _check_standby_nodes(setup: _Setup) -> list[Reason]:
 
 
 def _check_production(setup: _Setup) -> list[Reason]:
-    """Return weak spots of production, hosts that the same disaster would hit, and secrets that a restore lacks."""
+    """Report production's weak spots, hosts that the same disaster would affect, and secrets that a
+    restore would lack.
+    """
     clusters = setup.clusters()
     aside = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes", "dsm_store")
     # A DR node is temporarily a member while it is prepared.
@@ -431,7 +435,7 @@ def _check_production(setup: _Setup) -> list[Reason]:
 
 
 def _check_canary(setup: _Setup) -> list[Reason]:
-    """Return why the canary cannot be written. A key that cannot be read is reported with the variables."""
+    """Return the reasons why the canary cannot be written. An unreadable API key is reported by the variable checks."""
     if any("dsm_api_key" in broken for broken in setup.broken.values()):
         return []
     answer: Known = next((results["canary"] for results in setup.results.values() if results["canary"]), {})
@@ -441,7 +445,7 @@ def _check_canary(setup: _Setup) -> list[Reason]:
 def _check_inventory(
     hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], names: t.Mapping[str, str]
 ) -> list[Reason]:
-    """Return the problems for which any playbook would refuse the inventory."""
+    """Return the inventory problems that would stop any playbook."""
     needed = [names[group] for group in discovery.GROUPS if group != "dsm_spare_nodes"]
     aside = [names["dsm_dr_nodes"], names["dsm_spare_nodes"]]
     wanted = {"dsm_address": aside, "dsm_backup_source": [names["dsm_backup_sources"]]}
@@ -453,7 +457,7 @@ def _check_inventory(
 
 
 def _list_program_searches(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:
-    """Yield the results of searching programs on a host, and on the controller for this host."""
+    """Yield the results of searching for a host's programs, both on the host and on the controller."""
     for name, where in (("programs", host), ("controller_programs", "")):
         for search in (seen.get(f"__setup_check_{name}") or {}).get("results") or ():
             if "rc" in search:
@@ -489,7 +493,10 @@ def _forecast_store_space(setup: _Setup) -> tuple[list[str], list[Reason]]:
 
 
 def _advise_on_safe_settings(setup: _Setup) -> list[str]:
-    """Return what ``discover`` would write into a new inventory. What cannot be read is reported with the variables."""
+    """Recommend the settings that ``discover`` would write to a new inventory.
+
+    Unreadable settings are reported by the variable checks.
+    """
     notes = []
     if not any(safe_settings.TARGET in broken for broken in setup.broken.values()):
         targets = [known.get(safe_settings.TARGET) for known in setup.variables.values()]
@@ -501,14 +508,14 @@ def _advise_on_safe_settings(setup: _Setup) -> list[str]:
 
 
 def _find_configured_schedule(setup: _Setup) -> t.Any:
-    """Return the schedule of backups in the ``config.yaml`` of a member, if one has it."""
+    """Return the backup schedule from a member's ``config.yaml``, if there is one."""
     configs = (results["sections"].get("before") or {} for results in setup.results.values())
     schedules = ((config.get("backup") or {}).get("cron_schedule") for config in configs)
     return next(filter(None, schedules), "")
 
 
 def _find_backup_schedule(known: Known) -> t.Any:
-    """Return the schedule of backups by the variables of a host, if they have one."""
+    """Return the backup schedule from a host's variables, if there is one."""
     backup = known.get("dsm_backup")
     configured = backup.get("cron_schedule") if isinstance(backup, t.Mapping) else ""
     return known.get("dsm_backup_schedule") or configured

@@ -48,9 +48,9 @@ _INCLUDE = re.compile(r"(?mi)^\s*Include\s+(\S+\s+)*/etc/ssh/sshd_config\.d/\*\.
 
 
 def list_timer_units(timers: t.Iterable[Result]) -> list[dict[str, t.Any]]:
-    """Return the unit files for systemd, each with its ``path``, its ``template`` and the variables of the template.
+    """Return the systemd unit files, each with its ``path``, its ``template`` and the template's variables.
 
-    :param timers: each with a ``job`` and its ``calendar``
+    :param timers: the timers, each with a ``job`` and a ``calendar``
     """
     return [
         {
@@ -70,13 +70,14 @@ def _build_unit_name(timer: Result) -> str:
 
 
 def plan_store_setup(wish: Result, seen: Result) -> dict[str, t.Any]:
-    """The steps that are left to do.
+    """Return the remaining setup steps.
 
-    :param wish: arguments of the role, without their prefix
-    :param seen: results of the modules that checked the store, the sources and the controller; empty where there was
-        nothing to check
-    :returns: the ``steps``, the ``reasons`` against them, the lines of ``known_hosts``, ``changed_keys``: why the
-        store refuses some of its sources, ``leftovers``: units of timers that are not wanted, and ``unconfined_keys``
+    :param wish: the role's arguments, without their prefix
+    :param seen: the results of the modules that checked the store, the sources and the controller. A result is empty if
+        there was nothing to check.
+    :returns: the ``steps``, the ``reasons`` that block them, the ``known_hosts`` lines, the reasons for rejecting
+        sources whose key has changed (``changed_keys``), the unwanted timer units (``leftovers``) and
+        ``unconfined_keys``
     """
     known_hosts, changes = _build_known_hosts(wish, seen)
     changed_keys = list(map(_build_changed_key_reason, changes))
@@ -128,7 +129,7 @@ def _has_failed(result: Result) -> bool:
 
 
 def _read_text(result: Result) -> str:
-    """Return what ``slurp`` read; empty when there is no such file."""
+    """Return the text that ``slurp`` read, or an empty string if the file does not exist."""
     return base64.b64decode(result.get("content") or "").decode("utf-8", "replace")
 
 
@@ -146,7 +147,7 @@ def _needs_directory_fix(directory: Result) -> bool:
 
 
 def _check_file_system(seen: Result) -> list[Reason]:
-    """Return a reason if an operation that the store needs has failed when it was tried."""
+    """Return a reason if the store's file system failed a test of a required operation."""
     failed = seen.get("file_system")
     if not failed:
         return []
@@ -177,7 +178,7 @@ def _build_known_hosts(wish: Result, seen: Result) -> tuple[list[str], list[host
 
 
 def _read_host_keys(answer: Result) -> tuple[str, ...]:
-    """Return the type and content of the host keys of a source."""
+    """Return a source's host keys, each with its type and content."""
     return tuple(host_keys.parse_public_keys(answer.get("stdout") or ""))
 
 
@@ -187,7 +188,7 @@ def _build_changed_key_reason(change: host_keys.HostKeyChange) -> Reason:
 
 
 def _check_own_key(seen: Result) -> list[Reason]:
-    """Return a reason if ssh-keygen cannot read the private key of the store.
+    """Return a reason if ssh-keygen cannot read the store's private key.
 
     The role creates a key only if there is none.
     """
@@ -230,7 +231,9 @@ def _needs_key_exchange(wish: Result, seen: Result, known_hosts: list[str]) -> b
 
 
 def _lacks_access(wish: Result, seen: Result) -> bool:
-    """Return whether the other store has yet to admit the key of a second store, confined to its directory."""
+    """Return whether the first store still has to authorise the second store's key, restricted to the
+    store directory.
+    """
     if not (wish["second"] and wish["authorize"] and seen["host_keys"]):
         return False
     return _has_failed(seen["key"]) or any(result.get("changed") for result in seen.get("access", ()))
@@ -253,9 +256,9 @@ def _wants_drop_box(wish: Result) -> bool:
 
 
 def _read_drop_box_home(seen: Result) -> str:
-    """Return the home directory of the drop box account, '' if there is none.
+    """Return the drop box account's home directory, or "" if the account does not exist.
 
-    An account with another home is not a drop box.
+    An account with a different home directory is not a drop box.
     """
     return "".join((seen["drop_account"].get("stdout") or "").split(":")[5:6])
 
@@ -333,7 +336,7 @@ def _list_unwanted_units(wish: Result, seen: Result) -> list[str]:
 
 
 def _has_timers(seen: Result) -> bool:
-    """Return whether systemd has the wanted unit files and runs the timers."""
+    """Return whether systemd has the expected unit files and is running the timers."""
     awake = {"ActiveState=active", "UnitFileState=enabled"}
     return (
         bool(_read_stat(seen["collection"]).get("exists"))
@@ -343,12 +346,12 @@ def _has_timers(seen: Result) -> bool:
 
 
 def _check_timers(wish: Result, seen: Result, leftovers: t.Container[str]) -> list[Reason]:
-    """Return what is wrong with the times of the timers, and with their jobs."""
+    """Check the timers' schedules and jobs."""
     return _check_calendars(wish["timers"], seen["calendars"]) + _check_jobs(wish, leftovers)
 
 
 def _check_calendars(timers: t.Sequence[Result], analyses: t.Sequence[Result]) -> list[Reason]:
-    """Return reasons for times that are invalid or never come, by the results of ``systemd-analyze calendar``."""
+    """Return reasons for times that are invalid or will never occur, according to ``systemd-analyze calendar``."""
     found = Reasons()
     analysed = [(timer["calendar"], analysis) for timer, analysis in zip(timers, analyses)]
     bad_times = [calendar for calendar, analysis in analysed if _has_failed(analysis)]

@@ -67,10 +67,11 @@ def _describe_changed_key(change: host_keys.HostKeyChange, path: str, accepted: 
 
 
 def build_host_key_variables(path: str, own_arguments: str = "") -> dict[str, t.Any]:
-    """Return the variables with which a job only connects to known hosts.
+    """Return the variables that restrict a job's connections to known hosts.
 
-    :param path: of :data:`FILE` in the project, which is the working directory of a job
-    :param own_arguments: ``ansible_ssh_args`` of the team. They come last, because ssh takes the first value.
+    :param path: the path of :data:`FILE` within the project, which is the job's working directory
+    :param own_arguments: the team's ``ansible_ssh_args``. They come last, because ssh uses the first value of an
+        option.
     """
     options = ("StrictHostKeyChecking=yes", f'GlobalKnownHostsFile="{path}"', f"UserKnownHostsFile={ACCEPTED_FILE}")
     checking = " ".join(f"-o {shlex.quote(option)}" for option in options)
@@ -95,9 +96,9 @@ def select_accepted_hosts(accepted: t.Container[str], hosts: t.Iterable[str]) ->
 
 
 def build_key_fetch_argv(address: str, port: str, arguments: t.Iterable[str], file: str) -> list[str]:
-    """Return the command that adds the key of a host to a file. It offers no credential, so its login fails.
+    """Return the command that adds a host's key to a file. The command offers no credentials, so its login fails.
 
-    :param arguments: the options of the team for ssh, which may lead through a jump host
+    :param arguments: the team's ssh options, which may specify a jump host
     """
     options = (
         "StrictHostKeyChecking=accept-new",

@@ -15,12 +15,12 @@ Result = t.Mapping[str, t.Any]
 
 
 def select_installed_watchers(results: t.Iterable[Result]) -> list[Result]:
-    """Return those results of ``slurp`` that have the configuration of a watcher."""
+    """Return the ``slurp`` results that contain a watcher configuration."""
     return [result for result in results if _parse_config(result.get("content")).get("endpoints")]
 
 
 def list_watched_nodes(results: t.Iterable[Result]) -> dict[str, list[str]]:
-    """Return the nodes that the watcher on each host asks, from a loop of ``slurp`` over the hosts."""
+    """Return the nodes that each host's watcher queries, given the results of a ``slurp`` loop over the hosts."""
     return {
         str(result[result["ansible_loop_var"]]): [
             str(node["name"]) for node in _parse_config(result["content"])["endpoints"]

@@ -25,7 +25,9 @@ def merge_sources(
     store: str,
     is_outdated: bool = False,
 ) -> list[dict[str, t.Any]]:
-    """Return each source once, with the kinds of cluster that it is configured for in ``named_for``.
+    """Return the sources without duplicates.
+
+    Each source's ``named_for`` lists the kinds of cluster that it is configured for.
 
     :param store: the store's inventory name
     :param is_outdated: whether the inventory still lists the former production cluster

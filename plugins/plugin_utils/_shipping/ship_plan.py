@@ -75,7 +75,10 @@ def build_cluster_options(
 
 
 def find_former_production(folded: FoldedLog) -> dict[str, t.Any]:
-    """Return the most recently replaced production cluster, if any, as ``seen`` for :func:`build_cluster_options`."""
+    """Return the most recently replaced production cluster, if any.
+
+    The result can be passed to :func:`build_cluster_options` as ``seen``.
+    """
     log = EventLog(folded)
     retired = [record for record in log.generations if log.is_retired(record["fingerprint"])]
     if not retired:
@@ -135,7 +138,7 @@ def _find_sealed_release(join: JoinRecord, seen: Result, member: bool) -> str:
 
 
 def _check_shipping_without_members(log: EventLog) -> list[Reason]:
-    """Return the reasons why the event log cannot show who the members are, so that a run must query them."""
+    """Return the reasons why the members cannot be determined from the event log and must be queried instead."""
     found = Reasons()
     if not log.newest:
         what = "the backups' cluster is unknown, because no controller has shipped backups to this store yet"
@@ -164,7 +167,7 @@ def select_cluster_sources(
     :param given: sources in inventory format; a source without an address is a directory on the store
     :param hosts: the hosts that Ansible manages
     :param login: options shared by all remote sources
-    :param hashes: SHA-256 hashes, by host and path
+    :param hashes: SHA-256 hashes, keyed by host and path
     :param skews: seconds by which each host's clock is ahead
     :param folded: the cluster's state according to the event log
     :param former: sources of a former production cluster, which are skipped unless they are also in ``given``
@@ -264,7 +267,7 @@ def plan_source_hashes(
 
     :param look: the result of ``backup_ship`` in check mode, even if it failed
     :param given: sources in inventory format
-    :param managed: as returned by :func:`select_cluster_sources`
+    :param managed: the ``managed`` sources from :func:`select_cluster_sources`
     :param answers: results of ``source_hash``, each with the source that was queried
     :returns: ``files`` to hash by host, their ``newest`` time, the ``hosts`` with files, the hashes ``found`` by host
         and path, the keys of ``complete`` backups, and non-fatal ``reasons`` for hosts that did not return all hashes
@@ -407,7 +410,7 @@ def _describe_backup_state(backup: Result, release: str, nodes: Result) -> str:
 
 
 def _describe_changed_node(backup: Result, pair: Result, now: Result) -> str:
-    """Return why a node can no longer decrypt a backup, although the store's records say that it should."""
+    """Return the reason why a node can no longer decrypt a backup, although the store's records say that it should."""
     sealed = next((copy for copy in backup.get("sealed_for") or () if copy["node"] == pair["node"]), None)
     if not sealed or not now or pair["kind"] == "impossible":
         return ""

@@ -54,7 +54,8 @@ def build_cluster_status(
 ) -> dict[str, t.Any]:
     """Return the state of a cluster as plain data.
 
-    :param urgent: a step that comes before the cluster's own next steps, or replaces them if it comes ``alone``
+    :param urgent: a step to list before the cluster's own next steps
+    :param alone: list only the ``urgent`` step
     """
     declared = _declare_nodes(hosts, hostvars)
     found = status.derive_cluster_status(declared, asked)
@@ -71,7 +72,7 @@ def build_status_summary(
     site_work: t.Sequence[Result] = (),
     readiness_facts: t.Sequence[Fact] = (),
 ) -> dict[str, t.Any]:
-    """Return the cluster's state as ``found``, and the summary's ``fields``, both with the whole site's open work."""
+    """Return the cluster's state (``found``) and the summary ``fields``. Both include the site's outstanding work."""
     declared = _declare_nodes(hosts, hostvars)
     found = status.derive_cluster_status(declared, asked)
     of_nodes = list_node_work(found)
@@ -134,14 +135,14 @@ def _rate_status(found: ClusterStatus, items: t.Sequence[Work]) -> str:
 
 
 def _format_on_one_line(entry: str) -> str:
-    """Return an entry of a summary as running text, in which a full stop separates each command from what follows."""
+    """Join a summary entry into one line, with a full stop after each command."""
     return " ".join(line if line.endswith((".", ":")) else f"{line}." for line in entry.splitlines())
 
 
 def _describe_cluster(
     found: ClusterStatus, declared: t.Sequence[status.DeclaredNode], causes: t.Sequence[Work], steps: t.Sequence[Work]
 ) -> dict[str, t.Any]:
-    """Return the released form of a status, which has its cause and its next steps as one text each."""
+    """Return a status in its released format, in which the cause and the next steps are each a single string."""
     findings = [finding for work in causes for finding in work.findings]
     cautions = [caution for work in steps for caution in work.cautions]
     instructions = " ".join(map(_format_on_one_line, dict.fromkeys([*format_next_steps(steps), *cautions])))

@@ -26,7 +26,8 @@ _UNCLEAR = "the response is unclear"
 def format_first_answer(probe: Result, nodes: t.Collection[str], asked_from: str) -> list[str]:
     """Return a line for each kind of response. The service name comes first, because clients use it.
 
-    :param probe: result of ``health_info`` on the host ``asked_from``. If that has failed, the status says why later.
+    :param probe: the ``health_info`` result from the host ``asked_from``. If the module failed, the status reports the
+        reason later.
     """
     checks = probe.get("endpoints") or ()
     place = "here" if asked_from == "localhost" else asked_from

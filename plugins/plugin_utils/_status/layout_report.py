@@ -32,7 +32,7 @@ _DONE = {layouts.ADD: "added in", layouts.MOVE: "moved from", layouts.REMOVE: "r
 
 
 def simulate_layout(layout: t.Any, labelled: t.Any = True) -> dict[str, t.Any]:
-    """Return everything about a layout from user input, or the ``reasons`` why the input is invalid."""
+    """Analyse a layout given by the user. If the input is invalid, return only the ``reasons``."""
     sizes, has_labels, reasons = layouts.parse_layout(layout, labelled)
     if reasons:
         return {"reasons": [reason.as_dict() for reason in reasons]}
@@ -73,7 +73,7 @@ def format_layout_report(layout: layouts.Layout, labelled: bool) -> list[str]:
 def _format_loss_rows(
     layout: layouts.Layout, labelled: bool, now: layouts.LayoutStrength
 ) -> t.Iterator[tuple[str, ...]]:
-    """Return what works after each loss. Losses of the same size share a line if they have the same effect."""
+    """Yield rows that show what still works after each loss. Losses of the same size and effect share a row."""
     if now.nodes > 1:
         yield _WORKS[quorum.FULL], f"any {_format_node_count(now.nodes - 1)}"
     # With many data centres, show the largest loss that writes survive, the next larger one, and the total loss.
@@ -116,7 +116,7 @@ def _format_fewest_failures(layout: layouts.Layout, labelled: bool, now: layouts
 def _format_change_rows(
     layout: layouts.Layout, labelled: bool, now: layouts.LayoutStrength
 ) -> t.Iterator[tuple[str, ...]]:
-    """Return the effect of each change. Changes of one kind share a line if they have the same effect."""
+    """Yield rows that show the effect of each change. Changes of the same kind and effect share a row."""
     yield (*_format_strength_cells(now), "(no change)")
     alike: dict[tuple[str, ...], list[str]] = {}
     for kind, source, target, then in layouts.list_layout_changes(layout, labelled):

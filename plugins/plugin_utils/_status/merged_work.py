@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Merges the work from health checks and readiness findings into the site's list of open work. No side effects.
+"""Merges the work items from health checks and readiness findings into the site's list. No side effects.
 
-The site's own items have been planned in advance, so their ways replace those of the other sources.
+The site's own items have been checked with the planner, so their steps take precedence.
 """
 
 from __future__ import annotations
@@ -33,7 +33,9 @@ _LOOK_AGAIN = Work(
 
 
 def merge_node_work(of_site: t.Sequence[Work], of_nodes: t.Sequence[Work], is_writable: bool) -> list[Work]:
-    """Return one list. Health checks are the later observation, so they decide whether nodes are still down.
+    """Merge the health checks' work items into the site's list.
+
+    The health checks are more recent, so they determine whether nodes are still down.
 
     :param is_writable: whether the health checks show that production can write
     """
@@ -102,9 +104,9 @@ _PURPOSES = {
 
 
 def list_readiness_work(facts: t.Iterable[Fact], of_site: t.Sequence[Work]) -> list[Work]:
-    """Return an item for each finding of a readiness report that the site's list does not already report.
+    """Return a work item for each readiness finding that is not already in the site's list.
 
-    A finding has no way of its own if one of the site's items resolves it, or during an emergency or a move.
+    A finding's fix is omitted during an emergency or a move, or if one of the site's items will resolve it.
     """
     kinds = {work.kind for work in of_site}
     is_interrupted = any(work.harm is Harm.NO_SERVICE or work.forbids_start for work in of_site)
@@ -122,7 +124,7 @@ def list_readiness_work(facts: t.Iterable[Fact], of_site: t.Sequence[Work]) -> l
 
 
 def _format_finding(fact: Fact) -> str:
-    """Return a finding's message as a sentence. The name of a host or a variable keeps its spelling."""
+    """Format a finding's message as a sentence, without capitalising a host or variable name."""
     message = str(fact["message"]).rstrip(".")
     first_word = message.partition(" ")[0]
     is_name = first_word == fact["subject"] or not first_word.isalpha()
@@ -130,7 +132,7 @@ def _format_finding(fact: Fact) -> str:
 
 
 def _build_remedy_way(remedy: str) -> Way:
-    """Return a remedy as a way. A remedy that is only a command gets the words that introduce it."""
+    """Convert a fix to a :class:`Way`. A fix that consists only of a command gets a description of its purpose."""
     first, *others = [piece for piece in split_at_commands(remedy) if piece]
     if isinstance(first, AnsibleCommand) and first.playbook and not others:
         return Way(command=first, purpose=_PURPOSES.get(first.playbook, f"run {first.playbook}"))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the open work that follows from the health checks of production's nodes. No side effects."""
+"""Lists the work items that arise from the health checks of production's nodes. No side effects."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _CHECK_CONNECTION = "check this controller's network connection, including any V
 
 
 def list_node_work(found: ClusterStatus) -> list[Work]:
-    """Return the open work of a cluster, sorted by harm. It is empty if all nodes are healthy."""
+    """Return a cluster's work items, sorted by harm. The list is empty if all nodes are healthy."""
     faults = [*_list_changed_labels(found), *_list_state_work(found)]
     if found.state not in (FULL, DEGRADED):
         faults = [work._replace(harm=min(work.harm, Harm.NO_SERVICE)) for work in faults]
@@ -39,7 +39,7 @@ def list_node_work(found: ClusterStatus) -> list[Work]:
 
 
 def _list_connection_work(found: ClusterStatus) -> list[Work]:
-    """Return the check of the querying host's own network. Other advice is unreliable while that is in doubt."""
+    """Return a work item if the querying host's own network may be down, which would make other advice unreliable."""
     if found.nothing_responds:
         work = build_fault("", _CHECK_CONNECTION)
     elif found.cut_off == CONTROLLER:
@@ -76,7 +76,7 @@ def _list_healthy_cluster_work(found: ClusterStatus) -> list[Work]:
 
 
 def _list_degraded_cluster_work(found: ClusterStatus) -> list[Work]:
-    """Return the work if writes succeed, but not on all nodes or not with all copies."""
+    """Return the work items for a cluster that accepts writes, but has nodes or replicas that are not working."""
     items = [*list_node_faults(found.nodes), *_list_down_members(found)]
     without_quorum = [
         node for node in found.nodes if node.responds and node.works != FULL and node.finding is NodeFinding.NONE
@@ -118,7 +118,7 @@ def _list_unreachable_nodes(found: ClusterStatus) -> list[NodeStatus]:
 
 
 def _list_down_members(found: ClusterStatus) -> list[Work]:
-    """Return the work for unreachable nodes while the other nodes may be enough for writes."""
+    """Return the work item for unreachable nodes when the remaining nodes may be enough for writes."""
     unreachable = _list_unreachable_nodes(found)
     if not unreachable:
         return []
@@ -130,7 +130,7 @@ def _list_down_members(found: ClusterStatus) -> list[Work]:
 
 
 def _build_lost_quorum_work(found: ClusterStatus) -> Work:
-    """Return the work if no node can write."""
+    """Return the work item for a cluster in which no node can write."""
     total = len(found.nodes)
     responding = sum(node.responds for node in found.nodes)
     if quorum.is_majority(responding, total):
@@ -158,7 +158,7 @@ def _build_lost_quorum_work(found: ClusterStatus) -> Work:
 
 
 def _list_changed_labels(found: ClusterStatus) -> list[Work]:
-    """Return the work for databases that cannot start because their nodes were relabelled."""
+    """Return the work item for databases that cannot start because their nodes were relabelled."""
     listed = [node for node in found.nodes if not node.finding.is_unlisted]
     stopped = [node for node in listed if node.mislabelled and node.code.startswith("D")]
     if not stopped:
@@ -175,7 +175,7 @@ def _list_changed_labels(found: ClusterStatus) -> list[Work]:
 
 
 def _list_missing_labels(found: ClusterStatus) -> list[Work]:
-    """Return the work if labels keep a responding node from serving reads."""
+    """Return a work item if missing or late data centre labels prevent a responding node from serving reads."""
     finding = _explain_missing_reads(found.nodes)
     if not finding:
         return []

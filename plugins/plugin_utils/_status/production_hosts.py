@@ -38,15 +38,15 @@ _SAVE = (
 
 
 def find_production_hosts(ledger: Result, groups: Groups, names: Names, then: str) -> Answer:
-    """Find the production hosts. A partly different list of nodes does not make the inventory outdated.
+    """Find the production hosts. The inventory is not considered outdated if only some of its nodes differ.
 
-    :param ledger: result of module ``ledger``, empty if there is no store
-    :param groups: name and hosts of the groups of production, DR nodes, spare nodes and home nodes
-    :param then: what the playbook does if the inventory is outdated
-    :returns: the ``hosts``; whether the inventory is ``outdated``, and then the ``endpoints`` of production, and
-        what to change (``regrouping``; ``inventory`` has commands, too); the ``groups`` as they should be, if they
-        differ; ``reasons`` to refuse; sentences for people (``told``; if it is outdated also ``told_briefly``,
-        without who has decided and when)
+    :param ledger: the ``ledger`` module's result; empty if there is no store
+    :param groups: the name and hosts of the production, DR, spare and home groups
+    :param then: the playbook's action if the inventory is outdated
+    :returns: the ``hosts``, whether the inventory is ``outdated``, the corrected ``groups`` if they differ, any
+        ``reasons`` to refuse, and the operator messages (``told``). If the inventory is outdated, the result also has
+        production's ``endpoints``, the required changes (``regrouping``, or ``inventory`` to include commands) and the
+        messages without the approval details (``told_briefly``).
     """
     comparison = _InventoryComparison(EventLog(ledger.get("folded")), groups, names)
     if comparison.is_outdated():
@@ -72,12 +72,12 @@ class _InventoryComparison:
         self._removals = {name: entry for name, entry in log.removals.items() if entry.get("out")}
 
     def is_outdated(self) -> bool:
-        """Return whether production was replaced or has moved, and the group has none of its members."""
+        """Return whether production has been replaced or moved, and none of its members is in the inventory group."""
         inventory_has_all = bool(self._endpoints and self._listed) and len(self._in_inventory) == len(self._endpoints)
         return (self._is_successor or inventory_has_all) and set(self._in_inventory).isdisjoint(self._listed)
 
     def if_current(self) -> Answer:
-        """Return the hosts of the group that still belong to production, and those that have joined it."""
+        """Return the group's hosts that are still in production, plus any hosts that have joined since."""
         gone = self._gone()
         hosts = list(dict.fromkeys([*(host for host in self._listed if host not in gone), *self._in_inventory]))
         found = {"hosts": hosts, "outdated": False, "endpoints": [], "inventory": [], "regrouping": [], "reasons": []}
@@ -136,7 +136,7 @@ class _InventoryComparison:
         }
 
     def _holds_former(self) -> bool:
-        """Return whether the hosts of the group still have the cluster that was replaced."""
+        """Return whether the group's hosts still hold the replaced cluster."""
         return self._is_successor and not self._wiped()
 
     def _refusal(self, production: str, groups: t.Sequence[str]) -> Reason:
@@ -168,7 +168,7 @@ def _build_wanted_groups(
     """Return the correct groups. The home site is production's original site, until production returns there.
 
     :param left: hosts that have become DR nodes
-    :param partly: whether some members have stayed, so that production has not left its site
+    :param partly: true if some members have stayed, which means that production has not changed site
     """
     (production, listed), (dr_nodes, _prepared), _spares, (home, at_home) = groups
     wanted = {}
@@ -211,7 +211,7 @@ def _describe_approval(record: GenerationRecord) -> str:
 
 
 def _explain_unread_log(ledger: Result) -> list[str]:
-    """Return a sentence that says why the inventory is used, if the event log could not be read."""
+    """Explain that the inventory is being used because the event log could not be read. Return [] if it was read."""
     if ledger.get("no_response"):
         problem = host_access.diagnose_result(ledger)
         absence = "is not responding" if problem and problem.is_silence else "could not be queried"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Calculates which failures a layout of nodes survives, and what adding, removing or moving one node changes.
+"""Calculates which failures a node layout survives, and the effect of adding, removing or moving one node.
 
 No side effects. A layout is the number of nodes in each data centre. The quorum rules are in :mod:`quorum`.
 """
@@ -68,14 +68,14 @@ class LayoutChange(t.NamedTuple):
 
 
 class NodePlacement(t.NamedTuple):
-    """Data centres for new nodes. ``weaker``: whether these nodes would make the layout weaker."""
+    """The data centres for new nodes. ``weaker`` is true if adding them would weaken the layout."""
 
     places: tuple[str, ...]
     weaker: bool
 
 
 def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Reason]]:
-    """Parse the user input: the layout, and whether it has labels. Also return the reasons why it is invalid."""
+    """Parse the user's input. Return the layout, whether it has labels, and any reasons why it is invalid."""
     has_labels = _WORDS.get(str(labelled).lower())
     reasons = Reasons()
     if has_labels is None:
@@ -112,7 +112,7 @@ def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, 
 
 
 def _add_example(reasons: list[Reason]) -> list[Reason]:
-    """Return the reasons with an example in the remedy of the last one."""
+    """Append an example to the fix of the last reason."""
     if not reasons:
         return []
     *others, last = reasons
@@ -127,7 +127,7 @@ def _parse_node_count(value: t.Any) -> int:
 
 
 def predict_cluster_state(layout: Layout, labelled: bool, failed: Layout) -> str:
-    """Return what works while these nodes of each data centre are down: ``full``, ``read_only`` or ``down``."""
+    """Return the cluster's state after the ``failed`` nodes are lost: ``full``, ``read_only`` or ``down``."""
     return quorum.build_cluster_quorum(
         (name if labelled else None, index >= failed.get(name, 0))
         for name, size in layout.items()
@@ -136,7 +136,7 @@ def predict_cluster_state(layout: Layout, labelled: bool, failed: Layout) -> str
 
 
 def compute_layout_strength(layout: Layout, labelled: bool) -> LayoutStrength:
-    """Return the smallest number of failures that stops writes, and the one that stops everything."""
+    """Return the smallest numbers of failures that stop writes and that stop all requests."""
     nodes = quorum.count_tolerated_failures(sum(layout.values())) + 1
     lost = itertools.accumulate(sorted(layout.values(), reverse=True))
     # Reads need a data centre with a local quorum. If no data centre has one, the global quorum is lost as well.
@@ -150,7 +150,7 @@ def compute_layout_strength(layout: Layout, labelled: bool) -> LayoutStrength:
 
 
 def list_datacenter_losses(layout: Layout, labelled: bool) -> list[DatacenterLoss]:
-    """Return what works after each loss of data centres, the smallest losses first."""
+    """Return the cluster's state after each loss of data centres, smallest losses first."""
     names = sorted(layout, key=lambda name: -layout[name])
     combinations: list[tuple[str, ...]] = []
     for number in range(1, len(names) + 1):
@@ -164,7 +164,7 @@ def list_datacenter_losses(layout: Layout, labelled: bool) -> list[DatacenterLos
 
 
 def list_layout_changes(layout: Layout, labelled: bool) -> list[LayoutChange]:
-    """Return each addition, move and removal of one node, with the strength that the layout has after it."""
+    """Return every way to add, move or remove one node, with the resulting layout's strength."""
     steps = [(ADD, "", target) for target in (*layout, NEW)]
     steps += [
         (MOVE, source, target)
@@ -181,7 +181,7 @@ def list_layout_changes(layout: Layout, labelled: bool) -> list[LayoutChange]:
 
 
 def _apply_change(layout: Layout, source: str = "", *targets: str) -> dict[str, int]:
-    """Return the layout without one node of ``source``, and with one more node in each of ``targets``."""
+    """Return the layout with one node removed from ``source`` and one node added to each of ``targets``."""
     after = dict(layout)
     if source:
         after[source] -= 1
@@ -193,9 +193,9 @@ def _apply_change(layout: Layout, source: str = "", *targets: str) -> dict[str, 
 def score_layout(layout: Layout, labelled: bool) -> tuple[int, ...]:
     """Return a sort key for layouts: higher is better, and the first number matters most.
 
-    In this order: data centres whose loss stops writes, whether reads survive the loss of any one, critical data
-    centres (fewer are better), nodes whose loss stops writes, how even the layout is, nodes whose loss stops
-    everything.
+    The criteria are, in order: how many data centres must fail to stop writes; whether reads survive the loss of any
+    one data centre; how few data centres are critical; how many nodes must fail to stop writes; how evenly the nodes
+    are spread; and how many nodes must fail to stop all requests.
     """
     found = compute_layout_strength(layout, labelled)
     reads_go_on = labelled and len(layout) > 1

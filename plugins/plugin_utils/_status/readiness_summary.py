@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the summary fields of a readiness report, with its findings merged into the site's open work.
+"""Builds the summary fields of a readiness report, merging its findings with the site's outstanding work.
 
 No side effects.
 """
@@ -29,7 +29,7 @@ _SEVERITIES = {"ready": GOOD, "at_risk": CAUTION, "not_ready": BAD}
 def build_readiness_summary(found: Result, planned: Result, recorded: RecordedProduction) -> dict[str, t.Any]:
     """Return the summary of ``report_readiness``.
 
-    :param found: the result of role ``readiness``
+    :param found: the result of the ``readiness`` role
     :param planned: the result of a status plan
     """
     state = read_site_state(planned)
@@ -58,7 +58,10 @@ def build_readiness_summary(found: Result, planned: Result, recorded: RecordedPr
 
 
 def build_backup_outlook(found: Result, store: str) -> dict[str, t.Any]:
-    """Return the Backups field of the status. ``found``: the result of role ``readiness``, empty without a store."""
+    """Return the status summary's Backups field.
+
+    :param found: the result of the ``readiness`` role; empty if the store could not be queried
+    """
     if "report" not in found:
         problem = (
             f"Cannot list any restorable backups on {store}"
@@ -108,6 +111,6 @@ def _describe_chosen_backup(report: Result) -> list[str]:
 
 
 def _list_untested_needs(report: Result) -> list[str]:
-    """Return a warning about what a run could test but has not. The HTML report has the full list."""
+    """Return a warning about items that could be tested but have not been. The HTML report has the full list."""
     untested = [need["headline"] for need in report.get("needs", ()) if need["result"] == UNTRIED and need["headline"]]
     return [f"Not tested: {', '.join(dict.fromkeys(untested))}."] if untested else []

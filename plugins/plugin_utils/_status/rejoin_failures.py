@@ -15,13 +15,13 @@ Result = t.Mapping[str, t.Any]
 
 
 def list_nodes_not_rejoined(nodes: t.Iterable[Result], waits: t.Mapping[str, Result]) -> list[dict[str, str]]:
-    """Return ``name`` and ``why`` of each node that did not rejoin.
+    """Return the ``name`` of each node that did not rejoin, and the reason (``why``).
 
-    Nodes that respond without the global quorum have rejoined, and wait for the others. They are only returned if no
-    other node is missing.
+    Nodes that respond without the global quorum have rejoined and are waiting for the others. They are returned only if
+    no other node is missing.
 
-    :param nodes: as the filter ``dsm_cluster_status`` returns them
-    :param waits: results of ``cluster_wait_for`` with ``member_ready``, by the name of the node
+    :param nodes: the nodes from the ``dsm_cluster_status`` filter
+    :param waits: the results of ``cluster_wait_for`` with ``member_ready``, keyed by node name
     """
     found = []
     waiting = []
@@ -38,7 +38,7 @@ def list_nodes_not_rejoined(nodes: t.Iterable[Result], waits: t.Mapping[str, Res
 
 
 def _list_unmet_conditions(wait: Result) -> list[str]:
-    """Return what a node still lacked when the wait for it ended."""
+    """Return the conditions that a node had not met when the wait ended."""
     last = (wait.get("details") or {}).get("last_state") or {}
     if "node" not in last:
         return [str(last.get("message") or wait.get("msg") or "its cluster could not be queried").rstrip(".")]

@@ -21,13 +21,13 @@ _WHICH = f"Do not power off any host until you know which cluster clients are us
 
 
 def find_second_cluster(log: EventLog, names: Names, asked: t.Sequence[Result], read: t.Iterable[Result]) -> Answer:
-    """Return what is known about a second cluster. It is identified by fingerprint, as hosts can be reused.
+    """Return what is known about a second cluster. Clusters are identified by fingerprint, as hosts can be reused.
 
-    :param asked: the ``clusters`` of an earlier call, as ``health_info`` returns them
-    :param read: results of ``cluster_info`` from a loop over the ``unidentified`` of an earlier call
+    :param asked: the ``health_info`` results for the ``clusters`` endpoints from an earlier call
+    :param read: the ``cluster_info`` results for the ``unidentified`` hosts from an earlier call
     :returns: ``clusters``, the endpoints of all recorded clusters (empty if production is the only one);
-        ``unidentified``, the responding hosts outside production; ``beside``, the same hosts without any that have
-        been wiped or reused; whether production ``works``; the operator's messages (``told``); the ``urgent`` step
+        ``unidentified``, the responding hosts outside production; ``beside``, the same hosts without any that have been
+        wiped or reused; whether production ``works``; the operator's messages (``told``); the ``urgent`` step
     """
     production_writes = _any_host_writes(host for host in asked if host["cluster"] == log.production)
     unidentified = [host for host in asked if host["state"] != "unreachable" and host["cluster"] != log.production]
@@ -47,7 +47,7 @@ def find_second_cluster(log: EventLog, names: Names, asked: t.Sequence[Result], 
 
 
 def _list_recorded_endpoints(log: EventLog, names: Names) -> list[Answer]:
-    """Return the endpoints of all recorded clusters, or none if there is only production."""
+    """Return the endpoints of all recorded clusters, or an empty list if production is the only one."""
     found: dict[str, Answer] = {}
     clusters = dict([(log.production or "", log.members()), *log.list_other_clusters()])
     # An address belongs to the latest cluster that had it: a recovery, then production, then those that it replaced.
@@ -62,7 +62,7 @@ def _list_recorded_endpoints(log: EventLog, names: Names) -> list[Answer]:
 def _format_alarm_and_advice(
     replaced: t.Sequence[Result], others: t.Sequence[Result], production: str, production_writes: bool
 ) -> list[str]:
-    """Return the alarm and the next step, or nothing."""
+    """Return the alarm and the next step, or an empty list if there is no cause for alarm."""
     if replaced:
         hosts = _format_hosts(replaced)
         return [describe_replaced_cluster(hosts, _any_host_writes(replaced), production, production_writes), _WHICH]
@@ -76,7 +76,10 @@ def _format_alarm_and_advice(
 
 
 def _holds_another_cluster(result: Result) -> bool:
-    """Return whether a host reports no cluster, or one other than recorded. No response proves nothing."""
+    """Return whether a host reports that it is empty or in a different cluster than recorded.
+
+    An unreachable host does not count.
+    """
     recorded = result["__dsm_endpoint"]["cluster"]
     return result.get("membership") == "none" or result.get("fingerprint") not in (None, recorded)
 

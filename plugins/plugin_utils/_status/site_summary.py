@@ -42,14 +42,14 @@ _OWN_WORK = {
 
 
 class RecordedProduction(t.TypedDict):
-    """What :mod:`production_hosts` found before any node was queried."""
+    """The findings of :mod:`production_hosts`, before any node was queried."""
 
     hosts: list[str]
     compared: list[str]  # sentences about an outdated inventory or an unreadable event log
 
 
 def read_site_state(planned: Result) -> SiteState | None:
-    """Return the state in the result of a status plan, or None if that plan could not identify production."""
+    """Return the site state from a status plan's result, or None if the plan could not identify production."""
     state = t.cast("SiteState | None", planned.get("state"))
     return state if state and state["is_certain"] else None
 
@@ -73,7 +73,7 @@ def build_work_fields(reported: t.Iterable[Work], selected: t.Iterable[Work]) ->
 
 
 def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str, t.Any]:
-    """Return what the playbooks ``cluster_status`` and ``recover_nodes`` know before they check the nodes' health.
+    """Return the site information that ``cluster_status`` and ``recover_nodes`` have before their health checks.
 
     :param planned: the result of a status plan
     :returns: production's ``members``; the ``hosts`` to check; the ``fields`` to show at once; the open ``work`` and
@@ -109,7 +109,7 @@ def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str
 
 
 def _adapt_to_new_inventory(work: Work) -> Work:
-    """Return an item without the steps that are valid only for the inventory that this run has replaced."""
+    """Remove a work item's steps that applied only to the inventory that this run has replaced."""
     if not depends_on_groups(work):
         return work.without_inventory_steps()
     look_again = Way(command=build_command("cluster_status"), purpose="check the status for the remaining steps")
@@ -123,12 +123,12 @@ def build_site_outlook(
     wrote_inventory: bool = False,
     needs_step: bool = False,
 ) -> dict[str, t.Any]:
-    """Return the fact ``__dsm_outlook``, which ends the summary of a job or a failed run.
+    """Return the ``__dsm_outlook`` fact, which is shown at the end of the summary of a job or a failed run.
 
-    :param recorded: empty if the run has changed the site since it read the event log
-    :param failed_goal: the goal of the run if it has failed. Its summary offers the rerun itself.
-    :param wrote_inventory: whether the run has updated the inventory, which it still sees in its old form
-    :param needs_step: whether the summary should end with a step even if the list is empty
+    :param recorded: the recorded production; empty if the run has changed the site since it read the event log
+    :param failed_goal: the run's goal if the run failed. Its summary already offers the rerun.
+    :param wrote_inventory: whether the run has updated the inventory. The run itself still sees the old inventory.
+    :param needs_step: whether the summary should end with a step even if there is no outstanding work
     """
     state = read_site_state(planned)
     fields = read_standing(planned)

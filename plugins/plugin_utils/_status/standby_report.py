@@ -16,9 +16,9 @@ _WAITING = ("standby", "empty")
 
 
 def format_standby_report(plans: t.Mapping[str, Result], dr_nodes: t.Collection[str], verbosity: int) -> Result:
-    """Return ``notes`` on what each host is used for, ``warnings``, and for ``-v`` the ``details`` of DR nodes.
+    """Return ``notes`` on each host's current use, any ``warnings``, and the DR nodes' ``details`` for ``-v``.
 
-    :param plans: the result of module ``plan`` for each host. One that has failed has no state.
+    :param plans: the ``plan`` module's result for each host. A failed result has no state.
     """
     states = {host: planned["state"] for host, planned in plans.items() if planned.get("state")}
     by_use = group_by_key((_describe_use(state, host in dr_nodes), state["node"]) for host, state in states.items())
@@ -41,7 +41,10 @@ def _describe_use(state: Result, is_dr_node: bool) -> str:
 
 
 def _describe_obstacles(state: Result) -> list[str]:
-    """Return why a failover to a host would be refused. Fixes are omitted so as not to compete with the next step."""
+    """Return the reasons why a failover to a host would be refused.
+
+    Fixes are omitted, so that they do not distract from the next step.
+    """
     if state["kind"] not in _WAITING or not state["lost"]["reasons"]:
         return []
     reasons = dict.fromkeys(reason["message"].rstrip(".") for reason in state["lost"]["reasons"])

@@ -37,7 +37,7 @@ Result = t.Mapping[str, t.Any]
 
 
 class NodeFinding(enum.Enum):
-    """A node's own problem, each with its own advice. Loss of the global quorum is not included."""
+    """A problem with an individual node. Each has its own advice. Loss of the global quorum is not included."""
 
     NONE = enum.auto()
     #: nothing shows that the host is up
@@ -60,12 +60,12 @@ class NodeFinding(enum.Enum):
 
     @property
     def is_unlisted(self) -> bool:
-        """Whether the inventory omits the node from the members."""
+        """Whether the node is a member that the inventory does not list."""
         return self in (NodeFinding.NOT_LISTED, NodeFinding.GUEST)
 
 
 class DatabasePod(t.NamedTuple):
-    """The pod that runs the database of a node."""
+    """The pod that runs a node's database."""
 
     namespace: str
     name: str
@@ -74,7 +74,7 @@ class DatabasePod(t.NamedTuple):
 
 @dataclass(frozen=True)
 class DeclaredNode:
-    """A node of the inventory. ``datacenter`` and ``service`` (address of the service name) are empty if unknown."""
+    """A node in the inventory. ``datacenter`` and ``service`` (the service name's address) are empty if unknown."""
 
     name: str
     address: str
@@ -84,13 +84,19 @@ class DeclaredNode:
 
 @dataclass(frozen=True)
 class NodeStatus:
-    """The state of one node. ``works`` is one of the states above except ``degraded``.
+    """The state of one node.
 
-    ``all_copies_respond``: it reported that about the data. ``label``: its data centre in Kubernetes, None if unknown.
-    ``ring`` and ``code``: data centre and state of its database, if known. ``kube``: its name in Kubernetes.
-    ``responds``: DSM on it handles requests, even without the global quorum. ``heard``: hosts that it responded to.
-    ``unheard``: hosts that it did not respond to, although it did to others. ``problem`` and ``remedy``: what is wrong
-    with its certificate, and what helps.
+    :param works: one of the states above, except ``degraded``
+    :param all_copies_respond: whether the node reported that all database replicas are responding
+    :param label: its data centre label in Kubernetes, or None if unknown
+    :param heard: the hosts that it responded to
+    :param unheard: the hosts that it did not respond to, if it responded to others
+    :param problem: the problem with its certificate, if any
+    :param remedy: the fix for that problem
+    :param ring: its database's data centre, if known
+    :param code: its database's state, if known
+    :param kube: its Kubernetes name
+    :param responds: whether DSM on the node handles requests, even without the global quorum
     """
 
     name: str
@@ -113,21 +119,22 @@ class NodeStatus:
 
     @property
     def mislabelled(self) -> bool:
-        """Whether its label differs from the data centre of its database."""
+        """Whether the node's label differs from its database's data centre."""
         return bool(self.label and self.ring and self.label != self.ring)
 
     @property
     def place(self) -> str:
-        """The data centre whose quorum counts for its reads."""
+        """The data centre whose local quorum determines whether the node can serve reads."""
         return self.ring or (self.datacenter if self.label is None else self.label)
 
 
 @dataclass(frozen=True)
 class ClusterStatus:
-    """The state of a cluster. ``problems`` are messages about hosts that could not send health checks.
+    """The state of a cluster.
 
-    ``cut_off``: the host that sends the requests of a run, if it alone reaches no node.
-    ``nothing_responds``: the controller has heard from no node and from no other host, so it may be offline itself.
+    :param problems: messages about hosts that could not send health checks
+    :param cut_off: the host that sends the run's requests, if it is the only host that cannot reach any node
+    :param nothing_responds: true if no node or other host responded to the controller, which may itself be offline
     """
 
     state: str
@@ -150,7 +157,7 @@ class ClusterStatus:
 
 
 def derive_cluster_status(declared: t.Sequence[DeclaredNode], results: t.Mapping[str, Result]) -> ClusterStatus:
-    """Return the state of a cluster from the results of ``health_info`` by host."""
+    """Derive a cluster's state from the ``health_info`` results, which are keyed by host."""
     kubernetes = _read_kubernetes_nodes(results)
     ring = _read_ring(results)
     holders = Counter(names.normalise_name(node.address) for node in declared)
@@ -231,7 +238,7 @@ def _list_aliases(node: DeclaredNode) -> frozenset[str]:
 
 
 class _KubeNode(t.NamedTuple):
-    """A node that Kubernetes knows: its names and addresses, its label, and its pods."""
+    """A Kubernetes node, with its names, addresses, label and pods."""
 
     known_as: frozenset[str]
     label: str
@@ -241,7 +248,7 @@ class _KubeNode(t.NamedTuple):
 
 
 def _read_kubernetes_nodes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
-    """Return every node that Kubernetes knows, by its name there."""
+    """Return all Kubernetes nodes, keyed by Kubernetes name."""
     for result in results.values():
         nodes = (result.get("cluster_seen") or {}).get("nodes")
         if nodes:
@@ -267,7 +274,7 @@ class _RingEntry(t.NamedTuple):
 
 
 def _read_ring(results: t.Mapping[str, Result]) -> dict[str, _RingEntry]:
-    """Return every database, by its address."""
+    """Return the ring entries, keyed by address."""
     found: dict[str, _RingEntry] = {}
     for place, result in results.items():
         for entry in (result.get("cluster_seen") or {}).get("ring") or ():
@@ -277,12 +284,12 @@ def _read_ring(results: t.Mapping[str, Result]) -> dict[str, _RingEntry]:
 
 
 def _find_ring_entry(known: t.Iterable[str], ring: t.Mapping[str, _RingEntry]) -> _RingEntry:
-    """Return the database of a node with these names and addresses."""
+    """Return the ring entry that matches one of a node's names or addresses."""
     return next((ring[name] for name in known if name in ring), _RingEntry("", "", ""))
 
 
 def _build_unlisted_status(name: str, seen: _KubeNode, database: _RingEntry) -> NodeStatus:
-    """Return a member that is in Kubernetes but not in the inventory."""
+    """Return the status of a member that is in Kubernetes but not in the inventory."""
     return NodeStatus(
         name,
         datacenter=seen.label,
@@ -342,7 +349,7 @@ def _build_node_status(
 
 
 def _classify_silent_node(node: NodeStatus, has_answered: bool) -> NodeFinding:
-    """Return the finding about a node whose API responded to no host."""
+    """Return the finding for a node whose API did not respond to any host."""
     if has_answered and _database_is_down(node):
         return NodeFinding.DATABASE_DOWN
     is_up = has_answered or node.code.startswith("U")
@@ -350,9 +357,10 @@ def _classify_silent_node(node: NodeStatus, has_answered: bool) -> NodeFinding:
 
 
 def _database_is_down(node: NodeStatus) -> bool:
-    """Return whether the database of a host that is up does not run.
+    """Return whether the database is down on a host that is up.
 
-    The ring alone does not show that for a node that handles requests: it may come from across a broken network.
+    If the node is handling requests, the ring is not sufficient evidence, because it may have been read from the other
+    side of a network partition.
     """
     if node.all_copies_respond or node.code.startswith("U"):
         return False
@@ -361,14 +369,14 @@ def _database_is_down(node: NodeStatus) -> bool:
 
 
 def _find_kubernetes_name(declared: DeclaredNode, kubernetes: t.Mapping[str, _KubeNode]) -> str:
-    """Return the name that a node of the inventory has in Kubernetes, or "" if it is not there."""
+    """Return an inventory node's Kubernetes name, or "" if it is not in Kubernetes."""
     return next(
         (name for name, node in kubernetes.items() if not node.known_as.isdisjoint(_list_aliases(declared))), ""
     )
 
 
 def _select_node_checks(name: str, results: t.Mapping[str, Result]) -> dict[str, Result]:
-    """Return the health check of this node by each host that sent one."""
+    """Return a node's health checks, keyed by the host that sent them."""
     checks = {}
     for place, result in results.items():
         for endpoint in result.get("endpoints") or ():
@@ -378,7 +386,7 @@ def _select_node_checks(name: str, results: t.Mapping[str, Result]) -> dict[str,
 
 
 def _apply_health_checks(node: NodeStatus, checks: t.Mapping[str, Result]) -> NodeStatus:
-    """Return the node with the state that follows from its health checks, of which at least one got a response."""
+    """Update a node's state from its health checks. At least one check must have received a response."""
     heard = {place: check for place, check in checks.items() if check["state"] != "unreachable"}
     unheard = [place for place in checks if place not in heard]
     worst = _choose_worst_check(list(heard.values()))
@@ -425,7 +433,10 @@ def _add_certificate_problem(node: NodeStatus, check: Result) -> NodeStatus:
 
 
 def _rank_check(endpoint: Result) -> int:
-    """Return the position in the verified states. Any other endpoint has no global quorum: at best ``read_only``."""
+    """Rank a check by its position in the verified states.
+
+    Any other state lacks the global quorum and ranks as ``read_only``.
+    """
     return _VERIFIED.index(endpoint["state"] if endpoint["state"] in _VERIFIED else "read_only")
 
 
@@ -446,7 +457,7 @@ def _judge_silence(asked: t.Mapping[str, Result], database: _RingEntry) -> tuple
 
 
 def _judge_response(endpoint: Result) -> tuple[str, str]:
-    """Return state and reason of a node that responded."""
+    """Return the state and reason for a node that responded."""
     state = endpoint["state"]
     reading = endpoint.get("reading")
     if state in ("full", "degraded"):
@@ -466,7 +477,7 @@ def _judge_response(endpoint: Result) -> tuple[str, str]:
 
 
 def _apply_local_quorum(node: NodeStatus, nodes: t.Sequence[NodeStatus]) -> NodeStatus:
-    """Return the node, ``unknown`` instead of ``read_only_likely`` if it has no label or no local quorum.
+    """Downgrade a node from ``read_only_likely`` to ``unknown`` if it has no label or no local quorum.
 
     If a database started before its node was labelled, its data centre is not the one in the label.
     """
@@ -493,7 +504,7 @@ def _derive_cluster_state(nodes: t.Sequence[NodeStatus]) -> str:
 
 
 def _format_host(name: str) -> str:
-    """Return the name of a host for messages."""
+    """Return a host's name for use in messages."""
     return CONTROLLER if name == "localhost" else name
 
 

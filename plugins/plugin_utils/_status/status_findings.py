@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the open work for nodes that have a problem other than being down. No side effects."""
+"""Lists the work items for nodes that have a problem other than being down. No side effects."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def format_node_names(nodes: t.Sequence[NodeStatus]) -> str:
 
 
 def format_nodes_with_verb(nodes: t.Sequence[NodeStatus], singular: str, plural: str) -> str:
-    """Return the names of nodes, followed by the words that agree with their number."""
+    """Return the nodes' names, followed by the singular or plural verb phrase."""
     return f"{format_node_names(nodes)} {singular if len(nodes) == 1 else plural}"
 
 
@@ -44,7 +44,7 @@ def format_datacenters(nodes: t.Sequence[NodeStatus]) -> str:
 
 
 def list_node_faults(nodes: t.Sequence[NodeStatus]) -> list[Work]:
-    """Return a work item for each finding that these nodes have, except for being unreachable."""
+    """Return a work item for each kind of finding on these nodes, except unreachability."""
     found = []
     for finding, explain in _EXPLANATIONS.items():
         if alike := [node for node in nodes if node.finding is finding]:
@@ -104,7 +104,10 @@ def _explain_unlisted_members(nodes: t.Sequence[NodeStatus]) -> Work:
 
 
 def _explain_guests(nodes: t.Sequence[NodeStatus]) -> Work:
-    """The site's own list has the next step, because it knows the inventory names."""
+    """Report temporary members without a next step.
+
+    The site's list supplies that step, as it has the inventory names.
+    """
     subject = format_nodes_with_verb(nodes, "joined as a DR node and has", "joined as DR nodes and have")
     return build_fault(f"{subject} not left the cluster yet.", "")
 

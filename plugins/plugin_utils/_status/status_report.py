@@ -64,7 +64,7 @@ def format_headline(found: ClusterStatus) -> str:
 
 
 def _format_cut_off_headline(found: ClusterStatus) -> str:
-    """Return the headline for when nodes accept writes but the run's querying host cannot reach any of them."""
+    """Return the headline for a cluster that accepts writes but is unreachable from the run's querying host."""
     total = len(found.nodes)
     writing = found.working(FULL)
     share = f"all {total}" if len(writing) == total else f"{len(writing)} of {total}"
@@ -84,7 +84,10 @@ def format_node_table(found: ClusterStatus) -> list[str]:
 
 
 def _format_silent_nodes(nodes: t.Sequence[NodeStatus]) -> list[str]:
-    """Return a sentence for nodes with the same state and reason, which would be too long for a table."""
+    """Return a sentence for each group of nodes with the same state and reason.
+
+    The reasons are too long for a table.
+    """
     alike: dict[tuple[str, str], list[NodeStatus]] = {}
     for node in nodes:
         alike.setdefault((node.works, node.why), []).append(node)

@@ -45,11 +45,11 @@ class ApplianceFinding(t.NamedTuple):
 
 
 def build_answers_file(hosts: t.Mapping[str, Data], unread: t.Mapping[str, str], known: Data) -> dict[str, t.Any]:
-    """Return the content of the file.
+    """Return the contents of the answers file.
 
-    :param hosts: the answers of each host
-    :param unread: why each of the others has none
-    :param known: variables of the inventory
+    :param hosts: each host's answers
+    :param unread: the reason why each remaining host could not be read
+    :param known: the inventory variables
     """
     return {
         "schema": SCHEMA,
@@ -64,7 +64,10 @@ def build_answers_file(hosts: t.Mapping[str, Data], unread: t.Mapping[str, str],
 
 
 def check_tool_outputs(hosts: t.Mapping[str, Data]) -> list[tuple[str, str, str]]:
-    """Return host, command and problem for each output of a tool. The problem is empty if the output is understood."""
+    """Return a (host, command, problem) tuple for each tool output.
+
+    The problem is empty if the output can be parsed.
+    """
     found = []
     for host, answers in hosts.items():
         for command, text in collect_tool_outputs(answers).items():
@@ -107,32 +110,32 @@ class ApplianceAnswers:
 
     @functools.cached_property
     def workloads(self) -> Workloads | None:
-        """The pods of the cluster."""
+        """The cluster's pods."""
         return t.cast("Workloads | None", self._parsed("kubectl get pods", Workloads))
 
     @functools.cached_property
     def recognised(self) -> appliance.Appliance:
-        """The settings, with the pods that DSM seems to have."""
+        """The settings, adjusted to match the DSM pods that were detected."""
         return self.workloads.recognised(self.settings) if self.workloads else self.settings
 
     @functools.cached_property
     def listed(self) -> list[Member]:
-        """The nodes of Kubernetes."""
+        """The Kubernetes nodes."""
         return list(self._parsed("kubectl get nodes", kubectl.parse_nodes) or ())
 
     @functools.cached_property
     def ring(self) -> list[RingNode]:
-        """The nodes of the database."""
+        """The database nodes."""
         return list(self._parsed("nodetool status", nodetool.parse_ring_status) or ())
 
     @functools.cached_property
     def api_port(self) -> int | None:
-        """The port on which an API has answered."""
+        """The port on which the API responded."""
         return next((int(listener["port"]) for listener in self.member.get("ports", ()) if listener["is_api"]), None)
 
     @functools.cached_property
     def config_paths(self) -> list[str]:
-        """The path of production's ``config.yaml``, or several that may be it."""
+        """The path of production's ``config.yaml``, or several candidates if it is ambiguous."""
         configs = [config for node in self.members or self.nodes for config in node["configs"]]
         if any(config["path"] == self.content["config_path"] for config in configs):
             return [self.content["config_path"]]
@@ -145,7 +148,7 @@ class ApplianceAnswers:
 
     @functools.cached_property
     def configs_of_users(self) -> list[str]:
-        """Files that may be production's ``config.yaml`` by their path. Ordinary users can write them."""
+        """Files whose paths suggest production's ``config.yaml``, but which are writable by ordinary users."""
         paths = {path for node in self.members or self.nodes for path in node.get("configs_of_users", ())}
         return sorted(filter(_PATH_OF_DSM.search, paths))
 
@@ -157,11 +160,11 @@ class ApplianceAnswers:
 
     @functools.cached_property
     def service_addresses(self) -> frozenset[str]:
-        """The addresses of the service that belong to no node."""
+        """The service addresses that do not belong to any node."""
         resolved = [address for member in self.members for address in member.get("service", {}).get("addresses", ())]
         of_nodes = names.normalise_names(address for node in self.listed for address in node.addresses)
         return names.normalise_names(filter(None, [self.content["service_address"], *resolved])) - of_nodes
 
     def help(self, command: str) -> str:
-        """Return the help of a command of ``sdkms-cluster``, or an empty text."""
+        """Return the help text for an ``sdkms-cluster`` command, or an empty string."""
         return next((str(node["help"][command]) for node in self.empty if node["help"].get(command)), "")

@@ -49,7 +49,10 @@ def _is_dr_node(variables: Data) -> bool:
 
 
 def build_test_report(inspected: t.Sequence[Data], host: str, variables: Data, created_in: float) -> t.Any:
-    """Return the report about a test. ``inspected``: the host with its cluster, and after the reset."""
+    """Return the report for a DR node test.
+
+    :param inspected: the host's results before and after the reset
+    """
     during, after = host_variables.evaluate_variables({"inspected": inspected}, ["inspected"])["inspected"]
     content = appliance_answers.build_answers_file(
         {host: during["answers"]}, {}, host_variables.evaluate_variables(variables, _KNOWN)

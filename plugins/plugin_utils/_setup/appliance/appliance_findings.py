@@ -31,7 +31,7 @@ def check_cluster_guesses(answers: ApplianceAnswers) -> t.Iterator[ApplianceFind
 
 
 def check_site_guesses(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding]:
-    """Yield the findings about the other keys."""
+    """Yield the findings for the remaining keys."""
     yield _check_service_port(answers)
     yield from (_check_command_arguments(answers, command) for command in vendor_help.ALWAYS)
     yield _check_remove_dead_args(answers)
@@ -42,7 +42,7 @@ def check_site_guesses(answers: ApplianceAnswers) -> t.Iterator[ApplianceFinding
 
 
 def _compare_setting(answers: ApplianceAnswers, key: str, value: t.Any, seen: str) -> ApplianceFinding:
-    """Return whether a key has the value that was seen."""
+    """Compare a key's configured value with the observed value."""
     value = tuple(value) if isinstance(value, list) else value
     if getattr(answers.settings, key) == value:
         return ApplianceFinding(key, EXPECTED, seen)
@@ -50,7 +50,7 @@ def _compare_setting(answers: ApplianceAnswers, key: str, value: t.Any, seen: st
 
 
 def is_inside(path: str, directories: t.Iterable[str]) -> bool:
-    """Whether a path is one of these directories, or below one."""
+    """Return whether a path is one of these directories or is inside one of them."""
     return any(f"{path}/".startswith(f"{directory.rstrip('/')}/") for directory in directories)
 
 
@@ -284,7 +284,7 @@ def _check_virtual_address(answers: ApplianceAnswers) -> t.Iterator[ApplianceFin
 
 
 def _check_recovery_address(answers: ApplianceAnswers, virtual: frozenset[str]) -> ApplianceFinding:
-    """Return whether the DR site has an address that can take the place of production's, if it needs one."""
+    """Check that the DR site has a replacement for production's virtual address, if one is needed."""
     key = "recovery_address"
     settings = answers.settings
     path = answers.config["path"]
@@ -317,7 +317,7 @@ def _check_recovery_address(answers: ApplianceAnswers, virtual: frozenset[str]) 
 
 
 def _find_configs_on_empty_nodes(answers: ApplianceAnswers, path: str) -> dict[str, t.Any]:
-    """Return the ``config.yaml`` at a path by the hosts that have it and no cluster."""
+    """Return the ``config.yaml`` at ``path`` on each empty node that has it, keyed by host."""
     files = {}
     for node in answers.empty:
         for config in node["configs"]:

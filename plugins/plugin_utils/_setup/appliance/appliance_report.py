@@ -43,7 +43,7 @@ def _sanitize_finding(finding: ApplianceFinding) -> ApplianceFinding:
 
 
 def build_appliance_settings(content: Data, found: t.Iterable[ApplianceFinding]) -> dict[str, t.Any]:
-    """Return ``dsm_appliance`` as it should be: what is set already, and what the findings add."""
+    """Return the correct ``dsm_appliance`` value: the existing settings, updated with the findings."""
     values = {
         finding.name: finding.value
         for finding in found
@@ -53,7 +53,7 @@ def build_appliance_settings(content: Data, found: t.Iterable[ApplianceFinding])
 
 
 def format_settings_yaml(content: Data, found: t.Sequence[ApplianceFinding]) -> list[str]:
-    """Return the lines of YAML that set ``dsm_appliance``. There are none if it needs no key."""
+    """Return the YAML lines that set ``dsm_appliance``, or an empty list if no keys are needed."""
     values = build_appliance_settings(content, found)
     lines = [_format_setting_line(key, value) for key, value in values.items()]
     open_keys = [
@@ -66,7 +66,10 @@ def format_settings_yaml(content: Data, found: t.Sequence[ApplianceFinding]) -> 
 
 
 def _format_setting_line(key: str, value: t.Any) -> str:
-    """Return the line of a key. One with hidden parts is a comment, so that it cannot replace the real value."""
+    """Format the line for one key.
+
+    A value with redacted parts is commented out, so that it cannot replace the real value.
+    """
     if appliance_redaction.is_redacted(value):
         return (
             f"  # {key}: {format_inline_yaml(value)}  # UNKNOWN: copy the hidden values from your inventory, "
@@ -76,9 +79,11 @@ def _format_setting_line(key: str, value: t.Any) -> str:
 
 
 def select_read_only_settings(content: Data, found: t.Iterable[ApplianceFinding], given: t.Any) -> dict[str, t.Any]:
-    """Return the settings for modules that only read. Of the keys with hidden parts, they need those of nodetool.
+    """Return the settings for read-only modules.
 
-    :param given: ``dsm_appliance``, as the inventory has it
+    Redacted keys are omitted, except for the nodetool keys, which are taken from the inventory.
+
+    :param given: the inventory's ``dsm_appliance``
     """
     own = appliance.parse_appliance(given).changes()
     usable = {}
@@ -91,12 +96,12 @@ def select_read_only_settings(content: Data, found: t.Iterable[ApplianceFinding]
 
 
 def find_config_path(found: t.Iterable[ApplianceFinding]) -> str:
-    """Return where ``config.yaml`` was found, if that is not where it was expected."""
+    """Return the path of ``config.yaml`` if it was found in an unexpected location, otherwise ""."""
     return next((str(finding.value) for finding in found if finding.name == "config_path" and finding.value), "")
 
 
 def format_settings_to_paste(content: Data, found: t.Sequence[ApplianceFinding]) -> list[str]:
-    """Return the settings with their introduction, or nothing if they stay as they are."""
+    """Return the settings to paste, with an introductory line, or an empty list if nothing needs to change."""
     path = find_config_path(found)
     lines = [f"dsm_config_path: {format_yaml_scalar(path)}"] if path else []
     differs = any(finding.verdict == DIFFERS and finding.name in appliance_guesses.KEYS for finding in found)
@@ -125,7 +130,7 @@ def format_findings_summary(content: Data, found: t.Sequence[ApplianceFinding]) 
 
 
 def describe_gaps(content: Data) -> list[str]:
-    """Return a line for each host that was not read, or on which attempts have timed out."""
+    """Return a line for each host that could not be read or had timeouts."""
     lines = [f"Could not read {host}: {why}" for host, why in content["unread"].items()]
     for host, answers in content["hosts"].items():
         if attempts := ", ".join(answers.get("timed_out", ())):
@@ -134,7 +139,7 @@ def describe_gaps(content: Data) -> list[str]:
 
 
 def has_timed_out(content: Data) -> bool:
-    """Whether an attempt on any host has timed out."""
+    """Return whether any attempt timed out on any host."""
     return any(answers.get("timed_out") for answers in content["hosts"].values())
 
 
@@ -144,7 +149,7 @@ def _describe_finding(finding: ApplianceFinding) -> str:
 
 
 def format_inline_yaml(value: t.Any) -> str:
-    """Return a value of ``dsm_appliance`` on one line."""
+    """Format a ``dsm_appliance`` value as single-line YAML."""
     if isinstance(value, list):
         return f"[{', '.join(map(format_inline_yaml, value))}]"
     if isinstance(value, dict):

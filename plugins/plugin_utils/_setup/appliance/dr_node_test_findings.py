@@ -94,7 +94,10 @@ def _check_empty_after_reset(after: Data) -> ApplianceFinding:
 
 
 def _check_kept_copy(tried: Data | None) -> t.Iterator[ApplianceFinding]:
-    """Yield what the reset has done to a copy of the database. ``tried``: as ``cluster_reset`` returns it."""
+    """Yield findings on how the reset affected a copy of the database.
+
+    :param tried: the copy test result from ``cluster_reset``
+    """
     if not tried:
         yield ApplianceFinding("kept_path", UNKNOWN, "no copy of the database was made")
     elif tried["problem"]:

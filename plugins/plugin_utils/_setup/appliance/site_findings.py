@@ -60,7 +60,7 @@ def list_delivery_paths(answers: ApplianceAnswers) -> list[str]:
 
 
 def read_certificate(pems: t.Sequence[str]) -> certificate.Certificate | None:
-    """Return the first of these certificates, if there is one that can be read."""
+    """Parse the first of these certificates. Return None if it is missing or invalid."""
     try:
         return certificate.parse_certificate(ca_fingerprint.convert_pem_to_der(pems[0]))
     except (IndexError, ValueError):
