@@ -45,11 +45,11 @@ REUSE = "__dsm_reuse_seconds"
 ONE_OF = "__dsm_one_of"
 #: Skip the host if this other one, which the same task has just asked, is still a healthy member of their cluster.
 SPOKEN_FOR_BY = "__dsm_spoken_for_by"
-#: Return ``no_response`` for a host that cannot be queried. That is expected in a disaster, and is no error.
+#: Return ``no_response`` for a host that cannot be queried. That is expected in a disaster, and is not an error.
 SKIP_SILENT = "__dsm_skip_if_silent"
 #: The task queries the nodes and starts a new observation of the site.
 BEGINS_OBSERVATION = "__dsm_begins_observation"
-#: The task is repeated until the service name leads to a cluster. That time counts for the site.
+#: The task is repeated until the service name points to a cluster. The wait is attributed to the site.
 WAITS_FOR_SITE = "__dsm_waits_for_site"
 #: The task's loop ends with localhost, which can probe in parallel with the preceding host.
 CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
@@ -57,14 +57,14 @@ CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
 PROBES_ISOLATION = "__dsm_probes_isolation"
 #: The task probes for the status report, not for a plan. With REUSE, it skips endpoints known to be unreachable.
 PROBES_FOR_STATUS = "__dsm_probes_for_status"
-#: The task logs in anew, instead of using a connection that SSH has kept open.
+#: The task opens a new SSH connection instead of reusing a persistent one.
 NEW_LOGIN = "__dsm_new_login"
 #: The options in the row of the module get the variables of the node. It is true, or has the values that the role has
 #: for some of them. As arguments of the task, these could not be told from the ``module_defaults`` of the play.
 NODE_OPTIONS = "__dsm_node_options"
 #: The task is the last of its step that changes the node. Its module then reads the node, as an observation does.
 READS_BACK = "__dsm_reads_back"
-#: The task needs no call for a node that was just read back.
+#: The task skips its module call if the node's state was just read back.
 TAKES_READ_BACK = "__dsm_takes_read_back"
 #: Lets Ansible print "skipping" for a host that has not answered, in place of "ok". Nothing may depend on this key,
 #: because ansible-core 2.23 deprecates it in the result of an action.

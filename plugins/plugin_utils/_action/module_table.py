@@ -51,11 +51,11 @@ class ModuleHandling(t.NamedTuple):
     node_options: t.Mapping[str, str] = {}
     #: It can destroy data, so it gets the observations of this run in its option ``testimony``.
     gets_observations: bool = False
-    #: Its result that has the seconds in which it has waited for DSM during a recovery
+    #: The result key that holds the seconds spent waiting for DSM during a recovery
     vendor_seconds: str = ""
-    #: It runs without the durations that are not understood, and gets the reasons in its option ``unclear``.
+    #: Invalid durations are omitted, and the reasons are passed in the module's ``unclear`` option.
     reports_unclear_durations: bool = False
-    #: Its option that writes to a file what any failed task has said, in which Ansible may have left secrets
+    #: The option that records a failed task's message in a file. The message may still contain secrets.
     recorded_failure: str = ""
 
     @property

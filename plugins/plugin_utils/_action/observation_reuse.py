@@ -18,7 +18,7 @@ from ...module_utils._lifecycle.guards import member_responses
 from .observation_cache import WHOLE_RUN, ObservationCache
 
 Data = t.Dict[str, t.Any]
-#: Options that at most add to a result
+#: Options that only add information to a result
 _ADDITIONS = ("timeout", "config_path", "secrets_path", "staging", "version_argv")
 
 

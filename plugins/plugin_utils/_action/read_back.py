@@ -22,7 +22,7 @@ from .observation_cache import ObservationCache
 Data = t.Dict[str, t.Any]
 #: How long a state that a step has read back can replace the next observation, in seconds
 READ_BACK_SECONDS = 20.0
-#: What Ansible puts in a result in place of a secret of the module
+#: The placeholders that Ansible substitutes for secrets in a module's result
 _MASKS = ("********", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")
 #: What ``observe/ask_hosts.yml`` of role ``carry_out`` passes to ``cluster_info``
 OBSERVATION_TIMEOUT = 10

@@ -27,9 +27,9 @@ class RecoveryBackupFindings(t.NamedTuple):
 
     refused: t.Sequence[Reason] = ()  # a failover would stop at them
     risks: t.Sequence[Reason] = ()
-    directories: t.Sequence[str] = ()  # that have to exist, which only the store can tell
-    notes: t.Sequence[str] = ()  # for people who fail over
-    destination: str = ""  # the place of the delivery, and those of the pulls, as their tries name them
+    directories: t.Sequence[str] = ()  # directories that must exist; only the store can check them
+    notes: t.Sequence[str] = ()  # for the operator during a failover
+    destination: str = ""  # the delivery location, as named by the delivery test; likewise for ``pulls``
     pulls: t.Sequence[str] = ()
 
 

@@ -36,7 +36,7 @@ GROUPS = {
     "dsm_backup_sources": "where DSM delivers its backups",
     "dsm_store": "out-of-region backup store, which pulls backups from the delivery hosts",
 }
-#: The group and the variable that the way home needs
+#: The group and the variable that a failback needs
 HOME, FORMER = "dsm_home_nodes", "dsm_former_sources"
 #: Examples for groups without hosts
 _EXAMPLES = {
@@ -62,7 +62,7 @@ _CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
 EXAMPLE = "# UNKNOWN, for example:  hosts: "
 #: Matches the output of :func:`_format_cluster_comments`.
 _CLUSTER_LINES = re.compile(r"^# \d+ nodes?, fingerprint of the Kubernetes CA: .*(\n# [A-Z_]+: .*)*", re.MULTILINE)
-#: Lines of ``dsm_appliance`` with arguments for the vendor's commands, and for the address that people have to choose
+#: Match the ``dsm_appliance`` lines for the vendor's command arguments and for the address that an operator must choose
 _ARGUMENTS = re.compile(r" +\w+_args: ")
 _RECOVERY_ADDRESS = re.compile(r" +# recovery_address: UNKNOWN")
 _BACKUP_ARTICLE = "fortanix-dsm-backup-for-audit-log"

@@ -104,7 +104,7 @@ def plan_inventory_files(
     )
     foreign: dict[str, str] = {}
     if existing and writes_inventory:
-        # An inventory that was read has more to say than the hosts, so only a list of hosts begins anew.
+        # An existing inventory holds more than the hosts report, so only a plain host list starts from scratch.
         begins_anew = not successor and not any(host.groups for host in seen)
         kept = inventory_file.replace_unedited_files(texts, existing, found) if begins_anew else existing
         texts, foreign = inventory_file.update_inventory_files(texts, kept, found, successor)

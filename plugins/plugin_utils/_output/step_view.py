@@ -286,7 +286,7 @@ class StepView(Summarizer):
     def _note_failure(self, result: t.Any) -> None:
         found, host = read_returned_values(result), read_result_attribute(result, "host").name
         message = strip_ansible_prefixes(read_failure_message(found))
-        # A role that answers an error of its own module with other words has said what that error means.
+        # If a role fails with its own message after a module error, that message replaces the error.
         self._failures = [one for one in self._failures if not one.is_replaced_by(host, message)]
         failure = TaskFailure(
             host,

@@ -22,7 +22,7 @@ _ANSIBLE = Path(ansible.__path__[0])
 _BUILTIN = ("ansible.builtin", "ansible.legacy")
 #: Each kit has these.
 _ALWAYS = (*_BUILTIN, "kmsops.fortanix_dsm")
-#: What may be the full name of a plugin or of a role. Most are variables, whose "collection" is not installed.
+#: Matches possible plugin and role names. Most matches are variables, whose "collection" is not installed.
 _FULL_NAME = re.compile(r"(?<![\w.])(?:with_)?([a-z]\w*\.[a-z]\w*(?:\.\w+)+)")
 _SHORT_NAME = re.compile(r"""(?:\|\s*|\b(?:lookup|query|q)\(\s*["']|^with_)(\w+)(?![\w.])""")
 _KINDS = ("modules", "action", "lookup", "filter", "test", "connection")

@@ -34,7 +34,7 @@ _KEPT_SETTING = re.compile(
     r"ANSIBLE_(\w+_(PATHS?|FILE|DIR|PLUGINS|TE?MP|USER|PORT|ENABLED)|(SSH_)?(TIMEOUT|PIPELINING|RETRIES)"
     r"|HOME|FORKS|NO_LOG|BECOME|BECOME_METHOD|PYTHON_INTERPRETER|VAULT_ID_MATCH|VAULT_IDENTITY)|SSL_CERT_(FILE|DIR)"
 )
-#: Those that the options of a job replace
+#: Environment variables that are replaced by a job's options
 _REPLACED_SETTINGS = ("ANSIBLE_INVENTORY", "ANSIBLE_VAULT_IDENTITY_LIST")
 #: An unknown name after ``-e`` may be a piece of a password, so only names with these prefixes are shown.
 _SHOWN_NAME = re.compile(r"(dsm|ansible|vault)_\w+")

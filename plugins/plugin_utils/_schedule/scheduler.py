@@ -25,7 +25,7 @@ from .kept_links import keep_links
 from .password_expiry import list_expiry_warnings
 from .site_jobs import SiteJobs, check_recipients
 
-#: Programs of the controller -> what has them
+#: The package that provides each program that the controller needs
 _PACKAGES = {
     "crontab": "cron or cronie",
     "flock": "util-linux",

@@ -79,7 +79,7 @@ class _Setup:
         )
         for host in self.hosts:
             self.variables[host], broken = host_variables.read_dsm_variables(hostvars[host])
-            # Commands are about a node, and may refer to what only nodes have, such as dsm_address.
+            # Commands apply to nodes, and may refer to node-only variables such as dsm_address.
             unused = _COMMANDS if host in without_dsm else ()
             self.broken[host] = {name: why for name, why in broken.items() if name not in unused}
             self.results[host] = _read_results(hostvars[host])
@@ -321,7 +321,7 @@ def _check_commands(setup: _Setup) -> list[Reason]:
     searches: list[Known] = []
     for host in setup.hosts:
         searches += _list_program_searches(setup.hostvars[host], host)
-    # What cannot be read is reported with the variables, and must not be called missing.
+    # Unreadable variables are reported by the variable checks, and must not also be reported as missing.
     unread = {name: True for broken in setup.broken.values() for name in broken}
     given = {**unread, **setup.given}
     reasons += command_checks.check_site_commands(given, searches)
@@ -387,7 +387,7 @@ def _resolve_service(setup: _Setup) -> list[ReportedEndpoint]:
         return list(endpoints)
     try:
         return [ReportedEndpoint(address=address, service=True) for address in resolve_host_name(name)]
-    except UnicodeError:  # no name of DNS, such as one with two dots in a row
+    except UnicodeError:  # an invalid DNS name, such as one with two consecutive dots
         return []
 
 
@@ -401,7 +401,7 @@ def _check_standby_nodes(setup: _Setup) -> list[Reason]:
         release = versions.find_version_in_output(str(setup.results[host]["version"].get("stdout") or ""))
         reasons += setup_check.check_dsm_release(host, release, production_release)
         shown = setup.results[host]["cluster"]
-        # A node that was never prepared is no surprise.
+        # A node that was never prepared is not expected to decrypt any backup.
         if shown.get("membership") == "none" and setup.is_prepared(host):
             name = setup.node_name(host)
             serial = (shown.get("host") or {}).get("serial")

@@ -40,7 +40,7 @@ def format_first_answer(probe: Result, nodes: t.Collection[str], asked_from: str
             _format_service_share(of_service[answer], sum(of_service.values())),
             _format_node_share(of_nodes[answer], len(nodes)),
         )
-        # The name may lead to an isolated recovery, which lets this host pass and no client.
+        # The name may point to an isolated recovery, which admits this host but not clients.
         is_unconfirmed = answer == _WRITES and not of_nodes[answer]
         doubt = f" from {place}, but clients may see a different result" if is_unconfirmed else ""
         lines.append(f"{' and '.join(filter(None, subjects)).capitalize()}: {answer}{doubt}.")
@@ -67,7 +67,7 @@ def _describe_answer(check: Result) -> str:
         return _ERROR
     if any(answer["failure"] == "tls" for answer in answers.values()):
         return _NOT_TRUSTED
-    # The time limit is short, so a late answer about the quorum says nothing against writes.
+    # The timeout is short, so a late quorum response does not mean that writes are failing.
     denies_quorum = bool(check["reading"]) and (answers["quorum"]["status"] or 0) >= 500
     if denies_quorum:
         return _READ_FAILED if check["reading"] == "failed" else _READS_UNPROVED

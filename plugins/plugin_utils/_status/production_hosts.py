@@ -25,7 +25,7 @@ Answer = t.Dict[str, t.Any]
 #: The other names and addresses of each host
 Names = t.Mapping[str, t.Iterable[str]]
 Groups = t.Sequence[t.Tuple[str, t.Sequence[str]]]
-#: What a playbook may do if the inventory is outdated, and what it says then
+#: The actions that a playbook can take if the inventory is outdated, and the message for each
 _GOING_ON = {
     "refuse": "",
     "follow": "This playbook uses the event log instead.",

@@ -218,7 +218,7 @@ def _list_membership_work(situation: Situation) -> list[Work]:
     handled = set(map(situation.name_node, change.hosts)) if change else set()
     move = situation.site.move
     if move:
-        # The move's own ways start or give up its unreachable members.
+        # The move's own work item covers its unreachable members.
         handled |= move.dead | set(
             map(situation.name_node, filter(situation.is_unreachable, situation.production_hosts))
         )

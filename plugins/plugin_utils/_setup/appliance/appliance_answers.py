@@ -95,7 +95,7 @@ class ApplianceAnswers:
         self.content = content
         self.settings = appliance.parse_appliance(content["appliance"])
         self.hosts: t.Mapping[str, Data] = content["hosts"]
-        #: hosts with DSM, those of them whose cluster responds, and those without a cluster
+        #: the hosts with DSM installed, followed by the responding members and the empty nodes among them
         self.nodes = [host for host in self.hosts.values() if host["installed"]]
         self.members = [node for node in self.nodes if "kubectl get pods" in collect_tool_outputs(node)]
         self.empty = [node for node in self.nodes if "help" in node]
