@@ -78,7 +78,7 @@ def test_a_failover_mends_the_python_of_the_store_or_names_the_wheelhouse(ready:
     site = ready.copy(tmp_path)
     site.rewind_clock()
     failures.upgrade_store_python(site)
-    assert "Python environment of the store does not work" in site.play("report_readiness").summary
+    assert "Python environment is broken" in site.play("report_readiness").summary
     site.lose_production()
     site.world.hosts[failures.STORE_HOST].reaches_index = False
     told = site.play("fail_over", dsm_confirm="dr1").summary
