@@ -102,7 +102,7 @@ Refusals that you can override:
   SERVICE_ANSWERS: Identify the cluster before you override this.
   SERVICE_LEADS_HERE: >-
     Point the service name to another address. If the name was changed before a failover's restore, and the isolation keeps clients out, you can override
-    this instead. It cannot be overridden for a wipe.
+    this instead. You cannot override this check if the node would be wiped.
   SHARED_DIRECTORY: Give the restored cluster [its own directory](backups.md#confine-the-account-of-a-recovery), or take a new backup.
   SOURCE_EMPTY: Check `path` in `dsm_backup_source`, and check that DSM is making backups.
   SOURCE_SKIPPED: If production now delivers to that source, override `SHARED_DIRECTORY` once. Otherwise, run `save_former_production`.

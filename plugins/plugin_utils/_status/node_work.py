@@ -188,7 +188,7 @@ def _explain_missing_reads(nodes: t.Sequence[NodeStatus]) -> str:
         return ""
     unlabelled = [node for node in nodes if node.label == ""]
     if len(unlabelled) == len(nodes):
-        return "Read-only mode is unavailable, because no node has a data centre label."
+        return "Read-only mode is unavailable: no node has a data centre label."
     if unlabelled:
         return f"{format_nodes_with_verb(unlabelled, 'has', 'have')} no data centre label, which read-only mode needs."
     if late := [node for node in nodes if node.mislabelled]:

@@ -110,7 +110,7 @@ def test_full_needs_a_verified_answer_of_every_node_and_no_other_answer() -> Non
         assert found["cause"] and found["next"] and max(map(len, table)) <= 69
 
 
-BARE = "Read-only mode is unavailable, because no node has a data centre label."
+BARE = "Read-only mode is unavailable: no node has a data centre label."
 LATE = (
     "The labels were set too late for read-only mode: the databases are already running in another data centre "
     "(p1, p2, p3 and 2 more)."
