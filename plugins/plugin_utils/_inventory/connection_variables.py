@@ -32,12 +32,8 @@ def describe_missing_forks(hosts: t.Mapping[str, Result]) -> list[str]:
     forks = next((known.get("ansible_forks") for known in hosts.values()), None)
     if not forks or forks >= len(hosts):
         return []
-    return [
-        (
-            "To query all hosts in parallel, set this under [defaults] in ansible.cfg: forks = "
-            f"{propose_forks(len(hosts))}"
-        )
-    ]
+    proposed = propose_forks(len(hosts))
+    return [f"To query all hosts in parallel, set forks = {proposed} in the [defaults] section of ansible.cfg."]
 
 
 def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:

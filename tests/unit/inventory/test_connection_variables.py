@@ -69,4 +69,4 @@ def test_requiretty_that_came_later_names_the_variable() -> None:
 @pytest.mark.parametrize(("hosts", "forks", "proposed"), [(0, 5, []), (5, 5, []), (6, 5, ["10"]), (31, 30, ["31"])])
 def test_forks_are_proposed_only_if_hosts_would_take_turns(hosts: int, forks: int, proposed: list[str]) -> None:
     lines = connection_variables.describe_missing_forks({f"n{one}": {"ansible_forks": forks} for one in range(hosts)})
-    assert [line.partition("forks = ")[2] for line in lines] == proposed
+    assert [line.partition("forks = ")[2].split()[0] for line in lines] == proposed

@@ -185,7 +185,7 @@ TABLE = [
     ),
     Row("NEWER_BACKUP", OLDER_DATA, "backup-2", FAIL_OVER, lost(recovery(keys_proved=True), backups=TWO_BACKUPS)),
     Row("CLIENTS_ELSEWHERE", HARD, "clients are not using", PREPARE, lost(production(), former(), service="o1")),
-    Row("NAME_TAKEN", HARD, "the inventory gives", PREPARE, with_host(running(), "d1", confused_with="p1")),
+    Row("NAME_TAKEN", HARD, "has the node name of", PREPARE, with_host(running(), "d1", confused_with="p1")),
     Row(
         "NAME_TAKEN",
         HARD,

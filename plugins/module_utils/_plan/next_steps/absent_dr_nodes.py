@@ -31,5 +31,6 @@ def list_steps_to_reach(host: str, situation: Situation) -> tuple[ManualStep, ..
     if host not in situation.groups.dr_nodes:
         steps.append(ManualStep(Action.ADD_TO_GROUP, (host,), "dsm_dr_nodes"))
     if situation.is_unreachable(host):
-        steps.append(ManualStep(Action.START, (host,), "a failover needs this DR node"))
+        reason = f"A failover requires {host}, which is also unreachable"
+        steps.append(ManualStep(Action.START, (host,), reason))
     return tuple(steps)

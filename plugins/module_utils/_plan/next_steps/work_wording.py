@@ -120,7 +120,7 @@ def _format_step(step: ManualStep) -> str:
         addresses=", ".join(f"{address} ({host})" for host, address in addresses.items()),
     )
     if step.action is Action.START and step.detail:
-        return f"{clause}, because {step.detail}"
+        return f"{clause}. {step.detail}"
     if step.action is Action.ADD_TO_GROUP and addresses:
         return f"{clause}, at {', '.join(step.addresses)} (discover keeps earlier inventories as hosts.yml.*~)"
     if step.action is not Action.POWER_OFF:

@@ -289,8 +289,8 @@ def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
             continue
         if node.confused_with:
             why = (
-                f"the inventory gives {host} the name of cluster member {node.confused_with}, but its address belongs "
-                f"to {node.name}"
+                f"inventory host {host} has the node name of cluster member {node.confused_with}, but the address "
+                f"of {node.name}"
             )
             yield Refusal("NAME_TAKEN", host, why, build_remedy(f"correct ansible_host or dsm_node_name for {host}"))
         elif production and node.name in production.up and node.cluster != production.name:
