@@ -57,7 +57,7 @@ GLOSSARY = {
     "FLOOR: |LAST_PAIR: |GOLDEN: ": "the words of list_backups",
 }
 #: Modules and options, where a message names them
-RELEASED_NAMES = re.compile(r"modules? (ledger|drill)|cluster_info \(and ledger\)|drill: false")
+RELEASED_NAMES = re.compile(r"modules? (ledger|drill)|'ledger'|cluster_info \(and ledger\)|drill: false")
 
 
 def list_sentences() -> Iterator[tuple[Path, str]]:
