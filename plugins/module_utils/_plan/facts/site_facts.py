@@ -65,7 +65,7 @@ def is_production_inaccessible(site: Site) -> bool:
     """Return whether this run could not query any member, although a majority of them may be up."""
     members = site.production().members
     may_be_up = members.intersection(site.inaccessible)
-    return bool(may_be_up) and not site.production_cluster() and is_majority(len(may_be_up), len(members))
+    return not site.production_cluster() and is_majority(len(may_be_up), len(members))
 
 
 def is_production_silent(site: Site) -> bool:

@@ -19,6 +19,8 @@ from plan_sites import (
     unknown,
 )
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import site_facts
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     STARTING,
@@ -59,6 +61,12 @@ def test_a_cluster_serves_clients_if_they_reach_it_and_no_other(seen, serves):
 
 
 ALL = names("p1 p2 p3")
+NO_KUBECTL = Reason("KUBECTL_FAILED", "kubectl has failed", "repair it")
+LOGIN_REFUSED = diagnose_connection("Permission denied (publickey).")
+
+
+def refusing_login(hosts):
+    return dict.fromkeys(hosts.split(), LOGIN_REFUSED)
 
 
 @cases(
@@ -68,6 +76,11 @@ ALL = names("p1 p2 p3")
         "not a host that has lost the cluster": (site(empty="p1", api_writes=names("p1 p2")), "p2", True),
         "nothing is reached": (site(), "", False),
         "its nodes tell": (site(production()), "", True),
+        "it writes, but its members are not listed": (
+            site(production(quorum=False, kubectl_problem=NO_KUBECTL)),
+            "",
+            True,
+        ),
         "they count more than the API": (site(production(quorum=False), silent="p2 p3", api_writes=ALL), "", False),
     },
 )
@@ -83,10 +96,43 @@ def test_the_api_shows_that_production_works_if_no_member_lets_the_run_in(seen, 
         "the API of a member does": (site(api_responds=names("p1")), False),
         "a member does": (site(production(quorum=False)), False),
         "no record names a production": (site(recorded=()), False),
+        "a majority refuses the login": (site(inaccessible=refusing_login("p1 p2")), False),
     },
 )
 def test_production_is_silent_if_it_is_known_and_nothing_of_it_responds(seen, silent):
     assert site_facts.is_production_silent(seen) is silent
+
+
+@cases(
+    "seen inaccessible",
+    {
+        "a majority refuses the login": (site(inaccessible=refusing_login("p1 p2")), True),
+        "only a minority of members does": (site(inaccessible=refusing_login("p1 x1 x2")), False),
+        "one member can be queried": (site(production(), silent="p1 p2", inaccessible=refusing_login("p1 p2")), False),
+        "no production is recorded": (site(recorded=()), False),
+    },
+)
+def test_production_is_inaccessible_if_a_majority_may_be_up_and_no_member_can_be_queried(seen, inaccessible):
+    assert site_facts.is_production_inaccessible(seen) is inaccessible
+
+
+READING = production(quorum=False, down="p2 p3")
+NOT_READING = production(quorum=False, down="p2 p3", serves_reads=False)
+
+
+@cases(
+    "seen survivors",
+    {
+        "none while production can write": (site(production(), api_responds=ALL), ""),
+        "the running members of a read-only cluster": (site(READING), "p1"),
+        "none if the cluster does not serve reads": (site(NOT_READING), ""),
+        "a member whose API responds": (site(NOT_READING, api_responds=names("p1 x1")), "p1"),
+        "also without a login": (site(api_responds=names("p2")), "p2"),
+        "not a host that has lost the cluster": (site(empty="p1", api_responds=names("p1 p2")), "p2"),
+    },
+)
+def test_read_only_survivors_are_members_that_may_serve_reads_during_an_outage(seen, survivors):
+    assert site_facts.list_read_only_survivors(seen) == names(survivors)
 
 
 @cases(
