@@ -128,6 +128,7 @@ NOT_READING = production(quorum=False, down="p2 p3", serves_reads=False)
         "none if the cluster does not serve reads": (site(NOT_READING), ""),
         "a member whose API responds": (site(NOT_READING, api_responds=names("p1 x1")), "p1"),
         "also without a login": (site(api_responds=names("p2")), "p2"),
+        "also if no member is listed as up": (site(READING._replace(up=names("")), api_responds=names("p1")), "p1"),
         "not a host that has lost the cluster": (site(empty="p1", api_responds=names("p1 p2")), "p2"),
     },
 )
