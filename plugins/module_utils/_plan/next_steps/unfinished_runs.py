@@ -56,6 +56,9 @@ def find_unfinished_failover(situation: Situation) -> Work | None:
         f"The failover to {situation.production.names} is unfinished. Remaining steps: {'; '.join(descriptions)}."
     ]
     harm = Harm.NO_MARGIN
+    if LIFT_ISOLATION in kinds:
+        # An isolated member cannot serve clients, so it must be connected before it is added to DNS.
+        harm = Harm.TOO_FEW_NODES
     if ENABLE_BACKUPS in kinds:
         harm = Harm.NO_BACKUPS
     if ENABLE_BACKUPS in kinds and situation.production.led:
