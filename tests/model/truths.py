@@ -101,7 +101,10 @@ def _newer(goal: Goal, host: Host, before: World, after: World, store: str) -> B
     sure = {one.number for one in known if host.seal_target.is_in(one.sealed_for | one.opened_on)}
     # A backup can be damaged during the run.
     damaged = {one.number for one in after.stores[store].backups if one.damaged}
-    unusable = damaged | goal.choice.too_late
+    # The final backup of an aborted recovery is kept, but must not replace production's. The gate asks about it.
+    aborted = {name for name, cluster in before.clusters.items() if cluster.given_up and not cluster.generation}
+    of_aborted = {one.number for one in before.stores[store].backups if one.pinned and one.cluster in aborted}
+    unusable = damaged | goal.choice.too_late | of_aborted
     found = (
         one
         for one in reversed(before.stores[store].backups)
