@@ -40,8 +40,7 @@ class Operator(NamedTuple):
         hosts = _find_hosts(world, condition.hosts or PRODUCTION)
         cluster = next((host.cluster for host in hosts if host.cluster), "")
         may_return = any(self._may_return(world, host) for host in hosts)
-        is_retired = _was_replaced(world, cluster) and not world.works(cluster)
-        stays_down = not may_return or is_retired or not self.lost.isdisjoint(condition.hosts)
+        stays_down = not may_return or _is_retired(world, cluster) or not self.lost.isdisjoint(condition.hosts)
         answers: dict[When, Callable[[], bool]] = {
             When.MAY_RETURN: lambda: may_return,
             When.NO_FAILOVER: lambda: may_return and not _was_replaced(world, cluster),
@@ -117,8 +116,13 @@ class Operator(NamedTuple):
         return world.answers(host.name) or holds_another_cluster
 
     def _choose_cluster(self, world: World) -> str:
-        """Return the cluster to keep: one that has all writes, else the one that clients use, else the newest one."""
+        """Return the cluster to keep: one that has all writes, else the one that clients use, else the newest one.
+
+        While clients are served, a replaced cluster that has stopped is not among the choices.
+        """
         candidates = list_restartable_clusters(world, self.lost)
+        if world.used():
+            candidates = [name for name in candidates if not _is_retired(world, name)]
 
         def rank(name: str) -> tuple[bool, bool, int]:
             cluster = world.clusters[name]
@@ -148,6 +152,10 @@ def _find_hosts(world: World, names: Iterable[str]) -> list[Host]:
 def _was_replaced(world: World, cluster: str) -> bool:
     generation = world.clusters[cluster].generation if cluster else 0
     return any(other.purpose and other.generation > generation for other in world.clusters.values())
+
+
+def _is_retired(world: World, cluster: str) -> bool:
+    return _was_replaced(world, cluster) and not world.works(cluster)
 
 
 def _has_clients(world: World, cluster: str) -> bool:

@@ -170,6 +170,17 @@ MISADVISED = {
     "a production cluster that can never regain its quorum": (
         f"{BALANCER}; {SAVED}; replace a3 by d2; fail_over d1; clients led to d1; A burns; follow advice"
     ),
+    "a removed member as the only host that can decrypt a backup": (
+        "move to a1,a2,a3,d2,s1; replace a3 by a2; follow advice and fail back; follow advice without d1,d2,s1"
+    ),
+    "a second recovery while the replaced cluster has the latest write": (
+        "the isolation lets the store through; prepare d1; prepare d2; write; power lost at A; "
+        "open d1 before 2 accepting IS_IT_OFF:c1; fail_over d2; follow advice"
+    ),
+    "a lost failback destination and a member with a wrong address": (
+        f"{FAILED_OVER}; {GROWN}; A burns; power back at A; join at a1,a2,a3 cut after 5; "
+        f"d2 has the address of a3; {WITHOUT_A}"
+    ),
 }
 
 

@@ -89,9 +89,25 @@ def list_failover_ways(situation: Situation) -> list[Way]:
         return [best]
     unlisted = [host for host in list_absent_dr_nodes(situation) if host not in candidates]
     if not unlisted:
-        return [best]
+        return [best, *_list_last_resort_ways(candidates, situation)]
     way = build_previewed_failover_way(unlisted[0], situation)
     return [best, way] if any(map(situation.is_unreachable, candidates)) else [way, best]
+
+
+def _list_last_resort_ways(dr_nodes: list[str], situation: Situation) -> list[Way]:
+    """Suggest a failover to an empty host in ``dsm_nodes`` if every DR node is unreachable.
+
+    A member that was removed before the first backup may have a master key copy that no record shows.
+    """
+    are_all_unreachable = bool(dr_nodes) and all(map(situation.is_unreachable, dr_nodes))
+    removed = [host for host in _list_unlisted_standby_hosts(situation) if host in situation.groups.nodes]
+    if not are_all_unreachable or not removed or not situation.site.backups:
+        return []
+    way = build_previewed_failover_way(removed[0], situation)
+    if way.blocked:
+        return []
+    down = way.condition.hosts if way.condition else ()
+    return [way._replace(condition=Condition(When.STAYS_DOWN, (*down, *dr_nodes)))]
 
 
 def _build_best_failover_way(candidates: list[str], situation: Situation) -> Way:

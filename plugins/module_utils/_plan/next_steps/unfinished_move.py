@@ -42,7 +42,9 @@ def find_unfinished_move(situation: Situation) -> Work | None:
     start = ManualStep(Action.START, unreachable)
     with_them = way._replace(condition=Condition(When.MAY_RETURN, unreachable), first=(start, *way.first))
     without_them = _build_stage_way(move.dead.union(unreachable), situation)
-    without_them = without_them._replace(condition=Condition(When.STAYS_DOWN, unreachable))
+    still_needed = {host for step in without_them.first if step.action is Action.START for host in step.hosts}
+    given_up = tuple(host for host in unreachable if host not in still_needed)
+    without_them = without_them._replace(condition=Condition(When.STAYS_DOWN, given_up or unreachable))
     return Work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, ways=(with_them, without_them))
 
 
@@ -108,7 +110,10 @@ def _build_ending_way(dead: frozenset[str], situation: Situation) -> Way:
         dsm_open_service="true",
         dsm_accepted_by=YOUR_NAME,
     )
-    return Way(command=command, purpose=f"end the move, and keep production on {join_hosts(survivors)}")
+    # The command has to log in to every survivor, including one that only the other members can reach.
+    hidden = tuple(filter(situation.is_unreachable, survivors))
+    first = (ManualStep(Action.START, hidden),) if hidden else ()
+    return Way(first=first, command=command, purpose=f"end the move, and keep production on {join_hosts(survivors)}")
 
 
 def _choose_stage(sides: MoveSides, first_stage: Plan, site: Site) -> _Stage:
