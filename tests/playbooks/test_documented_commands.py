@@ -126,7 +126,7 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     (discover,) = printed(succeeded(prepared, [expand]))
     told = succeeded(prepared, [discover])
     assert "new production" in told.field("Result")
-    (what_is_left,) = printed(told)
+    *_earlier_steps, what_is_left = printed(told)
     left = prepared.paste(shlex.join(what_is_left))
     assert left.code != 0, left.output
     assert left.field("Result").startswith("NOT READY"), left.output

@@ -662,7 +662,8 @@ def _list_follow_up_notes(successor: NewProduction) -> list[str]:
     """Return the reminders to show once the inventory lists the new production cluster."""
     lines = []
     if successor.former:
-        lines.append(f"Do not start {', '.join(successor.former)}: the old cluster would run alongside production.")
+        former = ", ".join(successor.former)
+        lines.append(f"Do not start {former} where clients can reach them: they hold the former production cluster.")
     if successor.backup or successor.sources:
         lines.append(
             "Before the next disaster, point dsm_recovery_backup and dsm_recovery_sources to a host that would "
