@@ -342,3 +342,72 @@ releases:
         - A killed run could leave secrets from ``dsm_appliance`` and ``dsm_version_argv`` on the controller. Delete any old
           ``ansible-local-*`` directories in ``~/.ansible/tmp``.
     release_date: '2027-01-03'
+  0.7.0:
+    changes:
+      breaking_changes:
+        - Check the inventory for choices that belong to a single failover. Readiness now reports them as *at risk*. A ``dr_restore_backup``,
+          a disaster time or an undated override such as ``NEWER_BACKUP`` in the inventory no longer lets older data reach
+          clients without a question; pass it with ``-e`` instead.
+        - '**After the upgrade**, run ``create_recovery_account`` once for each cluster, so that the account records its owner.
+          Clusters that share a store need separate accounts.'
+        - Then rerun ``schedule_jobs``. Existing jobs keep working until you do. In AWX, build a new image and rerun ``awx_setup``.
+          It will replace both workflows, so reassign any roles that it cannot preserve. Print the runbook again.
+      bugfixes:
+        - Client redirection now stops with ``NEWER_RECOVERY`` if another cluster was restored for the same disaster from
+          a different cluster's backup.
+        - A printed command no longer passes on an inventory override that the run ignores.
+        - Behind a load balancer, the status no longer keeps asking you to finish a failover that is complete.
+        - Readiness and shipping report the observed cause of missing backups, instead of blaming DSM's backup job.
+        - A resumed restore that fails again is recorded as failed. A rehearsal no longer reports its node as isolated after
+          a failover has taken the node over.
+        - With a read-only backup store, overriding ``KEY_DID_NOT_OPEN`` tries the next backup instead of repeating the same
+          backup.
+        - A malformed ``dsm_disaster_at`` no longer stops ``cluster_status``. ``check_setup`` refuses a list or dictionary
+          in ``dsm_probe_state_file`` or ``dsm_probe_report_file``.
+        - A store that was never set up is no longer reported as unreadable, and ``ship_backups`` works on its first run.
+        - Hostnames may contain capitals. If such a DR node has stayed in production, rerun ``prepare_dr_node``.
+        - SSH errors mention the jump host as a possible cause. ``create_recovery_account`` honours ``UID_MIN``.
+        - '``cluster_status`` no longer fails if the inventory''s ``dsm_backup_id`` has been pruned.'
+        - A move that only adds nodes checks that clients reach production. ``replace_node`` does not remove a member while
+          its replacement is down.
+        - A failover asks before it bypasses another recovery that may hold newer data, or wipes a failed restore whose backup
+          has since been damaged.
+        - Scheduled jobs follow a working directory that is a symbolic link, and their mails wrap long lines.
+        - Your ``open_service_timeout`` overrides the default in AWX, and also applies to moves.
+        - The practice shell keeps a ``vault_identity_list`` from ``ansible.cfg``.
+      major_changes:
+        - Every summary uses the same labelled fields, and is coloured in a terminal. Messages, step titles, task names, tables
+          and HTML reports have been reworded. Codes, overrides, exit codes, JSON keys, metric names and AWX artefact names
+          are unchanged.
+        - Status, readiness, plan summaries and the AWX report take their next steps from one list, sorted by harm, and check
+          each command before they offer it. After a failover, they now lead to a new DR node and to ``fail_back``.
+        - '``cluster_status`` reports missing backups and a missing DR node. Its result starts with ``ACTION NEEDED`` if production
+          can write, but a second cluster is running or clients may be without service.'
+        - The subject of a failed job's mail includes the result, such as ``AT RISK`` or ``NOT READY``.
+        - Status, failover and failback report where the service name points and where it should point.
+        - Summaries measure the data loss at the disaster time that was noted on the DR node. The data loss check itself is
+          unchanged.
+        - If a production node is still serving reads, a failover preview advises you to restore first and to power off that
+          node afterwards.
+        - '``verify_backups`` fails once if the event log''s checkpoint contradicted the log.'
+        - '``create_recovery_account`` uses a drop-in file for a new sshd rule where that is safe, and judges access from
+          the nodes'' addresses. It removes password ageing and reports every replaced password. It refuses an account whose
+          password was disabled, and never relaxes a rule that an administrator has tightened.'
+        - The rehearsal and readiness list the delivery as untested if the recovery account may refuse the nodes' ``scp``.
+        - '``schedule_jobs`` keeps added lines and disabled jobs, and reports every job that it removes. Lines with ``@reboot``
+          or ``dsm_backup_now`` no longer replace a job. It warns about password expiry and about replacement lines that are
+          broken or run too rarely, and lists the variables that jobs will not receive.'
+        - In AWX, a manual failback waits for DNS at one approval. A workflow's final report is always mailed, and includes
+          the DNS wait and any accepted data loss.
+        - The playbooks use less processor time on the controller and up to 10% more memory. Modules send less code to the
+          backup store and to DSM nodes.
+      minor_changes:
+        - '``report_readiness`` requests ``dsm_heartbeat_url`` after a successful run, unless the verdict is *not ready*.'
+      release_summary: Summaries have labelled fields and take their next step from one list of open work. Messages and the
+        manual have been rewritten, forgotten inventory settings are reported, and an external monitor can detect stopped
+        jobs.
+      security_fixes:
+        - An old ``dr_restore_backup`` in the inventory made a failover serve that backup without asking, even with ``-e dsm_backup_id=latest``.
+        - '``create_recovery_account`` for a second cluster replaced the first cluster''s password, and gave the second cluster
+          access to its deliveries.'
+    release_date: '2027-01-04'
