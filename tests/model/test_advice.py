@@ -139,6 +139,10 @@ MISADVISED = {
     "a failed recovery with a second node": (
         f"prepare d1; {RESTORE_FAILS}; fail_over d1; expand s1 with d1; {WITHOUT_A}"
     ),
+    "an isolation that was removed manually and cannot be probed": (
+        "the store reaches no API; prepare d1; power lost at A; fail_over d1; clients write to d1; power back at A; "
+        "clients led to a1; follow advice"
+    ),
     "a powered-off second recovery": f"{FAILED_OVER}; start_over d2; d2 dies; follow advice",
     "a recovery behind a wrong address": f"{FAILED_OVER}; start_over d2; d2 has the address of a3; follow advice",
     "a running member that a move has declared dead": (

@@ -195,8 +195,10 @@ def _build_wiping_way(restored: ClusterOverview, situation: Situation) -> Way:
     wipe = Way(
         command=build_abort_command(restored, situation), purpose=f"cancel the failover and wipe {restored.names}"
     )
-    cluster = situation.site.clusters.get(restored.name)
-    if cluster and not explain_client_reach(cluster, situation.site):
+    site = situation.site
+    cluster = site.clusters.get(restored.name)
+    # A node's note does not prove isolation, because an operator can remove the isolation manually.
+    if cluster and cluster.members <= site.seen_isolated and not explain_client_reach(cluster, site):
         return wipe._replace(condition=build_condition(When.UNUSED, restored))
     condition = Condition(When.KEEP_CLUSTER, situation.production_hosts)
     return wipe._replace(condition=condition, loss=_describe_wiped_writes(restored))
