@@ -8,142 +8,176 @@ Refusals that you can override:
   API_KEY_MISSING: Create the [canary app](../first-day.md#2-create-the-canary-app-and-a-vault), and set `dsm_api_key`.
   ARGUMENT_MISSING: Run `check_appliance`, and paste the arguments that it prints into `dsm_appliance`.
   AUDIT_AMONG_BACKUPS: Give `dsm_audit_backup` its own directory, or list its files in `dsm_backup_exclude`.
-  AUDIT_LOG_LOST: Set `dsm_audit_backup`. If you override this, a restored cluster will have no audit history.
-  BACKUP_IN_FLIGHT: Wait for the job, or delete it if it has hung. If the job is not a backup, make `dsm_backup_scheduled` more specific.
-  BACKUP_KEY_UNKNOWN: Remove these keys. Override this only if they do not deliver anything to production's destinations.
-  BACKUP_WAS_CHOSEN: Add the printed `dsm_backup_id`. If you override this, the newest backup will be restored.
+  AUDIT_LOG_LOST: Set `dsm_audit_backup`. If you override this refusal, a restored cluster will have no audit history.
+  BACKUP_IN_FLIGHT: >-
+    Wait for the job to finish, or delete it if it has hung. If the job is not a backup job, change the pattern in `dsm_backup_scheduled` so that it does
+    not match the job's name.
+  BACKUP_KEY_UNKNOWN: Remove these keys from the file. Override the refusal only if the keys do not send anything to production's backup destinations.
+  BACKUP_WAS_CHOSEN: >-
+    To use the same backup as before, add the `dsm_backup_id` option that the message shows. If you override the refusal, the newest backup will be
+    restored.
   BAD_SOURCE: Specify an absolute path that ends with `/*`.
-  BELOW_MINIMUM: Add nodes with `expand_cluster` first. For a replacement, specify a new node that is not yet a member.
+  BELOW_MINIMUM: Add nodes with `expand_cluster` first. If you are replacing a node, specify a new node that is not yet a member.
   CANARY_NOT_IN_BACKUP: Take a new backup with `ship_backups -e dsm_backup_now=true`.
   CANARY_NOT_PROVED: >-
-    Use the API key that was valid when the backup was taken. Alternatively, log in to DSM on the DR node and test a few keys before you override this.
+    Use the API key that was valid when the backup was taken. Alternatively, log in to DSM on the DR node, test a few keys yourself, and then override the
+    refusal.
   CHOICE_IN_INVENTORY: Remove [the line](recovery.md#choices-left-in-the-inventory) from the inventory, and pass the value with `-e` when you need it.
-  CLIENTS_ELSEWHERE: Find out which cluster clients are using. If it is a different cluster, [declare it as production](safety.md#which-cluster-is-production).
-  COMMAND_NAMES_OTHER_HOST: Write `{{ inventory_hostname }}` or `{{ dsm_address }}` in place of the fixed name.
+  CLIENTS_ELSEWHERE: >-
+    Find out which cluster clients are using. If they are using a different cluster, [declare that cluster as
+    production](safety.md#which-cluster-is-production).
+  COMMAND_NAMES_OTHER_HOST: Replace the fixed host name in the command with `{{ inventory_hostname }}` or `{{ dsm_address }}`.
   CONFIG_DIFFERS: Replace the outdated files with the current file, or delete them.
   CONFIG_HAS_SERVICE_ADDRESS: Set `recovery_address` to [a free address at the DR site](appliance.md#the-virtual-address).
-  CONFIG_MISSING: Copy production's file to the node, or use the override to take the file from another DR node or spare node.
+  CONFIG_MISSING: Copy production's `config.yaml` to the node. Alternatively, override the refusal to use the file from another DR node or a spare node.
   CONTROL_HOST_MISSING: Set `dsm_control_host` to a permanent host, such as the store.
-  COPIES_NOT_SHOWN: Check that each node owns 100 % in `nodetool status KEYSPACE`.
-  COPIES_UNKNOWN: Check [replication](moves.md#copies-of-the-data) yourself before you override this.
+  COPIES_NOT_SHOWN: Run `nodetool status KEYSPACE`, and check that each node owns 100 % of the data.
+  COPIES_UNKNOWN: Check [replication](moves.md#copies-of-the-data) yourself before you override the refusal.
   CREATOR_SILENT: Run the `cluster_info` module on that node in the same play.
   CRON_TIME_ZONE: Write the schedule in UTC, without `TZ=` or `CRON_TZ=`.
   DATACENTER_MISSING: Set `dsm_datacenter` for the host.
-  DROP_USER_TAKEN: Give each cluster [its own account](backups.md#one-account-per-cluster). Override only if no other cluster uses the account.
-  EMPTY_PART: Override this if the directory is meant to be empty.
-  FOREIGN_BACKUP: Choose a backup of this cluster.
+  DROP_USER_TAKEN: Give each cluster [its own account](backups.md#one-account-per-cluster). Override the refusal only if no other cluster uses the account.
+  EMPTY_PART: If the directory is meant to be empty, override the refusal.
+  FOREIGN_BACKUP: Choose a backup that was taken from this cluster.
   HALF_DONE: >-
-    Rerun the command, which will wipe the cluster and repeat the restore. If the vendor's support has completed the restore manually, do not rerun it
-    unchanged. Instead, run step 3 of the runbook with the `-e dsm_accept=HALF_DONE:FINGERPRINT` option that the failure printed.
+    Rerun the command, which will wipe the cluster and repeat the restore. However, if Fortanix support has completed the restore manually, do not rerun the
+    same command. Instead, run step 3 of the runbook with the `-e dsm_accept=HALF_DONE:FINGERPRINT` option shown in the error message.
   HOST_KEY_CHANGED: Verify the new fingerprint on that host's console, then run the printed command.
   ISOLATION_STAYS: >-
-    After a rehearsal, rerun the rehearsal, which cleans up first. If `dsm_unisolate_argv` is not set, restore without `dsm_open_service`, remove the
-    isolation yourself, and then override this.
+    If a rehearsal left the node isolated, rerun the rehearsal, which cleans up the node first. If the cause is that `dsm_unisolate_argv` is not set, run
+    the restore without `dsm_open_service`. Then remove the isolation manually and override the refusal.
   ISOLATION_UNDECLARED: Set the module's `isolation.production_endpoints` option.
-  ISOLATION_UNPROVED: Configure the firewall to drop packets. Override this only if you know that it is the firewall that is rejecting them.
+  ISOLATION_UNPROVED: >-
+    Configure the firewall to drop packets instead of rejecting them. Override the refusal only if you know that the rejections come from the firewall. If
+    the isolation rules are missing, reload them with the command that the message shows.
   IS_IT_OFF: Make sure that the old production cluster is powered off, then give your name with `dsm_accepted_by`.
-  JOB_TRIAL_FAILED: Give the jobs [the settings that cron lacks](schedule.md#what-a-job-gets). Override this if a host is only temporarily down.
-  JOIN_UNKNOWN: Pass the backup's `sealed_for` to the `restore` module, or override this to try the backup anyway.
+  JOB_TRIAL_FAILED: >-
+    Give the jobs [the settings that are missing from cron's environment](schedule.md#what-a-job-gets). If the cause is a host that is temporarily down,
+    override the refusal.
+  JOIN_UNKNOWN: Pass the backup's `sealed_for` field to the `restore` module, or override the refusal to try the backup anyway.
   KEY_DID_NOT_OPEN: >-
     Rerun the command to try an older backup. Alternatively, use another DR node, or [record a master key
     rotation](../daily-operation.md#after-a-rotation-of-the-master-key).
   LARGE_EXPIRY: >-
-    Check the [retention settings](retention.md#a-large-expiry-waits). If you override this, `prune_backups` will delete the held backups immediately.
+    Check the [retention settings](retention.md#a-large-expiry-waits). If you override the hold, `prune_backups` will delete the expired backups
+    immediately.
   LATE: Run `ship_backups`, which ships any waiting backups or reports why there are none. In a disaster, continue with `fail_over`.
   LEDGER_BROKEN: Repair [the event log](../troubleshooting.md#the-event-log-is-damaged).
-  LEDGER_MISSING: Run the `ledger` module on the store in the same play. Override this if you have no store.
-  LEDGER_ROLLED_BACK: Save the current `ledger.jsonl`, then restore the newest copy of that file. Do not use the second store's file, which is a different log.
-  MEMBERSHIP_CHANGING: Wait for the other run to finish, or rerun it if it was interrupted.
-  MEMBER_SILENT: Start the node. If you override this, rerun `abort_recovery` when the node is back.
+  LEDGER_MISSING: Run the `ledger` module on the store in the same play. If you have no store, override the refusal.
+  LEDGER_ROLLED_BACK: >-
+    Save the current `ledger.jsonl`, then replace it with the newest copy that you have. Do not use the file from the second store, because each store keeps
+    its own log.
+  MEMBERSHIP_CHANGING: Wait for the other run to finish. If that run was interrupted, rerun its command.
+  MEMBER_SILENT: Start the node. If you override the refusal instead, rerun `abort_recovery` when the node is reachable again.
   NEWER_BACKUP: >-
-    Try a newer backup if one is available. If its data is corrupt, repeat your `dsm_backup_id` instead. After a long outage, specify `dsm_disaster_at`.
-    If you override this, you will lose [all later writes](recovery.md#the-check-for-data-loss). It cannot be overridden in a rehearsal.
+    Try a newer backup if one is available. If the newer backup contains corrupted data, rerun the command with the `dsm_backup_id` that you chose earlier.
+    If production has been down for a long time, set `dsm_disaster_at` to the time of the disaster. If you override the refusal, you will lose [everything
+    written after the restored backup was taken](recovery.md#the-check-for-data-loss). You cannot override this refusal in a rehearsal.
   NEWER_RECOVERY: >-
-    Redirect clients to the other restored cluster. If the two were restored from different clusters' backups, first [decide which data clients
+    Redirect clients to the other restored cluster. If the two clusters were restored from backups of different clusters, first [decide which data clients
     need](recovery.md#if-there-are-several-restored-clusters).
   NODE_NAME_UNKNOWN: Correct the name.
   NODE_UNKNOWN: Find out who owns the cluster and whether clients are using it.
   NOT_ATTESTED: Check the fact that the message describes, then give your name with `dsm_attested_by`.
-  NOT_KEPT: Correct `database_path` or `kept_path` in `dsm_appliance`. The database is unchanged. The printed command continues without making a copy.
+  NOT_KEPT: >-
+    Correct `database_path` or `kept_path` in `dsm_appliance`. The database has not been changed. To continue without making a copy, run the command that
+    the message shows.
   NO_BACKUP: >-
-    Run `ship_backups`, or run `prepare_dr_node` while production is operational. Override this to try a backup that the node is not known to be able to
-    decrypt.
+    Run `ship_backups`. Alternatively, if production is operational, run `prepare_dr_node`. If you override the refusal, the playbook will try a backup that
+    the node may be unable to decrypt.
   NO_RCLONE: Run `ship_backups` from a controller to install the packages.
-  NO_SPACE: Free some space on the node. For the database copy, set `kept_path` to a directory next to `database_path`, where hard links take no extra space.
+  NO_SPACE: >-
+    Free some space on the node. If the database copy does not fit, set `kept_path` to a directory next to `database_path`. The copy can then use hard
+    links, which take no extra space.
   OLDER_THAN_JOIN: Use a later backup, or use the DR node for which this backup was taken.
-  ONLY_COPY: Find out whether clients have written to the restored cluster. If they have, keep it.
+  ONLY_COPY: Find out whether clients have written to the restored cluster. If they have, do not wipe the cluster.
   OTHER_BACKUP_RESTORED: Omit `dsm_backup_id` to keep the restored backup, or [start over](../failover.md#it-was-the-wrong-backup).
   OTHER_STORE: Mount the store's disk, or select the other store with `dsm_store_group`.
-  PARTIAL_LABELS: Add the node to the inventory. If you override this, local quorums will be wrong until the node has a label.
-  PARTS_MISSING: Check that DSM has delivered all parts, and that `layout` in `dsm_backup_source` is correct.
-  PASSWORD_EXPOSED: Change the password at the destination, then override this. The file's mode will be set to 0600.
-  PEER_NOT_MEMBER: Specify a cluster member. Override this if the address is shared by the nodes.
+  PARTIAL_LABELS: >-
+    Add the unlabelled node to the inventory. If you override the refusal, the local quorum in each data centre will be calculated incorrectly until the
+    node has a label.
+  PARTS_MISSING: Check that DSM has delivered all parts of the backup, and that `layout` in `dsm_backup_source` is correct.
+  PASSWORD_EXPOSED: Change the password at the backup destination, then override the refusal. The run will set the file's mode to 0600.
+  PEER_NOT_MEMBER: Specify a cluster member as the peer. If you specified an address that the members share, override the refusal.
   PLATFORM: Use the machine for which the backup was taken. If production is operational, prepare the node again.
   PRODUCTION_ELSEWHERE: >-
-    Clients may be using that node after a failover that this store did not record. Check before you override this, or they will lose their writes.
+    There may have been a failover that this store did not record. Before you override the refusal, check whether clients are using that node. If they are,
+    an override will cause their writes to be lost.
   PRODUCTION_RESTORED: >-
-    If another operator has completed the failover on another DR node, wipe your own restored cluster with the printed `abort_recovery` command.
+    If another operator has completed the failover on another DR node, wipe your own restored cluster with the `abort_recovery` command that the message
+    shows.
   REDIRECTS_AWAY: Set [`dsm_home_service_steps`](moves.md#which-steps-redirect-clients).
-  REDIRECT_FAILED: Fix the step and rerun the command. Override this if you have completed the redirection manually.
+  REDIRECT_FAILED: Fix the step and rerun the command. If you have completed the redirection manually, override the refusal.
   RELABEL: Follow [the steps for moving a database](../options/read-only-mode.md#label-the-data-centres).
-  RELABEL_STEPS_MISSING: Set the variable. Override this only if you will carry out the vendor's steps yourself before any of the listed nodes restarts.
+  RELABEL_STEPS_MISSING: Set the variable. Override the refusal only if you will carry out the vendor's steps yourself before any of the listed nodes restarts.
   REPLACED_DATA: Use a DR node that was prepared for the current production cluster.
   RETENTION_UNCLEAR: Write the age with an unambiguous unit, such as `30d` or `6min`. Do not set `dsm_keep_within` higher than `dsm_max_age`.
   RETIRED_MEMBER: Run `save_former_production` first, then give your name with `dsm_attested_by`.
-  RING_UNKNOWN: Find out why `nodetool status` fails, and fix that first.
+  RING_UNKNOWN: Find out why `nodetool status` fails, and fix the cause before you continue.
   SAME_DATACENTER: Use a host in another region, such as a [second store](../options/second-store.md).
   SCHEMA_CHANGED: Take another backup when the upgrade has finished.
   SCHEMA_SPLIT: Wait until `nodetool describecluster` shows one schema.
   SECRETS_ENCRYPTED: Decrypt [the secrets](../options/without-sgx.md) first.
   SECRETS_INVALID: Decrypt [the secrets](../options/without-sgx.md) again with a matching certificate and key.
-  SECRETS_MISSING: Put [the secrets](../options/without-sgx.md#in-a-disaster) on the DR node, or into the vault.
+  SECRETS_MISSING: Copy [the secrets](../options/without-sgx.md#in-a-disaster) to the DR node, or store them in the vault.
   SECRETS_NOT_KEPT: Set `dsm_secrets_bundle`, and run `escrow_parts` once the store has a backup.
-  SECRETS_NOT_RESTORED: Add a step with `{secrets}` to `dsm_restore_steps`.
-  SERVICE_ANSWERS: Identify the cluster before you override this.
+  SECRETS_NOT_RESTORED: Add a step that uses the `{secrets}` placeholder to `dsm_restore_steps`.
+  SERVICE_ANSWERS: Identify the cluster before you override the refusal.
   SERVICE_LEADS_HERE: >-
-    Point the service name to another address. If the name was changed before a failover's restore, and the isolation keeps clients out, you can override
-    this instead. You cannot override this check if the node would be wiped.
+    Point the service name to another address. In a failover, you can override the refusal instead if the name was redirected before the restore and the
+    isolation is keeping clients out. You cannot override the refusal if the node would be wiped.
   SHARED_DIRECTORY: Give the restored cluster [its own directory](backups.md#confine-the-account-of-a-recovery), or take a new backup.
   SOURCE_EMPTY: Check `path` in `dsm_backup_source`, and check that DSM is making backups.
-  SOURCE_SKIPPED: If production now delivers to that source, override `SHARED_DIRECTORY` once. Otherwise, run `save_former_production`.
+  SOURCE_SKIPPED: >-
+    If production now delivers its backups to that location, run `ship_backups` once with the `SHARED_DIRECTORY` override. Otherwise, run
+    `save_former_production`.
   SOURCE_UNREADABLE: Give the store's account read access. For a bucket, check its name, and check that `endpoint` is the address of its API.
   STALE: Run `ship_backups`, which ships any waiting backups or reports why there are none. In a disaster, continue with `fail_over`.
   STORE_FILE_SYSTEM: Put the store on a local file system, or on NFS with locking and without `root_squash`.
   STORE_TOO_SMALL: Enlarge the store, or lower `dsm_max_copies`.
-  STORE_UNREADABLE: Use the second store with `-e dsm_store_group=dsm_second_store`. If you override this, rerun the command when the store is back.
-  STRANDED_MEMBER: The node's database may be newer than any backup. Use another DR node if possible, or contact the vendor. Overriding this wipes the node.
-  STRAY_FILE: Configure DSM to deliver each backup into a single directory, and correct `path` so that each match is one backup.
-  SUSPECT: Find out why the backup differs from the others. If it is good, [clear it](../troubleshooting.md#a-backup-is-suspect).
-  SUSPECT_NO_ROOM: If the delivery is good, override this, run `prune_backups`, and then ship it again with the same override.
+  STORE_UNREADABLE: >-
+    Use the second store with `-e dsm_store_group=dsm_second_store`. If you override the refusal instead, rerun the command when the store is available
+    again.
+  STRANDED_MEMBER: >-
+    The node's database may be newer than any backup. Use another DR node if possible, or contact the vendor. Overriding this refusal wipes the node.
+  STRAY_FILE: Configure DSM to deliver each backup into a single directory. Then correct the source's `path` pattern so that each match is exactly one backup.
+  SUSPECT: Find out why the backup differs from the others. If the backup is good, [clear its suspect status](../troubleshooting.md#a-backup-is-suspect).
+  SUSPECT_NO_ROOM: >-
+    If the backup is good, run `ship_backups` with this override. Then run `prune_backups` to make room, and run `ship_backups` again with the same
+    override.
   TEMPLATE_MISSING: Set the variable given in the message. For a vendor command, the message also refers to the vendor's article.
   TOKEN_EXPIRED: Check the host's clock, and create a new token.
   TOO_FEW_COPIES: Set [`dsm_replication_steps`](moves.md#copies-of-the-data).
   TOO_FEW_NODES: List enough empty nodes in `dsm_spare_nodes`, and run `expand_cluster` without `--limit`.
   TOO_FEW_SPARES: Add hosts to `dsm_spare_nodes`.
-  TOO_FEW_WITNESSES: Run the `cluster_info` module on all members in the same play, at most two minutes beforehand.
-  TOO_SMALL: If the delivery is not a backup, add its name to `dsm_backup_exclude`.
-  UNFINISHED_PART: Complete or repeat the delivery.
+  TOO_FEW_WITNESSES: Run the `cluster_info` module on all members in the same play, no more than two minutes before the task that was refused.
+  TOO_SMALL: If the file is not a backup, add its name to `dsm_backup_exclude`.
+  UNFINISHED_PART: Complete the delivery of the backup, or deliver it again.
   UNLABELLED: Run [`label_datacenters`](../options/read-only-mode.md#label-the-data-centres).
-  UNPACKS_TOO_LARGE: Override this if your backups really do compress that well.
+  UNPACKS_TOO_LARGE: If such a high compression ratio is normal for your backups, override the refusal.
   UNVERIFIED: Run `verify_backups`.
-  VARIABLE_TYPE: Write the value as shown in [Variables](variables.md). Quote numbers and words such as `NO`.
+  VARIABLE_TYPE: Write the value as shown in [Variables](variables.md). If the value is meant as text, put quotes around numbers and around words such as `NO`.
   VERSION: Install the correct DSM version on the DR node, or use another DR node. See [Upgrades](upgrades.md).
   VERSION_UNKNOWN: Set `dsm_version_argv` to a command that prints an empty node's DSM version, or compare the versions yourself.
-  WAS_OPENED: Find out whether clients have written to the cluster. Only then run the printed command with [its token](recovery.md#wiping-a-recovery).
+  WAS_OPENED: >-
+    Find out whether clients have written to the cluster. Only after you have checked, run the printed command, which includes [the
+    token](recovery.md#wiping-a-recovery).
   WRITES_MISSING: >-
-    Start more than half of the cluster's nodes, and run `save_former_production`. For a restored cluster, overriding this skips its final backup.
-  ZERO_LENGTH_PART: Override this if the file is meant to be empty.
+    Start more than half of the cluster's nodes, then run `save_former_production`. If you are wiping a restored cluster, overriding the refusal skips that
+    cluster's final backup.
+  ZERO_LENGTH_PART: If the file is meant to be empty, override the refusal.
 
 Other refusals and errors:
-  API_*: For `API_STATUS` with 401, correct `dsm_api_key`. For the other codes, check the address, route and firewall mentioned in the message.
+  API_*: If `API_STATUS` reports HTTP status 401, correct `dsm_api_key`. For the other codes, check the address, route and firewall mentioned in the message.
   API_CERTIFICATE: Correct `dsm_api_ca`, `dsm_node_api_ca` or `dsm_service_name`, or renew the certificate.
   ARCHIVED: Restore the object in the bucket.
-  BUCKET_CERTIFICATE: Set the bucket's `ca_file` to its endpoint's CA.
-  BUCKET_CREDENTIALS: Correct `dsm_bucket_credentials`, and run `ship_backups` from a controller. With `use_instance_role`, assign a role to the machine.
+  BUCKET_CERTIFICATE: Set the bucket's `ca_file` to the certificate of the CA that issued the endpoint's certificate.
+  BUCKET_CREDENTIALS: >-
+    Correct `dsm_bucket_credentials`, then run `ship_backups` from a controller. If you use `use_instance_role`, assign a role to the machine.
   BUCKET_DENIED: Fix the cause given in the message, which may be the credentials, a permission, the KMS key, the proxy, a firewall or Azure's network rules.
   BUCKET_REGION: Set the bucket's `region`. The message includes the correct region if the server reports it.
   CLOCK_SKEW: Correct the clock identified in the message, then take a new backup.
-  CONFIG_EMPTIED: Copy the file from another member, or decrypt an earlier bundle from the store's `config/` directory.
+  CONFIG_EMPTIED: Copy the file from another member, or decrypt an earlier copy from the store's `config/` directory.
   CONFIRM_MISMATCH: Check that this is the right machine. If so, [set `dsm_node_name`](../options/existing-inventory.md#names-of-hosts).
   CONFIRM_MISSING: Add `-e dsm_confirm=HOST`, as shown in the summary.
   CONNECTION_LOST: Check the network and the proxy, then rerun the command. The transfer will resume.
@@ -152,43 +186,45 @@ Other refusals and errors:
   DELIVERY_FAILED: Fix [the reported problem](readiness.md#the-destination-of-a-restored-cluster), then run `check_setup`.
   FILE_EXISTS: Move your file elsewhere, or add `-e dsm_discover_replace=true`.
   FILE_UNUSABLE: Make the file readable, or rename it if its name contains a line break.
-  FORMER_PRODUCTION_DELIVERS: Check whether that cluster is still running, and give production [its own directory](backups.md#whose-backup-is-it).
-  HOST_UNREACHABLE: Repair the connection. If the host runs your commands and has been lost, specify another host in `dsm_control_host`.
+  FORMER_PRODUCTION_DELIVERS: Check whether the other cluster is still running. Give production [its own delivery directory](backups.md#whose-backup-is-it).
+  HOST_UNREACHABLE: Repair the connection. If the host that runs your commands has been lost, specify another host in `dsm_control_host`.
   INCONSISTENT: If the message is about the event log's [checkpoint](event-log.md#the-checkpoint), find out who changed that file, and rerun `verify_backups`.
   INVENTORY_OUTDATED: Run `discover`, or change the groups as shown in the message.
-  KEPT_COPY_LOST: Set the `dsm_appliance` key given in the message. The run has stopped before wiping any other node.
+  KEPT_COPY_LOST: In `dsm_appliance`, set the key that the message specifies. The run stopped before wiping any other node.
   KEY_ROTATED: Use a DR node that was prepared after the rotation. If production is operational, prepare this node again.
   LABELLED_LATE: Move the database with [`dsm_relabel_steps`](../options/read-only-mode.md#label-the-data-centres) before that node restarts.
   LEFTOVER: Check that this is the right host, then wipe it with the `cluster_reset` module. Never reset it manually.
   LISTED_TWICE: Delete or rename one of the two objects.
   LOCKED: Wait for the other run to finish.
   LOST: Find out what deleted the backup. Then run the printed command, which records the loss.
-  MASTER_KEY: Run `ship_backups` after a scheduled backup, then run `rehearse`. Alternatively, [attest it](readiness.md#where-each-fact-comes-from).
+  MASTER_KEY: >-
+    Run `ship_backups` after a scheduled backup, then run `rehearse`. Alternatively, [confirm the fact in
+    `dsm_attested`](readiness.md#where-each-fact-comes-from).
   NODE_IN_USE: Find out who is using the node, and check its state with `cluster_status`. Alternatively, choose another host.
-  NODE_MACHINE: Install `dmidecode` on the node, run a rehearsal, or [attest it](readiness.md#where-each-fact-comes-from).
-  NODE_RELEASE: Set `dsm_version_argv`, run a rehearsal, or [attest it](readiness.md#where-each-fact-comes-from).
-  NOT_ALL_DATA: Raise the [replication factor](moves.md#copies-of-the-data) until each node owns 100 %.
+  NODE_MACHINE: Install `dmidecode` on the node, run a rehearsal, or [confirm the fact in `dsm_attested`](readiness.md#where-each-fact-comes-from).
+  NODE_RELEASE: Set `dsm_version_argv`, run a rehearsal, or [confirm the fact in `dsm_attested`](readiness.md#where-each-fact-comes-from).
+  NOT_ALL_DATA: Raise the [replication factor](moves.md#copies-of-the-data) until each node owns 100 % of the data.
   NOT_ISOLATED: Correct [the isolation](../options/isolation.md) so that the node cannot reach any production address.
   NOT_SEALED: Use the DR node for which the backup was taken.
   NOT_SERVING: >-
-    Rerun the command to wait for another `dsm_start_timeout`. If DSM's log shows that the master key cannot be decrypted, add the printed
-    `KEY_DID_NOT_OPEN` option, which wipes the restored cluster and tries the next backup.
+    Rerun the command, which waits again for up to `dsm_start_timeout`. If DSM's log shows that the master key cannot be decrypted, add the
+    `KEY_DID_NOT_OPEN` option that the message shows. With this option, the playbook wipes the restored cluster and tries the next backup.
   NO_PROGRESS: The message compares the expected and observed states. Fix the cause, then rerun the command.
-  OTHER_NODE_DOWN: Start that node. If it has also been lost, add `-e dsm_also_dead=NAME`, and replace it next.
+  OTHER_NODE_DOWN: Start that node. If that node has also been lost permanently, add `-e dsm_also_dead=NAME` to the command, and replace the node afterwards.
   PLAIN_SECRETS: Encrypt these secrets with `ansible-vault`, or set `dsm_recovery_kit_password_file`.
   PRODUCTION_SILENT: Run `cluster_status`.
   QUORUM_LOST: Start other nodes first. If [too many are lost](../options/quorum.md#when-too-many-nodes-are-lost), fail over.
   REDIRECTION: Correct the [task file or its settings](../options/redirection.md), and rehearse again.
   REDIRECT_BY_HAND: Ask your network team to make the change, then rerun the same command.
   REFUSED: Apply the fix for each listed reason, then rerun the command.
-  REHEARSAL_NOT_ALLOWED: Set the variable to `true` if a working copy of production's keys is allowed on the DR node.
+  REHEARSAL_NOT_ALLOWED: Set the variable to `true` if your organisation allows a working copy of production's keys on the DR node.
   SCP_INCOMPLETE: Add the setting to `dsm_backup` or `dsm_recovery_backup`. The missing setting is usually the password.
-  SECRETS_EXPOSED: Put the secrets into [the vault](../options/without-sgx.md), rehearse, and then delete the file.
+  SECRETS_EXPOSED: Store the secrets in [the vault](../options/without-sgx.md), run a rehearsal, and then delete the file.
   SELECTION_AMBIGUOUS: Give the variable a single value, or [choose the cluster](../options/existing-inventory.md#several-clusters).
   SERIAL_MISMATCH: Check that this is the right machine. If its hardware was replaced, correct `dsm_serial`.
-  SERVICE_UNREACHABLE: Check the client redirection. If the store cannot reach DSM in the same way as clients, set `dsm_client_host`.
+  SERVICE_UNREACHABLE: Check the client redirection. If the store cannot reach DSM by the route that clients use, set `dsm_client_host` to a host that can.
   SOURCE_CHANGED: Rerun the command.
-  SOURCE_HASH: Rerun the command. If it fails again, the delivery is damaged, so take a new backup.
+  SOURCE_HASH: Rerun the command. If it fails again, the delivered backup is damaged, and you must take a new backup.
   SSH_UNREACHABLE: Check the host name, route and firewall. If the delivery host has been lost in a disaster, continue with `fail_over`.
   STORE_FULL: Run `prune_backups`, or enlarge the file system.
   STORE_MISSING: >-
@@ -196,7 +232,8 @@ Other refusals and errors:
   STORE_NOT_WRITABLE: Check the store's disk and its mount options.
   TRUNCATED: Check the delivery host's disk, and take a new backup.
   VARIABLE_UNREADABLE: >-
-    Define the missing variable, or pass the setting with `-e`. For a vault, add `--ask-vault-pass`. If the password is lost, pass each secret with `-e`,
-    or leave it empty: `-e vault_dsm_api_key= -e vault_dsm_recovery_scp_password=`. The run then prints the overrides needed to continue without the
-    secret. Without SGX, also [put the secrets on the DR node](../options/without-sgx.md#in-a-disaster), and add `-e dsm_secrets_content=`.
+    Define the missing variable, or pass the setting with `-e`. If the value is in a vault, add `--ask-vault-pass`. If the vault password is lost, pass each
+    secret with `-e`, or pass empty values: `-e vault_dsm_api_key= -e vault_dsm_recovery_scp_password=`. If you leave a secret empty, the playbook prints
+    the overrides that you need to continue without it. If the password is lost and your site does not use SGX, also [copy the Kubernetes secrets to the DR
+    node](../options/without-sgx.md#in-a-disaster) and add `-e dsm_secrets_content=`.
   WORKFLOW_RUNS: Rerun `awx_setup` when the workflow has finished.
