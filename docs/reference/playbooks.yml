@@ -35,10 +35,10 @@ sections:
     discover:
       does: >-
         Reads a cluster's configuration from one of its members and writes an inventory. After a failover or a move, it
-        updates the groups. See [First day](../first-day.md).
+        updates the inventory's host groups. See [First day](../first-day.md).
       changes:
         control host: >-
-          Writes the inventory and the SSH host keys, preserving your edits. For a new inventory, also writes
+          Writes the inventory and the SSH host keys, preserving your edits. For a new inventory, it also writes
           `ansible.cfg` unless one is already in use.
       variables: [dsm_discover_directory, dsm_discover_output, dsm_discover_replace]
     create_recovery_account:
@@ -47,8 +47,8 @@ sections:
         [Confine the account of a recovery](backups.md#confine-the-account-of-a-recovery).
       changes:
         store: >-
-          Adds a rule to the sshd configuration and reloads sshd. Creates or adopts the account, creates its
-          directories, sets its password and disables password ageing. Installs the store's Python packages.
+          Adds a rule to the sshd configuration and reloads sshd. Creates the account, or uses it if it already
+          exists. Creates the account's directories, sets its password and disables password ageing. Installs the store's Python packages.
       variables: [dsm_recovery_backup]
     check_setup:
       does: >-
@@ -60,8 +60,8 @@ sections:
         [Required, dsm_backup_source, dsm_bucket_credentials, dsm_backup_exclude, dsm_object_counts]
     check_templates:
       does: >-
-        Checks that the programs in your commands exist on the hosts that run them, and that the placeholders are valid.
-        It does not run the commands.
+        Checks the commands that you have set in the inventory, without running them. Each program must exist on the
+        host that will run it, and each placeholder must be valid.
       changes: {}
       variables:
         [dsm_apply_config_argv, dsm_backup_now_argv, dsm_restore_steps, dsm_isolate_argv, dsm_unisolate_argv,
@@ -97,8 +97,8 @@ sections:
           **Wipes** any leftover cluster, if [the safety rules](safety.md) allow it. Joins the node to production, and
           **wipes** it afterwards. The node keeps a copy of production's `config.yaml`.
         store, delivery host: >-
-          Makes the same changes as `ship_backups`. Pins the final backup of any former production cluster that the run
-          wipes.
+          Makes the same changes as `ship_backups`. If the playbook wipes a former production cluster, it pins that
+          cluster's final backup to protect it from deletion.
       variables:
         [dsm_confirm, dsm_backup_now_argv, dsm_backup_source, dsm_join_extra_args, dsm_master_key_rotated_at,
          dsm_backup_max_age, dsm_also_dead, dsm_attested_by, dsm_keep_wiped_days]
@@ -122,14 +122,16 @@ sections:
     ship_backups:
       does: >-
         Pulls new backups from the delivery hosts or buckets into the backup store, and verifies them. If backups are
-        missing, it reports the observed cause. The first run sets up the store. See
+        missing, it reports what it has found out about the cause. The first run sets up the store. See
         [Daily operation](../daily-operation.md#backups).
       changes:
         store: >-
-          Adds the backups. Installs a Python environment, an SSH key and, if configured, timers and a delivery account.
-          Deletes abandoned transfers.
+          Adds the backups. Installs a Python environment and an SSH key. If configured, also installs timers and an
+          account to which DSM delivers backups. Deletes abandoned transfers.
         delivery host: Adds the store's read-only key to `authorized_keys` in DSM's account.
-        production: Labels the nodes with their generation. With `dsm_backup_now`, starts a backup.
+        production: >-
+          Labels the nodes with their generation, a number that distinguishes successive production clusters. With
+          `dsm_backup_now`, starts a backup.
       variables:
         [dsm_backup_source, dsm_bucket_credentials, dsm_recovery_sources, dsm_former_sources, dsm_backup_now,
          dsm_backup_now_argv, dsm_backup_exclude, dsm_backup_quiet, dsm_backup_schedule, dsm_backup_scheduled,
@@ -155,11 +157,12 @@ sections:
     prune_backups:
       does: >-
         Applies the retention policy, and reports why each backup is kept or deleted. It always keeps the newest backup
-        that each DR node can decrypt. If a timer has shipped backups, it first queries production's DSM version and
-        records any upgrade. See [Retention](retention.md).
+        that each DR node can decrypt. The store's timers cannot detect a DSM upgrade. If a timer has shipped backups,
+        the playbook therefore first queries production's DSM version and records any upgrade. See [Retention](retention.md).
       changes:
         store: >-
-          **Deletes** expired backups and abandoned transfers. Deletes further backups if the next backup would not fit.
+          **Deletes** expired backups and abandoned transfers. Deletes further backups if there is not enough space for
+          the next backup.
       variables:
         [dsm_max_age, dsm_max_copies, dsm_keep, dsm_keep_within, dsm_keep_history, dsm_required_parts,
          dsm_master_key_rotated_at, dsm_store_metrics]
@@ -176,15 +179,17 @@ sections:
         Copies the store's backups to a second store, and repairs damaged copies there. Deletions are not replicated.
         See [A second store](../options/second-store.md).
       changes:
-        second store: Sets up the host like the first store, adds missing backups and pins, and replaces damaged copies.
-        store: Adds the second store's key to root's `authorized_keys`. The key can only read the store.
+        second store: >-
+          Sets up the host like the first store, adds missing backups, pins the backups that are pinned in the first
+          store, and replaces damaged copies.
+        store: Adds the second store's key to root's `authorized_keys`. The key allows only read access to the store.
       variables:
         [dsm_replicate_state, dsm_other_store, dsm_second_store_timers, dsm_bandwidth_limit, dsm_store_venv,
          dsm_store_wheelhouse]
     escrow_parts:
       does: >-
-        Stores the files that a recovery needs in addition to the data: an encrypted copy of `config.yaml` and, without
-        SGX, the encrypted Kubernetes secrets. See [Backups](backups.md).
+        Stores the files that a recovery needs in addition to the data. These are an encrypted copy of `config.yaml` and,
+        at sites without SGX, the encrypted Kubernetes secrets. See [Backups](backups.md).
       changes:
         production: Encrypts a copy of `config.yaml` on one member, in `/var/lib/kmsops`.
         store: Adds the encrypted files, keeping earlier versions.
@@ -200,7 +205,9 @@ sections:
           **Wipes** any leftover cluster, if [the safety rules](safety.md) allow it. Copies the backup to the node,
           isolates the node and restores the backup. Then **wipes** the node and removes the isolation.
         destination of `dsm_recovery_backup`: Writes and removes a test file.
-        DNS: With the `nsupdate` task file, changes the service name's TTL by one second, then reverts it.
+        DNS: >-
+          If you use the `nsupdate` task file, tests DNS updates by changing the service name's TTL by one second and
+          then changing it back.
         control host: Writes the report, if `dsm_report_directory` is set.
       variables:
         [dsm_confirm, dsm_rehearsal_host, dsm_rehearsal_allowed, dsm_backup_id, dsm_restore_steps, dsm_isolation,
@@ -210,12 +217,14 @@ sections:
     report_readiness:
       does: >-
         Reports whether production could be recovered now, from which backup, and whether the recovery would meet your
-        RPO and RTO. It lists all next steps, with the most urgent first. See [Readiness](readiness.md) and
-        [Evidence](../options/evidence.md).
+        targets for data loss (RPO) and recovery time (RTO). It lists all next steps, with the most urgent first. See
+        [Readiness](readiness.md) and [Evidence](../options/evidence.md).
       changes:
-        controller: Requests `dsm_heartbeat_url`, if it is set and the run succeeds with a verdict other than *not ready*.
+        controller: >-
+          Sends a request to `dsm_heartbeat_url`, if it is set. No request is sent if the run fails or the verdict is
+          *not ready*.
         control host: Writes `readiness.html`, if `dsm_report_directory` is set.
-        store: Writes metrics, a JSON file and a signature, if configured. Records any production upgrade.
+        store: Writes metrics, a JSON file and a signature, if configured. Records any upgrade of production's DSM version.
       variables:
         [Readiness and reports, dsm_backup_schedule, dsm_backup_grace, dsm_required_parts, dsm_master_key_rotated_at,
          dsm_recovery_kit_days]
@@ -233,7 +242,7 @@ sections:
     cluster_status:
       does: >-
         Shows which cluster is serving clients, whether it is operational, the cause of any outage, and the next command
-        to run. It also reports missing backups and a missing DR node. See the [runbook](../disaster-runbook.md) and
+        to run. It also tells you if backups are missing or if there is no DR node. See the [runbook](../disaster-runbook.md) and
         [Quorum](../options/quorum.md).
       changes: {}
       variables: [dsm_backup_id, dsm_nodetool_argv]
@@ -260,7 +269,7 @@ sections:
          dsm_report_directory, dsm_evidence_key]
     expand_cluster:
       does: >-
-        Expands the restored cluster to three nodes, one at a time. It uses spare nodes first, then other DR nodes. See
+        Expands the restored cluster to three nodes, adding one node at a time. It uses spare nodes first, then other DR nodes. See
         [Failover](../failover.md).
       changes:
         spare nodes, other DR nodes: >-
@@ -278,8 +287,8 @@ sections:
         restored cluster: >-
           **Wipes** the nodes and removes their isolation.
         store: >-
-          Adds a final backup of the restored cluster, if clients may have reached the cluster and a backup can be
-          taken.
+          If clients may have reached the restored cluster, tries to take a final backup of the cluster and adds it to
+          the store.
       variables:
         [dsm_confirm, dsm_attested_by, dsm_keep_wiped_days, dsm_isolation, dsm_unisolate_argv, dsm_isolate_host,
          dsm_backup_now_argv]
@@ -332,14 +341,16 @@ sections:
         has rebuilt a cluster. See [Safety](safety.md).
       changes:
         store: Records the cluster, its nodes and the operator who made the decision.
-        production: Labels the nodes with their generation, and removes any leftover isolation.
+        production: >-
+          Labels the nodes with their generation, a number that distinguishes successive production clusters. Removes
+          any leftover isolation.
       variables: [dsm_attested_by, dsm_isolation, dsm_unisolate_argv, dsm_isolate_host]
 
   Quorum:
     recover_nodes:
       does: >-
-        Waits after an outage until all nodes have rejoined automatically and are healthy. If any do not, it fails and
-        reports each missing node with the reason. See [Quorum](../options/quorum.md).
+        After an outage, waits until all nodes have rejoined the cluster automatically and are healthy. If any nodes do
+        not recover, it fails and reports the reason for each one. See [Quorum](../options/quorum.md).
       changes: {}
       variables: [dsm_rejoin_timeout, dsm_nodetool_argv]
     replace_node:
@@ -369,7 +380,8 @@ sections:
          dsm_watch_metrics]
     simulate_quorum:
       does: >-
-        Shows which node and data centre failures a layout can survive. It does not contact any hosts. See
+        Shows which node and data centre failures a cluster can survive, given the distribution of its nodes across data
+        centres. It does not contact any hosts. See
         [Quorum](../options/quorum.md).
       changes: {}
       variables: [dsm_layout, dsm_labelled]
@@ -379,8 +391,8 @@ sections:
         [Read-only mode](../options/read-only-mode.md).
       changes:
         production: >-
-          Sets the node label `datacenter`. Moves any database that is in a different data centre, one node at a time,
-          using the vendor's steps.
+          Sets the node label `datacenter`. If a node's database is registered in a different data centre, runs the
+          vendor's steps to move it. Only one node is moved at a time.
       variables: [dsm_datacenter, dsm_relabel_steps]
     read_only_probe:
       does: >-
@@ -399,7 +411,7 @@ sections:
   Run by timers, AWX and other playbooks:
     pull_backups:
       does: >-
-        Pulls and verifies new backups without querying the members. The store's `ship` timer runs it with the settings
+        Pulls and verifies new backups without querying the production nodes. The store's `ship` timer runs it with the settings
         from the last `ship_backups` run.
       changes:
         store: Adds the backups, and deletes abandoned transfers.
@@ -409,11 +421,12 @@ sections:
         Pulls missing backups from the other store. The second store's `replicate` timer runs it with the settings from
         the last `replicate_backups` run.
       changes:
-        second store: Adds missing backups and pins, and replaces damaged copies.
+        second store: >-
+          Adds missing backups, pins the backups that are pinned in the other store, and replaces damaged copies.
       variables: [dsm_second_store_timers]
     report_failover:
       does: >-
-        Ends the failover workflow in [AWX](../options/awx.md). It shows each step's outcome and the state of the site.
+        Runs as the last step of the failover workflow in [AWX](../options/awx.md). It shows each step's outcome and the state of the site.
         It fails unless clients have been redirected and an operator has approved the cluster.
       changes: {}
       variables: [dsm_accepted_by, dsm_attested_by]
