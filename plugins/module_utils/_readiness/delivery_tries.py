@@ -4,7 +4,9 @@
 
 """Reports the last test of delivering and pulling a restored cluster's backups. No side effects.
 
-Tests are stored in rehearsal records. ``check_setup`` appends its tests to the last record if their results differ.
+``rehearse`` and ``check_setup`` both run these tests. A rehearsal saves the results in its own record. ``check_setup``
+has no record of its own, so it adds a result to the record of the last finished rehearsal, but only if that result
+differs from the one already recorded.
 """
 
 from __future__ import annotations

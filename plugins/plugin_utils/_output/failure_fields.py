@@ -51,7 +51,11 @@ def is_refused(run: RunNotes, failed: t.Collection[str]) -> bool:
 
 
 def list_offers(run: RunNotes, failed: t.Collection[str]) -> list[Offer]:
-    """Return the offers from every reported failure whose message reappears in the final failures."""
+    """Return the offers (suggested reruns with additional options) for the hosts that have failed.
+
+    A host's final error message may quote earlier failures, so the offers of every quoted failure are included.
+    A host is skipped if its tasks have already described the failure in the summary fields.
+    """
     offers: list[Offer] = []
     for host in failed:
         message = _read_message(run, host)

@@ -84,9 +84,12 @@ def find_data_directories(also: t.Iterable[str]) -> dict[str, list[str]]:
 
 
 def find_config_files(named: t.Sequence[str]) -> dict[str, list[t.Any]]:
-    """Return facts about the specified files and any other ``config.yaml`` files found, in ``configs``.
+    """Search the disk for ``config.yaml`` files, and return a dictionary with two lists.
 
-    Files that belong to ordinary users are not read. Their paths are listed under ``configs_of_users``.
+    ``configs`` describes each file that was read: its path, IP addresses, setting names and backup destinations.
+    ``configs_of_users`` lists the paths of files that were found but not read, because an ordinary user controls them.
+
+    :param named: paths to read in addition to the files that are found, regardless of who owns them
     """
     paths = (path for top in CONFIG_ROOTS for path in list_paths_below(top, _MOST_SEARCHED))
     others = [path for path in paths if _CONFIG.search(path) and path not in named]

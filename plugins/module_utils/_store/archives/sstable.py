@@ -21,7 +21,11 @@ _NEVER_EMPTY = frozenset(
 
 
 def find_toc_path(path: str) -> str:
-    """Return the path of the ``TOC.txt`` that must list this file if it is empty, or "" if it may not be empty."""
+    """Return the path of the ``TOC.txt`` to consult when the file at ``path`` is empty.
+
+    An empty file is valid only if its SSTable's ``TOC.txt`` lists it. Return "" if the file is never allowed to be
+    empty, either because it is not an SSTable component or because it is a component such as ``Data.db``.
+    """
     table, dash, component = path.rpartition("-")
     return "" if not dash or "/" in component or component in _NEVER_EMPTY else f"{table}-{CONTENTS}"
 
