@@ -157,8 +157,8 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "The time of the last cluster master key rotation, in UTC. `prepare_dr_node` will prepare a DR node again if "
-        "it joined before this time.",
+        "The time of the last cluster master key rotation, in UTC. If a DR node joined production before this time, "
+        "`prepare_dr_node` prepares it again.",
         used_by={UsedBy.PRUNING, UsedBy.FAILOVER, UsedBy.READINESS},
         if_unreadable=IfUnreadable(stops_deletion=True, stops_goals=("prepare",)),
         checks=TYPE_ONLY,

@@ -44,8 +44,8 @@ VARIABLES = (
         "dict",
         None,
         HIDDEN,
-        "The secrets that `awx_setup` stores in AWX, as the fields of the credentials `hosts` (SSH), `store`, `api`, "
-        "`buckets`, `vault`, `git` and `awx`.",
+        "The secrets that `awx_setup` stores in AWX. Each entry contains the fields of one credential: `hosts` (SSH), "
+        "`store`, `api`, `buckets`, `vault`, `git` or `awx`.",
         used_by={UsedBy.OTHER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,

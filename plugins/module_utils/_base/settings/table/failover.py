@@ -32,7 +32,8 @@ VARIABLES = (
         "str",
         SameAs("dsm_confirm"),
         DECISION,
-        "The DR node that scheduled rehearsals may wipe. It confirms the host in the same way as `dsm_confirm`.",
+        "The DR node that scheduled rehearsals may wipe. For a rehearsal, setting this variable has the same effect "
+        "as passing `dsm_confirm`.",
         used_by={UsedBy.SCHEDULING, UsedBy.HOST_SELECTION},
         if_unreadable=IfUnreadable(stops_playbooks=True, stops_scheduling=True),
         checks=[Check.INVENTORY_HOSTS],
@@ -165,8 +166,8 @@ VARIABLES = (
         30,
         OPEN,
         "The number of days for which a node keeps a [copy of its wiped "
-        "database](safety.md#copies-of-wiped-databases). If that may be the only copy of the data, it is kept until "
-        "you delete it. With `0`, no copy is made.",
+        "database](safety.md#copies-of-wiped-databases). If the data might not exist anywhere else, the copy is kept "
+        "until you delete it. With `0`, no copy is made.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(stops_steps=("reset",)),
         checks=TYPE_ONLY,

@@ -107,8 +107,9 @@ VARIABLES = (
         "str",
         DerivedDefault("the store"),
         OPEN,
-        "A host that reaches DSM in the same way as clients. After a recovery, it checks that clients can reach the "
-        "service. If the backup store is not responding, the default is `dsm_api_host`.",
+        "A host that reaches DSM in the same way as clients. After a recovery, the playbook connects from this host "
+        "to check that clients can reach the service. If the backup store is not responding, the default is "
+        "`dsm_api_host`.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
@@ -168,7 +169,7 @@ VARIABLES = (
         "str",
         "dsm_home_nodes",
         OPEN,
-        "The inventory group of home site hosts, to which production fails back.",
+        "The inventory group of the hosts at the home site, to which `fail_back` moves production.",
         used_by={UsedBy.FAILOVER, UsedBy.HOST_SELECTION},
         if_unreadable=IfUnreadable(stops_host_selection=True),
         checks=[Check.SAME_ON_ALL_HOSTS],

@@ -40,8 +40,8 @@ VARIABLES = (
         "list",
         None,
         OPEN,
-        "Hosts that do not depend on DSM, as `address:port`. The watcher uses them to detect that its own host is "
-        "offline.",
+        "Hosts that do not depend on DSM, as `address:port`. The quorum watcher connects to them to detect whether "
+        "its own host is offline.",
         used_by={UsedBy.OTHER},
         if_unreadable=USE_DEFAULT,
         checks=[Check.REFERENCE_HOSTS],

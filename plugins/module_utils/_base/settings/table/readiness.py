@@ -31,7 +31,8 @@ VARIABLES = (
         OPEN,
         "The recovery point objective (RPO). Set it to at least the interval between backups. A failover that would "
         "lose more data [stops for confirmation](recovery.md#the-check-for-data-loss). With `0`, a failover stops for "
-        "any known loss, and other checks use three days. If hosts have different values, the shortest applies.",
+        "any known loss, while other checks use a target of three days. If hosts have different values, the shortest "
+        "applies.",
         used_by={UsedBy.FAILOVER, UsedBy.READINESS, UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_goals=("move", "rehearse"), needs_confirmation=True),
         checks=TYPE_ONLY,

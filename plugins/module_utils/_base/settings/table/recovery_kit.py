@@ -24,8 +24,8 @@ VARIABLES = (
         "list",
         None,
         OPEN,
-        "Who knows the vault passwords, and where the passwords are kept. This is printed on the recovery kit's first "
-        "page.",
+        "The people who know the vault passwords, and the places where the passwords are kept. The list is printed on "
+        "the recovery kit's first page.",
         used_by={UsedBy.OTHER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
@@ -75,8 +75,8 @@ VARIABLES = (
         "int",
         DerivedDefault("`31` once there is a kit"),
         OPEN,
-        "The maximum age of the recovery kit, in days. If the kit is older or missing, readiness is *at risk*. `0` "
-        "disables the check.",
+        "The maximum age of the recovery kit, in days. If the kit is older or missing, `report_readiness` reports *at "
+        "risk*. `0` disables the check.",
         used_by={UsedBy.FAILOVER, UsedBy.READINESS},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,

@@ -28,7 +28,7 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "The host name that clients use to reach DSM. The certificates must contain it.",
+        "The host name that clients use to reach DSM. DSM's TLS certificates must contain this name.",
         used_by={UsedBy.FAILOVER, UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_playbooks=True, stops_scheduling=True, stops_goals=CLUSTER_GOALS),
         checks=[Check.BEFORE_PLAYBOOK],
@@ -86,8 +86,8 @@ VARIABLES = (
         STEPS,
         None,
         HIDDEN,
-        "The vendor's restore procedure. It runs on the DR node. A step can specify `key_error`, a regular expression "
-        "that matches the step's output when the backup's master key cannot be decrypted.",
+        "The vendor's restore procedure. The steps run on the DR node. A step can set `key_error` to a regular "
+        "expression that matches the step's output when the backup's master key cannot be decrypted.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.RESTORE_STEP_KEYS],
@@ -135,8 +135,9 @@ VARIABLES = (
         "dict",
         SameAs("dsm_backup"),
         HIDDEN,
-        "The restored cluster's backup destination, in the same format as `dsm_backup`. It must be complete, "
-        "including the password. If you keep the default, readiness is *at risk*.",
+        "The restored cluster's backup destination, in the same format as `dsm_backup`. Specify every key, including "
+        "the password, because nothing is inherited from `dsm_backup`. If you keep the default, `report_readiness` "
+        "reports *at risk*.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.BACKUP_SECTION],

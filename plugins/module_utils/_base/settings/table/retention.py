@@ -35,7 +35,8 @@ VARIABLES = (
         "int",
         0,
         ADJUSTMENT,
-        "The number of newer verified backups that must exist for a backup to be deleted. `0` means no limit.",
+        "The limit on the number of backups. A backup expires once this many newer backups have been verified. `0` "
+        "means no limit.",
         used_by={UsedBy.PRUNING, UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_deletion=True, stops_scheduling=True),
         checks=TYPE_ONLY,
@@ -55,7 +56,7 @@ VARIABLES = (
         DURATION,
         0,
         OPEN,
-        "`dsm_max_copies` never deletes a backup that is newer than this.",
+        "Backups that are younger than this age are never deleted because of `dsm_max_copies`.",
         used_by={UsedBy.PRUNING},
         if_unreadable=STOP_DELETION,
         checks=[Check.RETENTION_AGE, Check.MISTYPED_NAME],

@@ -31,8 +31,8 @@ VARIABLES = (
         "dict",
         DerivedDefault("from `dsm_backup.scp`"),
         HIDDEN,
-        "The directory on this host to which DSM delivers backups. The keys are `path`, `name` (of this host), "
-        "`address`, `port`, `user` and `layout`. If the public SSH host key is not in `/etc/ssh`, add "
+        "The directory on a delivery host to which DSM delivers backups. The keys are `path`, `name` (the delivery "
+        "host's name), `address`, `port`, `user` and `layout`. If the public SSH host key is not in `/etc/ssh`, add "
         "`host_key_file`. For a [bucket](../options/buckets.md), use `bucket` and `path`.",
         used_by={UsedBy.OTHER},
         if_unreadable=IfUnreadable(locked_vault_stops_playbooks=True),
@@ -125,7 +125,8 @@ VARIABLES = (
         "str",
         SameAs("dsm_backup.cron_schedule"),
         OPEN,
-        "The cron schedule for backups, in UTC. The store must hold the backup that was most recently due.",
+        "The cron schedule for backups, in UTC. Verification uses the schedule to check that the backup store holds "
+        "the most recently due backup.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER, UsedBy.READINESS, UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_scheduling=True),
         checks=TYPE_ONLY,
@@ -145,8 +146,8 @@ VARIABLES = (
         DURATION,
         DerivedDefault("`3d` without a schedule"),
         OPEN,
-        "The maximum age of the newest backup. `0` disables the check. A DR node that can decrypt only golden backups "
-        "will rejoin when its latest golden backup reaches this age.",
+        "The maximum age of the newest backup. `0` disables the check. If a DR node can decrypt only golden backups, "
+        "it is due to rejoin production when its latest golden backup reaches this age.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(stops_goals=("prepare",)),
         checks=TYPE_ONLY,
@@ -167,8 +168,8 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "Set to `by_template` to require proof of which cluster made the newest backup. The proof comes from your own "
-        "command or from a restore.",
+        "Set to `by_template` to require proof of which cluster made the newest backup. Either your own command (the "
+        "`identify_argv` option of `backup_ship`) or a restore of the backup can provide this proof.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=[OneOf(("by_template",))],
@@ -178,7 +179,8 @@ VARIABLES = (
         "str",
         None,
         ADJUSTMENT,
-        "The fraction of stored backups to verify in each run, such as `auto/7`.",
+        "The fraction of stored backups to verify in each run. For example, with `auto/7`, each run reads the "
+        "unverified backups and one seventh of the others.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,

@@ -56,7 +56,8 @@ VARIABLES = (
         "str",
         None,
         DECISION,
-        "The name of the person who approves the restored cluster. Its backups remain disabled until it is approved.",
+        "The name of the person who approves the restored cluster. The cluster does not take backups until it has "
+        "been approved.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,
@@ -76,8 +77,8 @@ VARIABLES = (
         "bool",
         False,
         DECISION,
-        "Whether to wipe the restored cluster on the DR node first, even if it has been approved. Requires "
-        "`dsm_attested_by`.",
+        "Whether to wipe the restored cluster on the DR node and start the recovery again, even if the cluster has "
+        "been approved. Requires `dsm_attested_by`.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(stops_goals=("fail_over", "open")),
         checks=TYPE_ONLY,
@@ -98,7 +99,8 @@ VARIABLES = (
         "dict",
         None,
         DECISION,
-        "A statement that production has stopped. `by` says who confirms this, and `reason` says how they know.",
+        "Your confirmation that the old production cluster has stopped. Set `by` to the name of the person who "
+        "confirms this, and `reason` to how they know.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.FENCE_KEYS],
@@ -108,8 +110,8 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "The time of the disaster, in UTC. The recovery point and the data age that [a failover "
-        "checks](recovery.md#the-check-for-data-loss) are measured up to this time.",
+        "The time of the disaster, in UTC. Reports measure the data loss up to this time. A failover also [checks how "
+        "old the restored data was](recovery.md#the-check-for-data-loss) at this time.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(needs_confirmation=True),
         checks=[Check.ZONED_TIME],
@@ -163,7 +165,7 @@ VARIABLES = (
         DECISION,
         "The names of other nodes that are permanently lost. `replace_node` and `prepare_dr_node` do not wait for "
         "these nodes. If you list a DR node that went down after joining, `prepare_dr_node` removes it, wipes it and "
-        "starts again.",
+        "retries the join.",
         used_by={UsedBy.HOST_SELECTION},
         if_unreadable=IfUnreadable(stops_playbooks=True),
         checks=[Check.BEFORE_PLAYBOOK],
@@ -183,7 +185,8 @@ VARIABLES = (
         "str",
         "replicated",
         ADJUSTMENT,
-        "`replicated` copies missing backups and repairs damaged ones. `repaired` only repairs damaged backups.",
+        "With `replicated`, `replicate_backups` copies missing backups and repairs damaged ones. With `repaired`, it "
+        "only repairs damaged backups.",
         used_by={UsedBy.OTHER},
         if_unreadable=USE_DEFAULT,
         checks=[OneOf(("replicated", "repaired"))],
@@ -233,7 +236,8 @@ VARIABLES = (
         "list",
         None,
         DECISION,
-        "The optional probe operations to enable (`F7.2`, `F11`).",
+        "The optional operations that `read_only_probe` also tests: `F7.2` (adding an LDAP server to the account) and "
+        "`F11` (adding a disabled log server).",
         used_by={UsedBy.OTHER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
