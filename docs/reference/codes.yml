@@ -23,8 +23,9 @@ Plans:
   NAME_TAKEN: Another machine has the same name as a cluster member.
   NEWER_BACKUP: A backup newer than the restored backup exists, or the restored backup is too old to meet the RPO target (`dsm_target_data_loss`).
   NEWER_RECOVERY: >-
-    Another restored cluster has, or may have, data that this cluster lacks. Its data may be newer, or clients may have written to it. The code is also
-    reported if the two clusters were restored after the same disaster from backups of different clusters.
+    Another restored cluster has, or may have, data that this cluster lacks. Its data may be newer, or clients may have written to it. The playbook
+    assumes that they may have done so unless it can confirm that the other cluster is still isolated. The code is also reported if the two
+    clusters were restored after the same disaster from backups of different clusters.
   NODE_HOLDS_RECOVERY: The node holds a restored cluster, which this run will not wipe.
   NODE_IN_PRODUCTION: The node is a member of production.
   NODE_IN_USE: The node is in use. It is a cluster member, or another run has created or wiped a cluster on it.
@@ -324,7 +325,7 @@ Shipping:
   TOO_DEEP: A delivery has more directory levels than DSM creates.
   TOO_LARGE: A delivery is too large for the store, or a file is too large to be stored as a bundle (an encrypted copy of `config.yaml` or the secrets).
   TOO_MANY_FILES: A delivery has more entries than DSM creates.
-  TOO_SMALL: A delivered file is far smaller than the largest one in its directory.
+  TOO_SMALL: A delivered file or directory is far smaller than the largest one in its directory.
   TRANSFER_FAILED: A delivery could not be transferred.
   UNFINISHED_PART: The name of a file in the delivered backup indicates that the file is incomplete.
   UNPACKS_TOO_LARGE: The unpacked backup would be larger than the limit, which is 128 MiB plus a hundred times the backup's size.
@@ -588,7 +589,7 @@ Setting up the store, AWX and the recovery kit:
   DROP_KEY_BAD: The variable `dsm_drop_keys` does not contain a public key in `.pub` file format.
   DROP_PATH_BAD: The delivery account (the account that DSM uses to deliver backups) cannot be set up with the configured path or host.
   DROP_USER_BAD: The delivery account's name is not valid.
-  DROP_USER_TAKEN: The account that DSM would use to deliver backups already exists, and belongs or may belong to another cluster.
+  DROP_USER_TAKEN: The account that DSM would use to deliver backups already exists. It may belong to another cluster, or be used for another purpose.
   DR_HOST_UNCLEAR: AWX needs exactly one DR node for failovers and rehearsals.
   ENVIRONMENT_MISSING: The AWX address or token is not set in the environment.
   FILE_UNUSABLE: A file that the recovery kit needs cannot be read or written.

@@ -87,8 +87,9 @@ Refusals that you can override:
     the node may be unable to decrypt.
   NO_RCLONE: Run `ship_backups` from a controller to install the packages.
   NO_SPACE: >-
-    Free some space on the node. If the database copy does not fit, set `kept_path` to a directory next to `database_path`. The copy can then use hard
-    links, which take no extra space.
+    Free some space on the node. If the copy that is made before a wipe does not fit, set `kept_path` to a directory on the same mount as
+    `database_path`. That copy can then use hard links, which take no extra space, unless `reset_unlinks` is `false`. A copy that is made before a
+    restore never uses hard links.
   OLDER_THAN_JOIN: Use a later backup, or use the DR node for which this backup was taken.
   ONLY_COPY: Find out whether clients have written to the restored cluster. If they have, do not wipe the cluster.
   OTHER_BACKUP_RESTORED: Omit `dsm_backup_id` to keep the restored backup, or [start over](../failover.md#it-was-the-wrong-backup).
@@ -151,7 +152,7 @@ Refusals that you can override:
   TOO_FEW_NODES: List enough empty nodes in `dsm_spare_nodes`, and run `expand_cluster` without `--limit`.
   TOO_FEW_SPARES: Add hosts to `dsm_spare_nodes`.
   TOO_FEW_WITNESSES: Run the `cluster_info` module on all members in the same play, no more than two minutes before the task that was refused.
-  TOO_SMALL: If the file is not a backup, add its name to `dsm_backup_exclude`.
+  TOO_SMALL: If the file or directory is not a backup, add its name to `dsm_backup_exclude`.
   UNFINISHED_PART: Complete the delivery of the backup, or deliver it again.
   UNLABELLED: Run [`label_datacenters`](../options/read-only-mode.md#label-the-data-centres).
   UNPACKS_TOO_LARGE: If such a high compression ratio is normal for your backups, override the refusal.

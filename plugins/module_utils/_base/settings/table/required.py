@@ -135,9 +135,9 @@ VARIABLES = (
         "dict",
         SameAs("dsm_backup"),
         HIDDEN,
-        "The restored cluster's backup destination, in the same format as `dsm_backup`. Specify every key, including "
-        "the password, because nothing is inherited from `dsm_backup`. If you keep the default, `report_readiness` "
-        "reports *at risk*.",
+        "The restored cluster's backup destination, in the same format as `dsm_backup`. Specify the complete "
+        "destination, including the password, because nothing is inherited from `dsm_backup`. If you keep the default, "
+        "`report_readiness` reports *at risk*.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.BACKUP_SECTION],
