@@ -180,8 +180,8 @@ sections:
         See [A second store](../options/second-store.md).
       changes:
         second store: >-
-          Sets up the host like the first store, adds missing backups, pins the backups that are pinned in the first
-          store, and replaces damaged copies.
+          Sets up the host like the first store, adds missing backups and replaces damaged copies. Pins the final
+          backups of wiped or replaced clusters, but does not copy pins that you have set yourself.
         store: Adds the second store's key to root's `authorized_keys`. The key allows only read access to the store.
       variables:
         [dsm_replicate_state, dsm_other_store, dsm_second_store_timers, dsm_bandwidth_limit, dsm_store_venv,
@@ -422,7 +422,8 @@ sections:
         the last `replicate_backups` run.
       changes:
         second store: >-
-          Adds missing backups, pins the backups that are pinned in the other store, and replaces damaged copies.
+          Adds missing backups and replaces damaged copies. Pins the final backups of wiped or replaced clusters, but
+          does not copy pins that you have set yourself.
       variables: [dsm_second_store_timers]
     report_failover:
       does: >-
