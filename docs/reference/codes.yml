@@ -104,7 +104,7 @@ Checks before a node is changed:
     The node's test connection to production failed in a way that does not prove isolation, for example because it was rejected instead of timing out. The
     code is also reported if the isolation rules are missing from the node's firewall.
   IS_PRODUCTION: The cluster or the cluster data on the host belongs to production.
-  IS_RECOVERY: The host holds a restored cluster from a failover rather than a rehearsal, so clients may be using it.
+  IS_RECOVERY: The cluster on this host was restored by a failover, not a rehearsal, so clients may be using it.
   LAST_NODE: The node is the only member of its cluster.
   LEDGER_MISSING: This run has not read the event log, so production's fingerprint and members are unknown.
   LEFTOVER: The host that would join the cluster has leftover data, which could corrupt the cluster's database.

@@ -199,11 +199,15 @@ Other refusals and errors:
   LOCKED: Wait for the other run to finish.
   LOST: Find out what deleted the backup. Then run the printed command, which records the loss.
   MASTER_KEY: >-
-    Run `ship_backups` after a scheduled backup, then run `rehearse`. Alternatively, [confirm the fact in
-    `dsm_attested`](readiness.md#where-each-fact-comes-from).
+    Run `ship_backups` after a scheduled backup, then run `rehearse`. Alternatively, use
+    [`dsm_attested`](readiness.md#where-each-fact-comes-from) to declare that the node can decrypt these backups.
   NODE_IN_USE: Find out who is using the node, and check its state with `cluster_status`. Alternatively, choose another host.
-  NODE_MACHINE: Install `dmidecode` on the node, run a rehearsal, or [confirm the fact in `dsm_attested`](readiness.md#where-each-fact-comes-from).
-  NODE_RELEASE: Set `dsm_version_argv`, run a rehearsal, or [confirm the fact in `dsm_attested`](readiness.md#where-each-fact-comes-from).
+  NODE_MACHINE: >-
+    Install `dmidecode` on the node, run a rehearsal, or use [`dsm_attested`](readiness.md#where-each-fact-comes-from)
+    to declare that the hardware has not changed.
+  NODE_RELEASE: >-
+    Set `dsm_version_argv`, run a rehearsal, or use [`dsm_attested`](readiness.md#where-each-fact-comes-from)
+    to declare that the node's DSM version has not changed.
   NOT_ALL_DATA: Raise the [replication factor](moves.md#copies-of-the-data) until each node owns 100 % of the data.
   NOT_ISOLATED: Correct [the isolation](../options/isolation.md) so that the node cannot reach any production address.
   NOT_SEALED: Use the DR node for which the backup was taken.
