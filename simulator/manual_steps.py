@@ -171,7 +171,10 @@ REQUESTS = (
     Request(r"repair its disk", _REPAIR_STORE),
     Request(r"repair the store's disk", _REPAIR_STORE),
     Request(r"free space on the delivery host", _do(partial(failures.free_disk, LANDING), "freed delivery space")),
-    Request(r"was replaced, correct the inventory", _do_to_hosts(_enter_serial, "entered the serial number of {}")),
+    Request(
+        rf"(for {HOSTS}: )?this is a different machine, [^.]*\. If its hardware was replaced, correct the inventory",
+        _do_to_hosts(_enter_serial, "entered the serial number of {}"),
+    ),
     Request(r"check DSM's backup job", _REPAIR_BACKUP_JOB),
     Request(r"check the backup job", _REPAIR_BACKUP_JOB),
     Request(r"delete the empty backup", _do(failures.delete_empty_backups, "deleted the empty backup")),

@@ -116,11 +116,20 @@ def list_readiness_work(facts: t.Iterable[Fact], of_site: t.Sequence[Work]) -> l
         if fact["state"] == GOOD or _SAME_FACT.get(fact["code"]) in kinds:
             continue
         is_resolved = not kinds.isdisjoint(_RESOLVED_BY.get(fact["code"], ()))
-        has_own_way = bool(fact["remedy"]) and not is_resolved and not must_wait
+        has_own_way = bool(fact["remedy"]) and not is_resolved and not must_wait and not _repeats_step(fact, of_site)
         ways = (_build_remedy_way(fact["remedy"]),) if has_own_way else ()
         harm = rate_fact(fact["code"], fact["state"])
         found.append(Work(Kind.READINESS_FINDING, harm, findings=(_format_finding(fact),), ways=ways))
     return sort_by_harm(found)
+
+
+def _repeats_step(fact: Fact, of_site: t.Sequence[Work]) -> bool:
+    """Return whether the site's unconditional steps already contain a finding's fix, as a command or a blocker."""
+    pieces = [piece for piece in split_at_commands(fact["remedy"]) if piece]
+    for way in (work.ways[0] for work in of_site if work.ways and not work.ways[0].condition):
+        if pieces == [way.command] or any(blocker.fix and blocker.why in fact["message"] for blocker in way.blocked):
+            return True
+    return False
 
 
 def _format_finding(fact: Fact) -> str:

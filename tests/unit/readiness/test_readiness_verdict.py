@@ -552,3 +552,15 @@ def test_an_earlier_failure_counts_but_nobody_is_told_to_begin_again() -> None:
     failed = drill_record.end_record(begun("restore", 90, "drill-0"), READY.now - 3600, problem="it broke")
     report = judge_after(failed, begun("restore", 5), kind="drill", is_rehearsing=True)
     assert list_remedies(report) == {"DRILL_FAILED": "Let the rehearsal on dr1 finish."}
+
+
+def test_a_fix_for_a_host_names_that_host() -> None:
+    def find_fix(code: str, *standby: StandbyHost) -> str:
+        facts = readiness_verdict.judge_readiness(replace(READY, standby=standby))["facts"]
+        return str(next(one["remedy"] for one in facts if one["code"] == code))
+
+    joins = {name: [refusal("ANY")] for name in ("spare1", "spare2")}
+    assert find_fix("TOO_FEW_SPARES", host(lost={"joins": joins}), *SPARES).startswith("For spare1, spare2: Change it.")
+    assert find_fix("TOO_FEW_SPARES", host(), StandbyHost("spare1", "spare")).startswith("Start spare1.")
+    assert find_fix("ANY", refused({**refusal("ANY"), "message": "dr1: it is so"}), *SPARES) == "For dr1: Change it"
+    assert find_fix("ANY", refused(refusal("ANY")), *SPARES) == "change it"

@@ -12,7 +12,13 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import format_command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Harm, Kind, Way, Work
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
+    Blocker,
+    Harm,
+    Kind,
+    Way,
+    Work,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_results import serialise_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_status_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.readiness_summary import (
@@ -134,3 +140,12 @@ def test_a_finding_does_not_repeat_the_step_that_resolves_it(code: str, kind: Ki
 def test_readiness_findings_wait_during_an_outage_or_a_move(work: Work) -> None:
     fields = report([fact("NO_DR_NODE", "prepare_dr_node", "bad")], work)
     assert playbooks(fields) == [work.ways[0].command.playbook] and "About NO_DR_NODE." in fields["warning"]
+
+
+def test_a_finding_does_not_repeat_a_command_or_a_fix_from_the_steps_of_the_site() -> None:
+    blocker = Blocker("SERIAL_MISMATCH", "dr1: another serial number", "Correct the inventory.")
+    blocked = NO_DR_NODE._replace(ways=(NO_DR_NODE.ways[0]._replace(blocked=(blocker,)),))
+    same = {**fact(blocker.code, ""), "message": f"refused: {blocker.why}", "remedy": f"For dr1: {blocker.fix}"}
+    other = {**same, "message": "refused: dr2: another serial number", "remedy": f"For dr2: {blocker.fix}"}
+    steps = report([same, other, fact("LABELS", "fail_back")], blocked)["next"]
+    assert steps == [*report([], blocked)["next"], other["remedy"]]
