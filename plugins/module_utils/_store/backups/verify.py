@@ -37,7 +37,8 @@ from .manifest import Manifest
 _LONGEST_UNRECORDED = 3600
 #: Verification reads only the store, so it cannot tell whether DSM or the shipping job has stopped.
 _NOTHING_NEW = (
-    f"Find out whether DSM's backup job or the shipping job has stopped: {format_command('report_readiness')}. "
+    "Find out whether DSM's backup job or the shipping job has stopped, or the delivery host is full: "
+    f"{format_command('report_readiness')}. "
     "If backups are due less often, set dsm_backup_schedule or dsm_backup_max_age. "
     "Override this only if no backup can arrive now, for example while production is lost."
 )

@@ -329,6 +329,7 @@ def test_a_backup_that_is_due_and_did_not_come(filler: Filler) -> None:
     assert doubts(verify(filler, cron_schedule=hourly, grace=1000.0)) == ["LATE"]
     assert doubts(verify(filler, cron_schedule=hourly, grace=6000.0)) == []
     assert doubts(verify(filler, max_age=6900.0)) == ["STALE"]
+    assert "delivery host" in verify(filler, max_age=6900.0).reasons[0].remedy
     assert doubts(verify(filler, max_age=7100.0)) == []
 
 
