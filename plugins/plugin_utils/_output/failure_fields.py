@@ -65,12 +65,16 @@ def list_offers(run: RunNotes, failed: t.Collection[str]) -> list[Offer]:
 
 
 def build_failure_fields(run: RunNotes, failed: t.Collection[str]) -> SummaryFields:
-    """Return the fields that describe why hosts have failed. If their causes differ, each error lists its hosts."""
+    """Return the fields that describe why hosts have failed.
+
+    An error lists its hosts if the causes differ, or if it does not say which host could not be queried.
+    """
     causes = group_by_key((_read_message(run, host), host) for host in failed if host in run.failures)
     fields = SummaryFields()
     for message, hosts in causes.items():
         cause = _describe_cause(run, message)
-        if len(causes) > 1 and hosts != ["localhost"]:
+        omits_host = any(host in run.inaccessible and host not in message for host in hosts)
+        if (len(causes) > 1 or omits_host) and hosts != ["localhost"]:
             cause = cause._replace(error=[f"{', '.join(hosts)}: {error}" for error in cause.error])
         fields = fields.extended(cause)
     reasons: list[Reason] = []

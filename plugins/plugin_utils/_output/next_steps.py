@@ -39,6 +39,8 @@ def add_next_steps(run: RunNotes, fields: SummaryFields, has_own_rerun: bool) ->
     :param has_own_rerun: whether the failure already says how to rerun
     """
     site_steps = [] if run.plans else [step for step in run.outlook.next if step not in fields.next]
+    if run.has_failed and any(command.playbook == THIS_RUN for command in _list_commands(fields.next)):
+        site_steps = [step for step in site_steps if not _only_repeats_run(run, step)]
     later_steps = _list_steps_after_failure(run, has_own_rerun) if run.has_failed else _list_steps_after_success(run)
     findings = "\n".join([*fields.error, *fields.warning])
     steps = [step for step in (*site_steps, *fields.next, *later_steps) if step not in findings]
@@ -71,6 +73,13 @@ def _list_steps_after_failure(run: RunNotes, has_own_rerun: bool) -> list[str]:
     if not run.is_in_workflow:
         steps += run.last_plan.after_failure
     return steps
+
+
+def _only_repeats_run(run: RunNotes, step: str) -> bool:
+    """Return whether a step is a single sentence that recommends the command of this run."""
+    commands = [format_pasteable_command(run, command) for command in _list_commands([step, _RERUN])]
+    is_one_sentence = "\n" not in step and ". " not in step
+    return is_one_sentence and commands[:-1] == commands[-1:]
 
 
 def _list_commands(texts: t.Iterable[str]) -> list[AnsibleCommand]:

@@ -56,8 +56,10 @@ def _describe_inaccessible_hosts(run: RunNotes, failed: t.Collection[str], said:
             test = host_access.format_login_test(hosts) if set(hosts) & set(failed) else ""
             fix = f"Fix: {problem.remedy}. {test}"
         unreported = [host for host in hosts if not _is_reported(host, problem.why, said)]
-        if unreported or fix:
-            entries.append(f"Cannot query {', '.join(unreported or hosts)}: {problem.why}. {fix}".strip())
+        if unreported:
+            entries.append(f"Cannot query {', '.join(unreported)}: {problem.why}. {fix}".strip())
+        elif fix:
+            entries.append(f"Cannot query {', '.join(hosts)}. {fix}".strip())
     return entries
 
 

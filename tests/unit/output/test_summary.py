@@ -329,3 +329,23 @@ def test_database_copies_are_listed_once_even_if_the_run_fails(check: bool, dele
 def test_notes_printed_before_the_steps_are_only_repeated_if_they_have_a_command() -> None:
     notes = ["A fact.", f"Later: {format_command('ship_backups')}"]
     assert summarise(show(RunNotes("x", announced=set(notes)), note=notes))["note"] == notes[1:]
+
+
+def test_a_refusal_that_offers_a_rerun_does_not_also_recommend_the_refused_command() -> None:
+    kept = ["Mount the disk.", f"Start it. Then ship: {format_command('x')}", f"Go on: {format_command('x', a='b')}"]
+    run = refuse(SOFT)
+    run.outlook = SummaryFields(next=[*kept, f"Ship: {format_command('x')}"])
+    *steps, override = summarise(run, "dr1")["next"]
+    assert steps == kept and "dsm_accept=NO_VERSION" in override
+
+
+def test_a_host_that_cannot_be_queried_is_named_and_its_cause_is_stated_once() -> None:
+    denied = diagnose_connection("Permission denied (publickey).")
+    run = refuse(Reason("HOST_UNREACHABLE", denied.why, denied.remedy))
+    run.note_unasked("dr1", denied)
+    (error,) = summarise(run, "dr1")["error"]
+    assert error.startswith("dr1: HOST_UNREACHABLE")
+
+    run = show(RunNotes("x", inaccessible={"dr1": denied}), next=f"Repair dr1: {denied.why}.")
+    (warning,) = summarise(run)["warning"]
+    assert "dr1" in warning and denied.remedy in warning and denied.why not in warning
