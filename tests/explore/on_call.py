@@ -27,6 +27,8 @@ STATUS = "ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status"
 NO_RECOVERY = "No recovery is possible"
 #: Shorter sentences, such as "Then rerun.", may be repeated.
 _SHORTEST_SENTENCE = 25
+#: "It" is the backup in the previous sentence, so the same words about another backup state a different fact.
+_ABOUT_THAT_BACKUP = re.compile(r"\. (\S+ (?:can|cannot|should|has) decrypt(?:ed)? it\b)")
 _OPPOSITES = {"started": "powered off", "powered off": "started"}
 
 
@@ -160,6 +162,7 @@ def _find_repeated_sentences(played: Played) -> list[str]:
             sentences += [sentence.strip(" .:") for sentence in split_sentences(passage.words)]
     for label in ("Result", "Clients", "Data loss", "Backups", "Error", "Warning"):
         for entry in played.entries(label):
-            sentences += [sentence.strip(" .:") for sentence in split_sentences(entry.partition("Fix: ")[0])]
+            statements = _ABOUT_THAT_BACKUP.sub(r"; \1", entry.partition("Fix: ")[0])
+            sentences += [sentence.strip(" .:") for sentence in split_sentences(statements)]
     counts = Counter([*list_commands(summary), *(one for one in sentences if len(one) >= _SHORTEST_SENTENCE)])
     return [sentence for sentence, count in counts.items() if count > 1]
