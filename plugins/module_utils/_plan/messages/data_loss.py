@@ -24,7 +24,7 @@ from ..facts.backup_requests import BackupChoice
 from ..facts.newer_data import find_data_loss
 from ..plan_types import Goal
 from ..site import Backup, Cluster, Node, Site
-from .loss_wording import describe_unread_places
+from .loss_wording import describe_unread_places, may_have_diverged
 
 
 def build_loss_record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict[str, t.Any]:
@@ -186,9 +186,9 @@ def _format_time_lost(chosen: Backup, newer: t.Sequence[SkippedBackup]) -> str:
 
 def format_time_between(older: Backup, newer: Backup) -> str:
     """Return the time between two backups, to the minute."""
-    if not older.taken or not newer.taken:
+    if not older.taken or not newer.taken or may_have_diverged(older, newer):
         return "an unknown time"
-    # Each time is a range. Backups from a later production cluster count as newer regardless of their time.
+    # Each time is a range.
     if older.taken.earliest > newer.taken.latest and older.cluster == newer.cluster:
         return "an unknown time, because a clock was wrong"
     if older.taken.is_newer_than(newer.taken):

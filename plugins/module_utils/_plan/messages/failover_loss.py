@@ -9,6 +9,8 @@ These functions only report. Whether a loss needs the operator's confirmation is
 
 from __future__ import annotations
 
+import math
+
 from ..._base.output.playbook_commands import format_person
 from ..._store.backups.freshness import format_age
 from ..client_gate import list_named_times, list_newer_backups, measure_backup_gap, measure_data_age
@@ -16,9 +18,9 @@ from ..facts.disaster_time import find_reported_disaster_time
 from ..facts.newer_data import check_data_loss, read_given_up_time
 from ..facts.site_facts import serves_clients
 from ..plan_types import Goal
-from ..site import Cluster, Site
+from ..site import Backup, Cluster, Site
 from .active_cluster import describe_origin_backup
-from .loss_wording import describe_age, format_gap
+from .loss_wording import describe_age, format_gap, may_have_diverged
 
 
 def describe_lost_writes(recovery: Cluster, site: Site) -> list[str]:
@@ -53,9 +55,13 @@ def describe_newer_backups(recovery: Cluster, site: Site) -> list[str]:
     newer = list_newer_backups(recovery, site)
     if not newer:
         return []
-    newest = max(newer, key=lambda backup: (measure_backup_gap(origin, backup), backup.number))
+
+    def measure_gap(backup: Backup) -> float:
+        return math.inf if may_have_diverged(origin, backup) else measure_backup_gap(origin, backup)
+
+    newest = max(newer, key=lambda backup: (measure_gap(backup), backup.number))
     name = f" ({newest.name})" if newest.name else ""
-    gap = format_gap(measure_backup_gap(origin, newest))
+    gap = format_gap(measure_gap(newest))
     return [f"Compared with the newest known backup{name}, the restored cluster is missing {gap}."]
 
 

@@ -92,6 +92,11 @@ def format_gap(seconds: float) -> str:
     return "an unknown amount of data" if math.isinf(seconds) else format_age(seconds)
 
 
+def may_have_diverged(one: Backup, other: Backup) -> bool:
+    """Return whether two backups are from different clusters, so that their times do not show how much they differ."""
+    return bool(one.cluster and other.cluster) and one.cluster != other.cluster
+
+
 def is_of_unapproved_recovery(backup: Backup, site: Site) -> bool:
     """Return whether this is the final backup of a restored cluster that never became production."""
     return backup.is_last and all(accepted.cluster != backup.cluster for accepted in site.accepted())

@@ -5,9 +5,12 @@
 from __future__ import annotations
 
 import pytest
-from plan_sites import backup
+from plan_sites import backup, recovery, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.data_loss import format_time_between
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.failover_loss import (
+    describe_newer_backups,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
 
@@ -17,6 +20,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
         (BackupTime.at(1000 + 482 * 3600 + 60), "prod", "20 days"),
         (BackupTime.at(1000 + 27 * 3600), "prod", "1 day 3 h"),
         (BackupTime.at(1500), "prod", "an unknown time"),
+        (BackupTime.at(2001), "later", "an unknown time"),
+        (BackupTime.at(2200), "", "20 min"),
         (BackupTime.at(500), "later", "an unknown time"),
         (BackupTime.at(500), "prod", "an unknown time, because a clock was wrong"),
     ],
@@ -24,3 +29,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
 def test_a_clock_is_only_blamed_if_nothing_else_explains_the_order(taken: BackupTime, cluster: str, said: str) -> None:
     older = backup(1)._replace(taken=BackupTime(1000, 2000), cluster="prod")
     assert format_time_between(older, backup(2)._replace(taken=taken, cluster=cluster)) == said
+
+
+@pytest.mark.parametrize(("cluster", "said"), [("prod", "20 minutes"), ("later", "an unknown amount of data")])
+def test_the_summary_measures_the_missing_data_only_within_one_cluster(cluster: str, said: str) -> None:
+    backups = [
+        backup(1, taken=BackupTime.at(1000)),
+        backup(2, cluster, taken=BackupTime.at(1600)),
+        backup(3, cluster, taken=BackupTime.at(2200)),
+    ]
+    (sentence,) = describe_newer_backups(recovery(), site(recovery(), backups=backups))
+    assert "(backup-3)" in sentence and sentence.endswith(f" {said}.")
