@@ -375,6 +375,10 @@ releases:
         - Scheduled jobs follow a working directory that is a symbolic link, and their mails wrap long lines.
         - Your ``open_service_timeout`` overrides the default in AWX, and also applies to moves.
         - The practice shell keeps a ``vault_identity_list`` from ``ansible.cfg``.
+        - '``list_backups`` shows the correct time and DR nodes for a backup whose content is identical to another''s. Its
+          headline no longer attributes every backup to the first production cluster.'
+        - A failover's notes and its ``Data loss`` field no longer give the time between backups of different clusters as
+          the amount of lost data.
       major_changes:
         - Every summary uses the same labelled fields, and is coloured in a terminal. Messages, step titles, task names, tables
           and HTML reports have been reworded. Codes, overrides, exit codes, JSON keys, metric names and AWX artefact names

@@ -20,9 +20,9 @@ from .._cluster.event_log import EventLog
 from .._cluster.parsers import versions
 from .._plan.facts.backup_choice import rate_decryption_certainty
 from .._plan.observe.node_identities import NodeIdentities
-from .._plan.observe.observed_store import build_site_for_recovery
+from .._plan.observe.observed_store import read_restorable_backups
 from .._plan.site import Backup, Node, SealTarget
-from .._store.backups.backup_status import BackupEntry, describe_unchecked_backups, group_equal_backups
+from .._store.backups.backup_status import BackupEntry, describe_unchecked_backups
 from .._store.ledger.ledger_state import EventLogState
 from .._store.retention.retention_policy import RetentionItem, RetentionPlan
 from .._store.retention.retention_wording import describe_retention_reasons, describe_verification
@@ -81,9 +81,8 @@ def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str]
     """
     by_id = {entry.id: entry for entry in contents.entries}
     oldest_first = [by_id[item.id] for item in contents.plan.items]
-    site = build_site_for_recovery(oldest_first, contents.state, rotated_at)
-    by_digest = {backup.content: backup for backup in site.backups}
-    taken = {entry.id: equal[0].taken for equal in group_equal_backups(oldest_first) for entry in equal}
+    backups = read_restorable_backups(oldest_first, contents.state, rotated_at)
+    by_digest = {backup.content: backup for backup in backups}
     log = EventLog(contents.state.as_dict())
     nodes = [Node(host, *_find_seal_target(str(name or host), log, oldest_first)) for host, name in dr_nodes.items()]
 
@@ -92,10 +91,11 @@ def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str]
         entry = by_id[item.id]
         manifest = entry.manifest
         is_whole = item.id not in contents.truncated
-        backup = by_digest.get(manifest.digest) if manifest and entry.usable and is_whole else None
+        recorded = by_digest[manifest.digest] if manifest else None
+        backup = recorded if entry.usable and is_whole else None
         row = BackupRow(
             id=item.id,
-            taken=taken[item.id].text[:16].replace("T", " ") if manifest else UNKNOWN,
+            taken=recorded.taken_text[:16].replace("T", " ") if recorded else UNKNOWN,
             size=format_size(item.size.bytes),
             cluster=_describe_source_cluster(entry, backup, contents.state),
             verified=describe_verification(item) if is_whole else "DATA MISSING",
@@ -103,7 +103,7 @@ def build_backup_listing(contents: ClusterBackups, dr_nodes: t.Mapping[str, str]
             kept_because=_describe_retention(item, contents.plan) if contents.has_policy else UNKNOWN,
         )
         rows.append(row)
-    return BackupListing(_describe_cluster(contents), rows)
+    return BackupListing(_describe_cluster(contents, {backup.cluster[:16] for backup in backups}), rows)
 
 
 def format_backup_table(listings: t.Sequence[BackupListing], fold: bool) -> list[str]:
@@ -157,13 +157,21 @@ def _collapse_similar_rows(rows: t.Iterable[BackupRow]) -> t.Iterator[BackupRow]
             yield from run
 
 
-def _describe_cluster(contents: ClusterBackups) -> SummaryFields:
-    """Return a cluster's backup count, history range and any warnings."""
+def _describe_cluster(contents: ClusterBackups, makers: t.AbstractSet[str]) -> SummaryFields:
+    """Return a cluster's backup count, history range and any warnings.
+
+    :param makers: the IDs of the clusters that made the backups. The directory is named after its first cluster.
+    """
     items = contents.plan.items
     total = format_size(sum(item.size.bytes for item in items))
     doubted = {*contents.truncated, *(entry.id for entry in contents.entries if entry.not_checked)}
     verified = sum(item.verdict == "ok" and item.id not in doubted for item in items)
-    result = f"Cluster {contents.cluster_id}: {format_count(len(items), 'backup')} ({total}), {verified:,} verified."
+    counted = f"{format_count(len(items), 'backup')} ({total})"
+    if makers <= {contents.cluster_id}:
+        result = f"Cluster {contents.cluster_id}: {counted}, {verified:,} verified."
+    else:
+        counted += f" from {format_count(len(makers), 'cluster')}"
+        result = f"Store directory {contents.cluster_id}: {counted}, {verified:,} verified."
     whole = [entry for entry in contents.entries if entry.id not in contents.truncated]
     notes = [describe_unchecked_backups(entry.not_checked for entry in whole), contents.history]
     warnings = []

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from many_backups import CLUSTER, Filler, fill, golden
+from many_backups import CLUSTER, Filler, fill, golden, store_of
 from module_run import run
 from store_runs import module, pin, prune
 
@@ -23,6 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup
     NEWEST_ROWS,
     BackupRow,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import dump_identity
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import files
 
@@ -61,6 +62,42 @@ def test_each_backup_has_a_row_and_the_newest_is_first(tmp_path: Path) -> None:
         ("yes", "dr1 (presumed)", "pinned"),
         ("yes", "dr1 (golden)", "known to decrypt, a node may need it"),
     ]
+
+
+@pytest.mark.parametrize("verdicts", [("ok", "ok"), ("ok", ""), ("", "ok")])
+def test_a_backup_with_the_content_of_another_has_its_own_time_and_nodes(tmp_path: Path, verdicts: Any) -> None:
+    filler = Filler(tmp_path, 2)
+    first = filler.publish(verdicts[0], files=[("scheduled", b"no new keys")], sealed=(golden(),))
+    requested = {"snapshot_started": "2026-11-21T01:33:00Z", "snapshot_source": "observed"}
+    final = filler.publish(verdicts[1], files=[("final", b"no new keys")], **requested)
+    assert {row.id: (row.taken, row.opens_on) for row in rows(listed(filler.close()).table)} == {
+        first: ("2026-11-21 01:00", "dr1 (golden)"),
+        final: ("2026-11-21 01:33", "dr1 (presumed)"),
+    }
+
+
+def test_a_backup_that_was_fetched_again_keeps_the_time_of_its_first_copy(tmp_path: Path) -> None:
+    filler = Filler(tmp_path, 2)
+    filler.publish("failed", files=[("backup", b"keys")], sealed=(golden(),))
+    filler.publish(files=[("backup", b"keys")])
+    assert {(row.taken, row.verified, row.opens_on) for row in rows(listed(filler.close()).table)} == {
+        ("2026-11-21 01:00", "FAILED", "none"),
+        ("2026-11-21 01:00", "yes", "dr1 (golden)"),
+    }
+
+
+@pytest.mark.parametrize(
+    ("own", "counted"), [(1, "2 backups (20 B) from 2 clusters, 2"), (0, "1 backup (10 B) from 1 cluster, 1")]
+)
+def test_the_headline_does_not_attribute_backups_to_the_first_cluster(tmp_path: Path, own: int, counted: str) -> None:
+    filler = Filler(tmp_path, 2)
+    identity = store_of(filler).identity.with_generation(
+        "f" * 64, added_at="2026-01-02T00:00:00Z", uid="v", members=(), run_id="r", because="restored"
+    )
+    (filler.path / "store.json").write_bytes(dump_identity(identity))
+    fill(filler, *["ok"] * own)
+    fill(filler, "ok", fingerprint="f" * 64, generation=2)
+    assert listed(filler).table[0] == f"Store directory {CLUSTER}: {counted} verified."
 
 
 def test_the_expired_backups_are_those_that_pruning_deletes(tmp_path: Path) -> None:

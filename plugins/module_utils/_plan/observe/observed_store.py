@@ -61,6 +61,15 @@ def _read_seen_releases(state: EventLogState, production: t.Mapping[str, t.Any])
     return SeenReleases(state.version, replaced_at)
 
 
+def read_restorable_backups(
+    entries: t.Iterable[BackupEntry], state: EventLogState, rotated_at: str
+) -> tuple[Backup, ...]:
+    """Return the backups as a failover reads them. Unlike retention, it tells identical backups apart by file name."""
+    log = EventLog(state.as_dict())
+    catalogue = list_backups_for_plans("", entries)
+    return read_stored_backups(catalogue, log, NodeIdentities((), {}, log), TimeSettings(rotated_at))
+
+
 def build_site_for_recovery(entries: t.Sequence[BackupEntry], state: EventLogState, rotated_at: str) -> Site:
     """Return the site as a recovery would see it if only the store were reachable.
 
