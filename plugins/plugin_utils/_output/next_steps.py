@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ...module_utils._base.output import awx_launch
@@ -29,6 +30,8 @@ _AFTER_PLAYBOOK = {
 }
 _RERUN = format_command(THIS_RUN)
 _STARTED_OVER = f"Rerun without dsm_start_over, which would wipe the newly restored cluster: {_RERUN}"
+#: A code and its fix, on one line of an error or of a step that resolves a blocker
+_CODE_AND_FIX = re.compile(r"(?P<problem>\b(?P<code>[A-Z][A-Z_]+)(?::|, which blocks) .*?)\.? Fix: (?P<fix>.+)")
 
 
 def add_next_steps(run: RunNotes, fields: SummaryFields, has_own_rerun: bool) -> SummaryFields:
@@ -46,7 +49,7 @@ def add_next_steps(run: RunNotes, fields: SummaryFields, has_own_rerun: bool) ->
     steps = [step for step in (*site_steps, *fields.next, *later_steps) if step not in findings]
     if run.awx_job.stops_workflow and not _launches_a_workflow(run, [*fields.error, *steps]):
         steps.append(f"After fixing the error: {_RERUN}")
-    return fields._replace(next=list(dict.fromkeys(steps)))
+    return fields._replace(next=[_shorten_repeated_fixes(step, fields.error) for step in dict.fromkeys(steps)])
 
 
 def choose_step_after_interruption(run: RunNotes) -> str:
@@ -73,6 +76,20 @@ def _list_steps_after_failure(run: RunNotes, has_own_rerun: bool) -> list[str]:
     if not run.is_in_workflow:
         steps += run.last_plan.after_failure
     return steps
+
+
+def _shorten_repeated_fixes(step: str, errors: t.Sequence[str]) -> str:
+    """Replace each fix that an error or an earlier line of the step spells out with a reference to its code."""
+    codes = {found["fix"].lower(): found["code"] for found in _CODE_AND_FIX.finditer("\n".join(errors))}
+
+    def shorten(found: t.Match[str]) -> str:
+        fix = found["fix"].lower()
+        if fix in codes:
+            return f"{found['problem']} (see the fix for {codes[fix]} above)."
+        codes[fix] = found["code"]
+        return found[0]
+
+    return _CODE_AND_FIX.sub(shorten, step)
 
 
 def _only_repeats_run(run: RunNotes, step: str) -> bool:

@@ -24,6 +24,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.r
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Blocker, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_wording import format_way
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules.show import build_message_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, task_results
 
@@ -349,3 +351,14 @@ def test_a_host_that_cannot_be_queried_is_named_and_its_cause_is_stated_once() -
     run = show(RunNotes("x", inaccessible={"dr1": denied}), next=f"Repair dr1: {denied.why}.")
     (warning,) = summarise(run)["warning"]
     assert "dr1" in warning and denied.remedy in warning and denied.why not in warning
+
+
+def test_a_step_refers_to_a_fix_that_has_already_been_printed() -> None:
+    fixes = {"NO_NAME": HARD.remedy, "NO_DISK": "mount it", "NO_BACKUP": "mount it"}
+    blocked = tuple(Blocker(code, "it is so", fix) for code, fix in fixes.items())
+    run = refuse(HARD)
+    run.outlook = SummaryFields(next=format_way(Way(blocked=blocked), is_alternative=True))
+    (step,) = summarise(run, "dr1")["next"]
+    first, _second, third = step.splitlines()
+    assert HARD.remedy not in step and step.count("mount it") == 1
+    assert HARD.code in first and "NO_DISK" in third
