@@ -117,8 +117,14 @@ def _describe_cause(run: RunNotes, message: str) -> SummaryFields:
         result=[report.introduction],
         error=_format_errors(report.reasons),
         warning=report.notes,
-        next=[report.remedy] if has_further_fix else [],
+        next=[_shorten_further_fix(report.remedy, " ".join(fixes))] if has_further_fix else [],
     )
+
+
+def _shorten_further_fix(remedy: str, printed: str) -> str:
+    """Return a failure's overall fix. If it begins with the fixes that its errors print, refer to them instead."""
+    opening = f"{printed.rstrip('.')}. "
+    return f"Apply the fix above. {remedy[len(opening) :]}" if remedy.startswith(opening) else remedy
 
 
 def _describe_text(run: RunNotes, message: str) -> SummaryFields:

@@ -362,3 +362,10 @@ def test_a_step_refers_to_a_fix_that_has_already_been_printed() -> None:
     first, _second, third = step.splitlines()
     assert HARD.remedy not in step and step.count("mount it") == 1
     assert HARD.code in first and "NO_DISK" in third
+
+
+def test_a_further_fix_does_not_repeat_the_fix_of_its_error() -> None:
+    run = RunNotes("x", failures={"dr1": "Stop."})
+    run.failure_reports["Stop."] = FailureReport([HARD], remedy=f"{HARD.remedy}. Do not reset this host.")
+    (step,) = summarise(run, "dr1")["next"]
+    assert HARD.remedy not in step and step.endswith("Do not reset this host.")
