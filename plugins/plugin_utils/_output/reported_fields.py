@@ -34,7 +34,9 @@ def merge_reported_fields(run: RunNotes, is_summarised: bool = False) -> Summary
         later = list(map(_drop_optimistic_steps, later))
     merged = _merge_sources([*earlier, _build_plan_fields(run), *later, _select_outlook_fields(run)])
     if run.has_failed:
-        return merged._replace(plan=(), note=())
+        # A lasting note reports completed work, such as a saved backup, which a later failure does not undo.
+        lasting_notes = [note for message in messages if message.is_lasting for note in message.fields.note]
+        return merged._replace(plan=(), note=lasting_notes)
     has_reached_goal = bool(merged.result) and not run.check
     return merged._replace(plan=() if has_reached_goal else merged.plan, note=_drop_announced(run, merged.note))
 

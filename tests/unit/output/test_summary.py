@@ -265,6 +265,13 @@ def test_the_result_of_a_plan_replaces_the_messages_of_its_steps_unless_they_las
     }
 
 
+def test_a_failed_run_keeps_only_its_lasting_notes() -> None:
+    run = plan(RunNotes("x", failures={"dr1": "A: a."}), restore_notes=["Selected."])
+    show(run, note="A fact.")
+    show(run, note="The last backup is 7.", is_lasting=True)
+    assert summarise(run, "dr1")["note"] == ["The last backup is 7."]
+
+
 def test_only_the_notes_of_the_last_restore_stay() -> None:
     run = plan(plan(plan(RunNotes("x"), restore_notes=["Selected 2."]), restore_notes=["Selected 1."]))
     assert summarise(run)["note"] == ["Selected 1."]
