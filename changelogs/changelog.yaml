@@ -261,7 +261,7 @@ releases:
           for confirmation if the data was older than the RPO target at the specified time. The age check is skipped only
           if you specify a backup ID.
         - '**After the upgrade**, run ``ship_backups``, which updates the timers, and then ``report_readiness``, which lists
-          every invalid failover setting.'
+          every failover setting that cannot be read.'
         - Then run ``verify_backups`` once, and build a new recovery kit. Never use an earlier release to repair an event
           log that is larger than 512 MiB.
         - In AWX, build a new image and run ``awx_setup``, which replaces both workflows.
@@ -317,8 +317,8 @@ releases:
           data.
         - Printed override tokens include the cluster, backup or time to which they apply. Bare codes and earlier tokens keep
           their meaning.
-        - Wiping, pruning and cleaning stop if one of their safety settings is invalid. If the RPO target is invalid, a failover
-          stops for confirmation.
+        - Wiping, pruning and cleaning stop if one of their safety settings cannot be read. If the RPO target cannot be read,
+          a failover stops for confirmation.
         - Runs read the event log from a checkpoint. Unchanged verification results share one event, and ``verified_at`` still
           shows when each backup was read.
         - Overlapping jobs wait for each other for up to an hour. This also applies to the first backup after a failover.
@@ -335,8 +335,8 @@ releases:
         - '``examples/vendor_plan.yml`` implements the vendor''s plan as a single playbook of modules. The examples for these
           modules run exactly as printed.'
       release_summary: The collection now fits into an existing inventory, first-day setup requires no manual commands on
-        the hosts, and each run ends with one next step. Invalid settings are reported by name, and an old backup store is
-        almost as fast as a new one.
+        the hosts, and each run ends with one next step. Settings that cannot be read are reported by name, and an old backup
+        store is almost as fast as a new one.
       security_fixes:
         - With ``no_log``, the output of your commands is kept out of summaries, logs, the backup store and AWX artefacts.
         - A killed run could leave secrets from ``dsm_appliance`` and ``dsm_version_argv`` on the controller. Delete any old
@@ -345,9 +345,10 @@ releases:
   0.7.0:
     changes:
       breaking_changes:
-        - Check the inventory for choices that belong to a single failover. Readiness now reports them as *at risk*. A ``dr_restore_backup``,
-          a disaster time or an undated override such as ``NEWER_BACKUP`` in the inventory no longer lets older data reach
-          clients without a question; pass it with ``-e`` instead.
+        - Check whether an earlier failover has left settings in the inventory. A forgotten ``dr_restore_backup``, disaster
+          time or undated override such as ``NEWER_BACKUP`` could give clients older data without confirmation, although the
+          site was reported as *ready*. The failover now stops for confirmation, and the site is reported as *at risk*. Values
+          that you pass with ``-e`` are not affected.
         - '**After the upgrade**, run ``create_recovery_account`` once for each cluster, so that the account records its owner.
           Clusters that share a store need separate accounts.'
         - Then rerun ``schedule_jobs``. Existing jobs keep working until you do. In AWX, build a new image and rerun ``awx_setup``.
@@ -407,7 +408,7 @@ releases:
           backup store and to DSM nodes.
       minor_changes:
         - '``report_readiness`` requests ``dsm_heartbeat_url`` after a successful run, unless the verdict is *not ready*.'
-      release_summary: Summaries have labelled fields and take their next step from one list of open work. Messages and the
+      release_summary: Summaries now have labelled fields, and all playbooks recommend the same next step. Messages and the
         manual have been rewritten, forgotten inventory settings are reported, and an external monitor can detect stopped
         jobs.
       security_fixes:
