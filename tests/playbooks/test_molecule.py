@@ -165,7 +165,7 @@ def without_vault_password(site: Site) -> None:
     [
         (without_confirmation, "molecule test -- -e dsm_confirm=dr1"),
         (with_a_production_node, "CONFIRM_OTHER_HOST"),
-        (with_an_unknown_node, "the inventory has no host dr9"),
+        (with_an_unknown_node, "HOST_UNKNOWN: dsm_rehearsal_host is dr9"),
         (without_inventory, "correct --inventory in molecule.yml"),
         (without_a_store, "GROUP_EMPTY"),
         (without_vault_password, "VARIABLE_UNREADABLE"),
