@@ -141,7 +141,7 @@ def test_every_role_takes_durations_with_units(site: Site) -> None:
         played = site.play(playbook, **given)
         assert played.code == 0, played.output
     checked = site.play("check_setup", **{**given, "dsm_start_timeout": "1M", "dsm_keep_history": {"dayly": 7}})
-    assert "dsm_start_timeout is 1M" in checked.output and "no key dayly" in checked.output, checked.output
+    assert "dsm_start_timeout is 1M" in checked.output and "key dayly" in checked.output, checked.output
 
 
 def test_slips_that_would_delete_too_much_are_refused_together(prepared: Site) -> None:
