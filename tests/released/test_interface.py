@@ -25,6 +25,8 @@ DONE_INSTEAD = set(code_table.sections()[code_table.RETIRED])
 DONE_INSTEAD |= {"ANOTHER_BACKUP", "SC_PAGE_SIZE"}
 #: Nor are these variables of the environment.
 DONE_INSTEAD |= {"AWS_EC2_METADATA_DISABLED", "HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY"}
+#: These are settings in /etc/login.defs.
+DONE_INSTEAD |= {"UID_MAX", "UID_MIN"}
 
 
 def gone(released: Mapping[str, Any], now: Mapping[str, Any], where: str) -> Iterator[str]:
@@ -91,6 +93,10 @@ def interface() -> dict[str, Any]:
 @pytest.mark.parametrize("release", RELEASES, ids=lambda path: path.stem)
 def test_nothing_that_was_released_is_gone_or_means_another_thing(release: Path, interface: dict[str, Any]) -> None:
     assert broken(json.loads(release.read_text(encoding="utf-8")), interface) == []
+
+
+def test_the_private_role_is_not_part_of_the_interface(interface: dict[str, Any]) -> None:
+    assert "dr_restore" in interface["roles"] and "carry_out" not in interface["roles"]
 
 
 #: expected message -> path of the change in the interface, and the new value (None: removed)
