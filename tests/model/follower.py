@@ -14,6 +14,7 @@ from functools import lru_cache, reduce
 from typing import NamedTuple
 
 from model import safety
+from model.answers import observe
 from model.harm import Finding
 from model.manual import Operator, lead_clients_to_production, repair_store
 from model.playbooks import WAITS, Pasted, list_open_work, list_outright_refusals, run_command
@@ -239,6 +240,8 @@ def _amend_command(pasted: Pasted, outcome: Outcome) -> Pasted:
     """Return a command with the options that its last run has offered, or unchanged if there were none of any use."""
     if outcome.remedy and outcome.remedy.detail.startswith("KEY_DID_NOT_OPEN:"):
         return pasted._replace(accept=pasted.accept | {outcome.remedy.detail})
+    if outcome.why == "SERVICE_LEADS_HERE" and outcome.remedy and _was_led_early(outcome.remedy.hosts, outcome.world):
+        return pasted._replace(accept=pasted.accept | {outcome.why})
     for remedy in (refusal.remedy for refusal in outcome.refusals):
         if remedy.action is RemedyAction.KEEP_RESTORED_BY_HAND and outcome.world.clusters[remedy.detail].restored:
             return pasted._replace(accept=pasted.accept | {f"HALF_DONE:{remedy.detail}"})
@@ -248,6 +251,11 @@ def _amend_command(pasted: Pasted, outcome: Outcome) -> Pasted:
     if any(refusal.is_hard or _is_futile(refusal, outcome.world) for refusal in outcome.refusals):
         return pasted
     return pasted._replace(accept=pasted.accept | {refusal.token for refusal in outcome.refusals})
+
+
+def _was_led_early(host: str, world: World) -> bool:
+    """Return whether the service name points to an isolated DR node, for which the error offers its override."""
+    return world.hosts[host].isolated and host not in observe(world).production().members
 
 
 def _is_futile(refusal: Refusal, world: World) -> bool:

@@ -41,9 +41,11 @@ class Operator(NamedTuple):
         cluster = next((host.cluster for host in hosts if host.cluster), "")
         may_return = any(self._may_return(world, host) for host in hosts)
         stays_down = not may_return or _is_retired(world, cluster) or not self.lost.isdisjoint(condition.hosts)
+        # A failover that was approved but never got the clients does not count while they are served by these hosts.
+        is_serving = bool(cluster) and cluster == world.used()
         answers: dict[When, Callable[[], bool]] = {
             When.MAY_RETURN: lambda: may_return,
-            When.NO_FAILOVER: lambda: may_return and not _was_replaced(world, cluster),
+            When.NO_FAILOVER: lambda: may_return and (is_serving or not _was_replaced(world, cluster)),
             When.FAILOVER_CANCELLED: lambda: may_return,
             When.STAYS_DOWN: lambda: stays_down,
             When.BEYOND_REPAIR: lambda: stays_down,

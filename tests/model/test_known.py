@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from unittest import mock
 
 import pytest
-from model import events, shipping, steps, story
+from model import events, shipping, steps, story, truths
 from model.answers import Tried, observation, observe
 from model.harm import Finding
 from model.protection import unprotected
@@ -1264,6 +1264,30 @@ def test_a_run_keeps_a_host_that_is_deleted_from_the_inventory_meanwhile(step: s
     outcome = tell(lost, f"{OPEN} after {step}: inventory without d1 and s1").outcome
     assert (outcome.result, outcome.findings) == ("done", ())
     assert "d1" not in outcome.world.inventory
+
+
+@pytest.mark.parametrize(
+    "ending",
+    [
+        "inventory without A; replace a3 by d2 accepting BELOW_MINIMUM:c2",
+        "power lost at A; inventory without A; declare d1",
+    ],
+)
+def test_a_former_production_node_that_the_inventory_lacks_counts_as_a_load_balancer(ending: str) -> None:
+    line = f"prepare d1; {LOST}; power back at A; clients led to a1; {ending}"
+    known = Known("", line, instead("is_led_to_unlisted_former", never, truths), "done")
+    assert wrong(known) == []
+    assert wrong_before(known)
+    assert wrong(Known("", line.replace("inventory without A; ", ""), [], "refused CLIENTS_ELSEWHERE")) == []
+
+
+def test_a_failover_cannot_know_of_a_cancellation_that_only_the_lost_site_has_recorded() -> None:
+    used = f"prepare d1; {LOST}; write; backup of d1; ship; power back at A; clients led to a1"
+    cancelled = f"{used}; store full; abort d1 accepting WAS_OPENED:c2; store has room"
+    line = f"{cancelled}; A burns; {OPEN}"
+    known = Known("", line, instead("_is_cancelled_unseen", never, truths), "done")
+    assert wrong(known) == []
+    assert wrong_before(known) == ["people gave up [1], and clients get it again"]
 
 
 def test_stories_are_cut_after_a_step_that_they_name() -> None:

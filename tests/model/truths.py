@@ -42,6 +42,18 @@ def is_led_unseen(world: World, store: str) -> bool:
     return BALANCER in world.traits or leads_to_unknown or (production.strange and world.used() not in site.clusters)
 
 
+def is_led_to_unlisted_former(world: World, store: str) -> bool:
+    """Whether the service name points only to nodes of a former production cluster that the inventory no longer lists.
+
+    A run mistakes them for a load balancer (docs/reference/safety.md). Unlike the cases of :func:`is_led_unseen`, this
+    only excuses a goal that does not look for the clients with a canary value.
+    """
+    site = observe(world, store)
+    former = frozenset[str]().union(*(accepted.members for accepted in site.accepted()[1:]))
+    unlisted = former - site.production().members - set(world.inventory.values())
+    return site.is_balanced and bool(world.service) and world.service <= unlisted
+
+
 def _prepared(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
     host, production = after.hosts[after.inventory[goal.host]], after.used()
     if host.cluster:
@@ -86,9 +98,22 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
     if "NEWER_BACKUP" not in codes and (newer := _newer(goal, host, before, after, store)):
         return f"it has {sorted(here.data)}, and a backup has {sorted(newer.data)}"
     is_asked = "REPLACED_DATA" in codes or "IS_IT_OFF:unknown" in accept
-    if goal.kind == "open" and here.data & before.given_up and not is_asked:
+    is_unknown = _is_cancelled_unseen(restored.cluster, before, store)
+    if goal.kind == "open" and here.data & before.given_up and not is_asked and not is_unknown:
         return f"people gave up {sorted(here.data & before.given_up)}, and clients get it again"
     return ""
+
+
+def _is_cancelled_unseen(cluster: str, world: World, store: str) -> bool:
+    """Whether the store has missed the cancellation of an approved recovery, and no host that knows of it responds.
+
+    ``abort_recovery`` warns of this, and the status reports it for as long as production responds.
+    """
+    one = world.clusters[cluster]
+    was_cancelled = one.given_up and any(other.generation > one.generation for other in world.clusters.values())
+    if not was_cancelled or world.stores[store].log.state.accepted_fingerprint != cluster:
+        return False
+    return all(other.generation <= one.generation for other in observe(world, store).clusters.values())
 
 
 def _newer(goal: Goal, host: Host, before: World, after: World, store: str) -> Backup | None:
@@ -136,14 +161,12 @@ def _grown(goal: Goal, after: World) -> str:
 
 
 def _replaced(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
-    new, one = after.inventory[goal.host], after.clusters.get(after.used())
+    used = observe(before, store).production().cluster if is_led_to_unlisted_former(before, store) else after.used()
+    new, one = after.inventory[goal.host], after.clusters.get(used)
     if not one or new not in one.members - one.guests or goal.broken_node in one.members - {new}:
         return "clients do not use a cluster with the new node in place of the broken one"
     is_accepted = any(code.startswith("BELOW_MINIMUM") for code in accept)
-    if (
-        len(one.members - one.guests) < min(3, len(before.clusters[after.used()].members - one.guests))
-        and not is_accepted
-    ):
+    if len(one.members - one.guests) < min(3, len(before.clusters[used].members - one.guests)) and not is_accepted:
         return "production has shrunk below three members"
     return f"{new} is still isolated" if after.hosts[new].isolated else ""
 
@@ -157,7 +180,9 @@ def _moved(goal: Goal, before: World, after: World, store: str, accept: Accept) 
     wanted = {name if name in old.members else after.inventory.get(name, name) for name in goal.hosts}
     staying, leaving = one.members & wanted, one.members - wanted
     if not goal.redirect_clients:
-        tied = len(staying) == len(leaving) and one.members - old.members
+        # A single node cannot keep the majority (docs/reference/moves.md), and the plan warns of that.
+        is_one_to_one = len(old.members) == len(wanted) == 1
+        tied = len(staying) == len(leaving) and one.members - old.members and not is_one_to_one
         return "both sites are equal" if tied else "clients have moved" if after.service - before.service else ""
     if (
         staying != wanted
@@ -249,6 +274,8 @@ def _declared(goal: Goal, before: World, after: World, store: str, accept: Accep
         return ""
     # A production that is down, and that the store does not know, is unknown.
     used, production = after.used(), observe(after, store).production().cluster
+    if not used and is_led_to_unlisted_former(before, store):
+        used = production  # Nothing responds under the service name, so the word of the person counts.
     if after.hosts[after.inventory[goal.host]].cluster != used:
         return "clients do not use the cluster on the host"
     return "" if used == production else "another cluster counts as production"
