@@ -357,6 +357,8 @@ releases:
         - Client redirection now stops with ``NEWER_RECOVERY`` if another cluster was restored for the same disaster from
           a different cluster's backup.
         - A printed command no longer passes on an inventory override that the run ignores.
+        - The status reports a backup store that has missed the return to a former production cluster, because a failover
+          would restore the cancelled cluster's backups.
         - Behind a load balancer, the status no longer keeps asking you to finish a failover that is complete.
         - Readiness and shipping report the observed cause of missing backups, instead of blaming DSM's backup job.
         - A resumed restore that fails again is recorded as failed. A rehearsal no longer reports its node as isolated after

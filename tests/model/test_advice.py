@@ -16,7 +16,7 @@ from model.follower import LOOP, NO_WAY, NOTHING_TO_DO, STILL_OPEN, UNANNOUNCED,
 from model.playbooks import NEED_CURRENT_INVENTORY
 from model.safety import find_exposure
 from model.search import GROWN, OPEN, SAVED, Search, try_tell
-from model.world import BALANCER, NEXT, PRODUCTION, RESTORE_FAILS, Groups, World, beginning
+from model.world import BALANCER, NEXT, PRODUCTION, REDIRECT_FAILS, RESTORE_FAILS, WORDLESS, Groups, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import open_work
@@ -185,6 +185,37 @@ MISADVISED = {
         f"{FAILED_OVER}; {GROWN}; A burns; power back at A; join at a1,a2,a3 cut after 5; "
         f"d2 has the address of a3; {WITHOUT_A}"
     ),
+    "a powered-off recovery without data": (
+        "prepare d1; prepare d2; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; "
+        "fail_over d2 cut after create; d2 dies; follow advice"
+    ),
+    "a recovery without data behind a wrong address": (
+        f"{WORDLESS}; prepare d1; prepare d2; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; fail_over d2; "
+        "d2 has the address of a3; follow advice"
+    ),
+    "a member that holds a cancelled recovery": (
+        f"{FAILED_OVER}; power back at A; prepare a1 accepting RETIRED_MEMBER:a1:c1,WRITES_MISSING:c1 "
+        "after back_up: power lost at the site of the store; follow advice without d1,s1"
+    ),
+    "a lost DR site that never got the clients, and an unreachable production": (
+        f"{REDIRECT_FAILS}; {FAILED_OVER}; power back at A; controller cut off from A; "
+        "power lost at the site of the store; follow advice without d1,d2,s1"
+    ),
+    "a failback from one node to one node": (
+        "prepare d1; prepare d2; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; d1 burns; "
+        "inventory without d1 and s1; follow advice and fail back"
+    ),
+    "a service name that points to a wiped member": (
+        "prepare d1; replace a3 by d1 after remove: clients write to d1; A burns; "
+        "prepare d1 accepting STRANDED_MEMBER:d1:c1; follow advice"
+    ),
+    "a guest that is lost during a move": (
+        "prepare d1; prepare d2 cut after join_as_guest; lead to a1,a2,a3; follow advice without d1,d2,s1"
+    ),
+    "an empty dsm_nodes after a move": "prepare d1; move to d1,d2,s1; inventory without A; follow advice",
+    "an unmounted store after a move behind a load balancer": (
+        f"{BALANCER}; prepare d1; move to d1,d2,s1; store not mounted; follow advice"
+    ),
 }
 
 
@@ -193,6 +224,17 @@ def test_the_advice_restores_service_where_it_once_failed(case: str) -> None:
     walked = walk(MISADVISED[case])
     assert walked.end in (End.PROTECTED, End.NEEDS_HARDWARE), (walked.findings, list(map(str, walked.moves)))
     assert walked.world.used()
+
+
+@pytest.mark.parametrize(
+    "return_to_a",
+    ["store full; abort d1 accepting WAS_OPENED:c2", "store dies; declare a1; d1 dies; store returns"],
+)
+def test_the_store_learns_that_production_has_returned_to_the_former_cluster(return_to_a: str) -> None:
+    used = f"{FAILED_OVER}; write; backup of d1; ship; power back at A; clients led to a1"
+    walked = walk(f"{used}; {return_to_a}; follow advice")
+    assert (walked.end, walked.findings) == (End.PROTECTED, ())
+    assert walked.world.stores["store"].log.state.accepted_fingerprint == "c1"
 
 
 def test_an_inventory_without_production_hosts_still_gets_a_failover() -> None:

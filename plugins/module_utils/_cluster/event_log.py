@@ -172,6 +172,16 @@ class EventLog:
         is_open = self.restored(newest) and not self.is_accepted(newest) and not self.is_called_off(newest)
         return newest if is_open else ""
 
+    def list_nodes_awaiting_restore(self) -> list[str]:
+        """Return the nodes on which a failover has created a cluster that has been neither restored nor wiped."""
+        found = []
+        for node, trial in self.folded.get("trials", {}).items():
+            fingerprint = trial.get("fingerprint")
+            has_data = self.restored(fingerprint) or self.is_accepted(fingerprint)
+            if trial.get("open") and self.is_drill(fingerprint) is False and not has_data:
+                found.append(node)
+        return found
+
     def is_drill(self, fingerprint: str | None) -> bool | None:
         """Whether a cluster was created for a rehearsal, or None if unknown."""
         recorded = self._cluster(fingerprint).get("drill")

@@ -99,6 +99,7 @@ class ClusterRecord(t.TypedDict, total=False):
 
 
 class TrialRecord(EventRecord, total=False):
+    fingerprint: str
     open: bool
 
 

@@ -53,10 +53,12 @@ def plan_way(way: Way, situation: Situation) -> Way:
 
 
 def _starts_open_recovery(way: Way, situation: Situation) -> bool:
-    """Return whether ``way`` starts a host that holds an unapproved restored cluster, according to the event log."""
+    """Return whether ``way`` starts a host that holds an unapproved recovery, according to the event log."""
     recovery = situation.site.store.recovery if situation.site.store else None
     started = [host for step in way.first if step.action is Action.START for host in step.hosts]
-    return recovery is not None and not recovery.members.isdisjoint(map(situation.name_node, started))
+    holders = {*(recovery.members if recovery else ()), *situation.log.list_nodes_awaiting_restore()}
+    # A host may be unreachable because the inventory gives it another node's address, so its own name counts too.
+    return not holders.isdisjoint([*started, *map(situation.name_node, started)])
 
 
 def list_inventory_steps(situation: Situation) -> list[ManualStep]:

@@ -69,6 +69,9 @@ def _build_doubt_work(situation: Situation) -> Work:
     unreachable = tuple(filter(situation.is_unreachable, listed))
     store = (situation.groups.store,) if situation.groups.store and not situation.site.store else ()
     ways = (Way(first=(ManualStep(Action.START, store + unreachable),)),) if store or unreachable else ()
+    if emptied_store := protection_gaps.find_emptied_store(situation):
+        # The missing records would identify production. Nothing is shipped while production is in doubt.
+        ways = (*(Way(first=way.first) for way in emptied_store.ways), *ways)
     return Work(Kind.UNDETERMINED, Harm.NO_SERVICE, listed, (finding,), ways)
 
 
@@ -171,7 +174,9 @@ def _list_production_work(situation: Situation) -> list[Work]:
         *membership,
     ]
     found += _drop_missing(
-        protection_gaps.find_unusable_store(situation), unfinished_runs.find_isolated_host(situation)
+        protection_gaps.find_unusable_store(situation),
+        protection_gaps.find_outdated_store(situation),
+        unfinished_runs.find_isolated_host(situation),
     )
     found += unfinished_runs.list_rehearsal_work(situation)
     if situation.site.move:
@@ -218,10 +223,9 @@ def _list_membership_work(situation: Situation) -> list[Work]:
     handled = set(map(situation.name_node, change.hosts)) if change else set()
     move = situation.site.move
     if move:
-        # The move's own work item covers its unreachable members.
-        handled |= move.dead | set(
-            map(situation.name_node, filter(situation.is_unreachable, situation.production_hosts))
-        )
+        # The move's own work item covers its unreachable members, including a DR node that was being prepared.
+        members = (*situation.production_hosts, *situation.name_hosts(move.leaving))
+        handled |= move.dead | set(map(situation.name_node, filter(situation.is_unreachable, members)))
     down = outages.find_down_members(situation, frozenset(handled))
     if change or move:
         return _drop_missing(down, change or find_unfinished_move(situation))

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ..._base.output.command_lines import AnsibleCommand
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
-from ..facts.cluster_overview import BEGUN, RECOVERED, ClusterOverview
+from ..facts.cluster_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, ClusterOverview
 from ..facts.replica_count import ENOUGH
 from ..messages.remedies import Remedy, RemedyAction
 from ..plan_types import Goal
@@ -209,6 +209,10 @@ def find_down_members(situation: Situation, handled: frozenset[str]) -> Work | N
     ways = [build_restart_way(unreachable) if unreachable else _build_repair_way(down)]
     if not site.move:
         ways.append(build_replacement_way(unreachable or down, situation))
+    leftovers = [other for other in situation.overview.others if other.kind in (ABANDONED, CALLED_OFF)]
+    if all(any(host in leftover.hosts for leftover in leftovers) for host in down):
+        # These hosts cannot rejoin while they hold another cluster, whose work item has the steps.
+        ways = []
     working = len(production.up - production.guests)
     harm = Harm.TOO_FEW_NODES if working < ENOUGH else Harm.NO_MARGIN
     return Work(Kind.MEMBER_DOWN, harm, down, (f"Production is running without {join_hosts(down)}.",), tuple(ways))

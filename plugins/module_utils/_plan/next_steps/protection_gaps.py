@@ -15,7 +15,7 @@ from ..facts.site_facts import find_current_recovery
 from ..messages.backup_wording import explain_backup_obstacle
 from ..site import Cluster, Site
 from .advance_plans import list_inventory_steps
-from .common_ways import NEW_HOST, build_command, build_replace_command, join_hosts
+from .common_ways import NEW_HOST, build_command, build_going_back_way, build_replace_command, join_hosts
 from .situation import Situation
 from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
@@ -56,6 +56,24 @@ def find_emptied_store(situation: Situation) -> Work | None:
     mount = ManualStep(Action.REPAIR, (store,), f"unless {store} is new, mount its disk or correct dsm_store_path")
     way = Way(first=(mount,), command=build_command("ship_backups"), purpose="ship the delivered backups")
     return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
+
+
+def find_outdated_store(situation: Situation) -> Work | None:
+    """Return the work item for a backup store that has missed the return to a former production cluster."""
+    site = situation.site
+    production = site.production_with_quorum()
+    if not site.store or not site.can_record or not production:
+        return None
+    if not site.store.knows(production.name) or not site.store.has_missed(production.name):
+        return None
+    store = situation.groups.store
+    finding = (
+        f"The backup store ({store}) has not recorded that production is back on "
+        f"{join_hosts(situation.production_hosts)}. Backups cannot be shipped, and a failover would restore another "
+        "cluster's data."
+    )
+    declare = build_going_back_way(Condition(When.CLIENTS_USE, situation.production_hosts), situation, loss="")
+    return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (declare,))
 
 
 def find_missing_backups(situation: Situation) -> Work | None:
@@ -162,6 +180,9 @@ def find_outdated_inventory(situation: Situation) -> Work | None:
         return None
     *first, _update = list_inventory_steps(situation)
     way = Way(first=tuple(first), command=build_command("discover"), purpose="update the inventory")
+    if situation.has_moved and not situation.groups.nodes:
+        # ``discover`` refuses to run while ``dsm_nodes`` is empty.
+        way = Way(first=(*first, ManualStep(Action.LIST_AS_PRODUCTION, situation.production_hosts)))
     finding = (
         f"The inventory is outdated: dsm_nodes does not list production ({join_hosts(situation.production_hosts)})."
     )
