@@ -15,6 +15,7 @@ import pytest
 import yaml
 from guide_site import BACKUP, LANDING, PASSWORD_FILE, GuideSite
 from playbook_site import ROOT, STORE, Played, opened
+from site_accounts import COMMENT_FILE
 from tarballs import unpack_tarball
 
 SECRET = "c2VjcmV0LW9mLXRoZS1zaXRl"
@@ -186,6 +187,8 @@ def test_the_removal_leaves_only_what_the_page_keeps(first_day: FirstDay, site: 
     kept = re.findall("`/?(.*?)`", page.partition("**Keep each")[2].partition("**")[0])
     # DSM has delivered backups, and the vendor's reset leaves files of kubeadm.
     kept += [BACKUP["scp"]["path"].strip("/"), "etc/kubernetes/tmp"]
+    # The operator deletes the recovery account manually.
+    kept.append(COMMENT_FILE.strip("/"))
     assert [name for name in sorted(changed) if not any(f"/{path}/" in f"{name}/" for path in kept)] == []
     on_disks = {path.name for path in site.top.glob("hosts/**/*kmsops*") if path.parent.name != "run"}
     assert on_disks <= {"kmsops-kept"}
