@@ -135,7 +135,9 @@ def test_each_step_fails_once_and_the_reports_lead_to_served_clients(prepared: G
     for fact in ("old at the disaster", "THIS LOSS IS ACCEPTED by Ada", "AWX user launcher", "survey is Ada"):
         assert fact in launch.report
     assert "nothing to do" not in launch.report.lower()
-    assert "approved by Ada" not in launch.report
+    # The survey's name is recorded with the failover, but it does not show who answered the approvals in AWX.
+    notes = launch.played["report"].field("Note")
+    assert "Cannot determine who gave the approvals" in notes and "approved by" not in notes
 
 
 @pytest.mark.slow(reason="plays a workflow of several jobs")
