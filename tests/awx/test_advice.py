@@ -22,6 +22,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.p
     format_command,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import (
+    FailureReport,
     PlanDigest,
     RunNotes,
 )
@@ -218,6 +219,14 @@ def test_the_report_repeats_the_step_that_has_stopped_the_workflow() -> None:
         "Next:      After fixing the error:",
         '    launch the workflow "Acme KMS fail over" with {"dsm_accepted_by": "Ada L.", "dsm_backup_id": "latest"}',
     ]
+
+
+def test_the_report_gives_the_reason_of_a_job_that_stopped_for_a_manual_step() -> None:
+    run = failover_step("redirect clients")
+    run.note_message("", "dr1", SummaryFields(result=["Waiting (REDIRECT_BY_HAND)."], severity="caution"))
+    run.failure_reports["Stop."] = FailureReport(is_summarised=True)
+    report = fail_report(**fail_job(run, "Task failed: Stop."))["kmsops_summary"]
+    assert "Error:     Waiting (REDIRECT_BY_HAND)." in report.splitlines()
 
 
 def test_the_report_has_a_launch_after_a_job_that_was_killed() -> None:

@@ -82,7 +82,11 @@ def _find_workflow_ending(run: RunNotes) -> SummaryFields:
 def _select_failure_blocks(run: RunNotes, summary: RunSummary) -> list[Block]:
     if not run.has_failed or _is_workflow_report(run):
         return []
-    return [block for block in summary.blocks if block.field in ("error", "warning", "next")]
+    blocks = [block for block in summary.blocks if block.field in ("error", "warning", "next")]
+    if summary.fields.error:
+        return blocks
+    # A job that stops for a manual step gives the reason and its code in the result.
+    return [*lay_out_fields(run, SummaryFields(error=summary.fields.result[:1])), *blocks]
 
 
 def _choose_verdict(run: RunNotes, fields: SummaryFields) -> str:
