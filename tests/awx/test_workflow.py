@@ -165,7 +165,7 @@ def test_a_failover_by_hand_takes_one_launch_and_no_job_fails(recovered: GuideSi
         recovered, {"dsm_accepted_by": "Ada"}, APPROVED, APPROVED, answer, by_hand=lambda: recovered.world.lead_to(node)
     )
     assert launch.status == "successful" and not any(played.code for played in launch.played.values())
-    assert node.address in launch.artefacts["redirect clients"]["kmsops_verdict"]
+    assert node.address in launch.artefacts["redirect clients"]["kmsops_next_step"]
     assert len(recovered.world.members(recovered.served_by())) == 3 and recovered.back_up("dr1", "afterwards")
     assert launch.played[launch.end].field("Data loss")
     assert "Clients were served after at most" in launch.report

@@ -8,6 +8,7 @@ import base64
 import os
 import pathlib
 import re
+import socket
 import subprocess
 import sys
 
@@ -61,8 +62,9 @@ def test_a_role_that_has_nothing_to_work_with_tells_every_reason_in_one_refusal(
     no_ssh.write_text("#!/bin/sh\necho 'ssh: no route to host' >&2\nexit 255\n", encoding="ascii")
     no_ssh.chmod(0o755)
     own = {"ANSIBLE_HOME": tmp_path, "ANSIBLE_COLLECTIONS_PATH": tmp_path, "ANSIBLE_SSH_EXECUTABLE": no_ssh}
+    own_name = f"dsm_node_name={socket.gethostname()}"
     done = subprocess.run(
-        [str(pathlib.Path(sys.executable).parent / "ansible-playbook"), "--check", str(path)],
+        [str(pathlib.Path(sys.executable).parent / "ansible-playbook"), "--check", "-e", own_name, str(path)],
         capture_output=True,
         text=True,
         env={**os.environ, **own},
