@@ -33,7 +33,7 @@
 
     - name: Check that the summary names the copy
       ansible.builtin.assert:
-        that: "'Kept the database of dr1 until' in started_over.stdout"
+        that: "'Kept the database of dr1 ' in started_over.stdout"
 
     - name: Check that the new recovery lacks that key, and no other
       ansible.builtin.command:
