@@ -64,6 +64,18 @@ def test_every_page_that_the_code_names_exists() -> None:
     assert [heading for page, heading in named if f"# {heading}" not in (ROOT / page).read_text("utf-8")] == []
 
 
+def test_no_page_of_the_site_links_to_a_page_that_only_a_checkout_has() -> None:
+    folders = ("docs", "examples", "extensions", "roles")
+    site = {*ROOT.glob("*.md"), ROOT / "tests/README.md"}
+    site.update(page for name in folders for page in (ROOT / name).rglob("*.md"))
+    outside = []
+    for page in site - {ROOT / "roles/recovery_kit/files/disaster-runbook.md"}:
+        for target in re.findall(r"\]\(([^):#]+\.md)", page.read_text("utf-8")):
+            if (page.parent / target).resolve() not in site:
+                outside.append(f"{page.relative_to(ROOT)}: {target}")
+    assert outside == [], "make docs cannot resolve these links: give the path instead"
+
+
 def test_github_cuts_off_no_line_of_the_readme() -> None:
     blocks = re.findall(r"(?s)```.*?```", (ROOT / "README.md").read_text("utf-8"))
     assert max(len(line) for block in blocks for line in block.splitlines()) <= 88
