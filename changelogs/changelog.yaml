@@ -417,4 +417,4 @@ releases:
         - An old ``dr_restore_backup`` in the inventory made a failover serve that backup without asking, even with ``-e dsm_backup_id=latest``.
         - '``create_recovery_account`` for a second cluster replaced the first cluster''s password, and gave the second cluster
           access to its deliveries.'
-    release_date: '2027-01-04'
+    release_date: '2027-01-05'
