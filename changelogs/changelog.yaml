@@ -360,6 +360,8 @@ releases:
         - The status reports a backup store that has missed the return to a former production cluster, because a failover
           would restore the cancelled cluster's backups.
         - Behind a load balancer, the status no longer keeps asking you to finish a failover that is complete.
+        - A move behind a load balancer no longer fails with an internal error if the controller can log in only to a temporary
+          member.
         - Readiness and shipping report the observed cause of missing backups, instead of blaming DSM's backup job.
         - A resumed restore that fails again is recorded as failed. A rehearsal no longer reports its node as isolated after
           a failover has taken the node over.

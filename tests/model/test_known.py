@@ -34,7 +34,11 @@ from model.world import (
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate, planner, site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import next_observation
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice, replica_count
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import (
+    backup_choice,
+    last_copies,
+    replica_count,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import MoveSides
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import (
@@ -1288,6 +1292,23 @@ def test_a_failover_cannot_know_of_a_cancellation_that_only_the_lost_site_has_re
     known = Known("", line, instead("_is_cancelled_unseen", never, truths), "done")
     assert wrong(known) == []
     assert wrong_before(known) == ["people gave up [1], and clients get it again"]
+
+
+def test_a_move_finds_the_clients_through_a_guest_if_no_permanent_member_can_be_reached() -> None:
+    world = beginning()
+    for text in (BALANCER, "prepare d1", "prepare d2 cut after join_as_guest", "controller cut off from A"):
+        world = tell(world, text).world
+    outcome = tell(world, "move to d1,d2,s1").outcome
+    assert [refusal.code for refusal in outcome.refusals] == ["COPIES_UNKNOWN"]
+
+
+@pytest.mark.parametrize(("meanwhile", "expires"), [("write", True), ("clients write to d1; clients led to a1", False)])
+def test_the_copy_of_a_rehearsal_is_kept_forever_if_its_isolation_was_lifted(meanwhile: str, expires: bool) -> None:
+    world = beginning()
+    for text in f"prepare d1; rehearse d1 cut after restore; {meanwhile}".split("; "):
+        world = tell(world, text).world
+    seen = observe(world)
+    assert last_copies.has_nothing_new(seen.cluster_on("d1"), seen) is expires
 
 
 def test_stories_are_cut_after_a_step_that_they_name() -> None:

@@ -162,6 +162,11 @@ def choose_canary_address(run: ObservedRun, planned: Plan) -> str:
 
     The probe only shows whether clients use that cluster.
     """
+    if run.goal.kind == "move":
+        # A temporary member will do if the controller cannot log in to any permanent member.
+        production = run.site.production_with_quorum()
+        hosts = run.site.hosts_with(production.name) if production else []
+        return run.address(run.production()["member"] or run.healthy_member(hosts))
     host = _choose_canary_host(run, planned)
     return run.host()["address"] if host == run.subject() else run.address(host)
 
@@ -193,7 +198,7 @@ def _clients_have_to_be_found(run: ObservedRun, planned: Plan) -> bool:
     if run.goal.kind == "move":
         # Even a move that does not redirect clients must confirm that they use production. An address that looks like
         # a load balancer may still point to the former production cluster, or to nothing.
-        return run.site.is_balanced and run.site.production_with_quorum() is not None
+        return run.site.is_balanced and bool(choose_canary_address(run, planned))
     cluster = run.site.cluster_on(_choose_canary_host(run, planned))
     gives_up_a_production = (
         cluster is not None and bool(cluster.generation) and is_given_up(run.goal, cluster, run.site)
