@@ -216,6 +216,15 @@ MISADVISED = {
     "an unmounted store after a move behind a load balancer": (
         f"{BALANCER}; prepare d1; move to d1,d2,s1; store not mounted; follow advice"
     ),
+    "a failed recovery on a member, which blocks the recovery on the DR node": (
+        "prepare d1; a3 dies; replace a3 by s1; A burns; "
+        "start_over s1 accepting NO_BACKUP:s1:records,STRANDED_MEMBER:s1:c1; fail_over d1; follow advice"
+    ),
+    "a load balancer that points to the lost site, and an isolated second recovery": (
+        f"{BALANCER}; the store reaches no API; prepare d1; prepare d2; write; power lost at A; "
+        "open d1 before 2 accepting IS_IT_OFF:c1; power back at A; clients led to a1; power lost at A; fail_over d2; "
+        "follow advice"
+    ),
 }
 
 
@@ -235,6 +244,12 @@ def test_the_store_learns_that_production_has_returned_to_the_former_cluster(ret
     walked = walk(f"{used}; {return_to_a}; follow advice")
     assert (walked.end, walked.findings) == (End.PROTECTED, ())
     assert walked.world.stores["store"].log.state.accepted_fingerprint == "c1"
+
+
+@pytest.mark.parametrize("fault", ["store full", "store becomes read-only", "store dies"])
+def test_a_running_cluster_that_the_store_cannot_record_yet_is_not_an_outage(fault: str) -> None:
+    world = play(f"{BALANCER}; {fault}; somebody uses d2")
+    assert [work.kind for work in follower.list_open_work(world)] == [Kind.STORE_UNUSABLE]
 
 
 def test_an_inventory_without_production_hosts_still_gets_a_failover() -> None:

@@ -12,6 +12,7 @@ from __future__ import annotations
 from ..._base.output.playbook_commands import YOUR_NAME
 from .common_ways import build_command, join_hosts
 from .outages import list_failover_ways
+from .protection_gaps import find_unusable_store
 from .situation import Situation
 from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
 
@@ -88,8 +89,11 @@ def _find_unidentified_production(situation: Situation, has_other_clusters: bool
         return _build_work((), finding, [Way(first=(ManualStep(Action.LIST_AS_PRODUCTION),))], situation)
     listed = tuple(situation.groups.nodes)
     is_listed_operational = any(cluster and cluster.has_quorum for cluster in map(site.cluster_on, listed))
-    if situation.production.name or not is_listed_operational or not site.can_record:
+    if situation.production.name or not is_listed_operational:
         return None
+    if not site.can_record:
+        # The listed cluster is running, so this is no outage. Production can be declared when the store works again.
+        return find_unusable_store(situation)
     declare = Way(
         Condition(When.CLIENTS_USE, listed),
         command=build_command("declare_production", dsm_attested_by=YOUR_NAME),

@@ -125,7 +125,7 @@ def _list_other_cluster_work(situation: Situation) -> list[Work]:
     found = []
     for other in others:
         if other in in_progress[1:] and not situation.production.works:
-            found.append(recoveries.build_second_recovery_work(other, in_progress[0]))
+            found.append(recoveries.build_second_recovery_work(other, in_progress[0], situation))
         elif other.kind == REPLACED:
             found.append(build_replaced_cluster_work(other, situation, is_use_unknown))
         elif other.kind == BEGUN:

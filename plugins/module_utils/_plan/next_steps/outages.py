@@ -182,7 +182,9 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
         keep_used = build_going_back_way(Condition(When.KEEP_CLUSTER, used), situation, loss)
         keep_production = redirect._replace(condition=Condition(When.KEEP_CLUSTER, hosts))
         return work._replace(ways=(keep_production, keep_used), forbids_start=True)
-    if situation.production.works and site.service_is_assumed and situation.overview.others:
+    others = situation.overview.others
+    may_reach_another_cluster = any(site.service_answers or not other.is_isolated for other in others)
+    if situation.production.works and site.service_is_assumed and may_reach_another_cluster:
         # No run could see that a redirection has worked, so the item about the other cluster has the steps.
         return work._replace(cautions=(CLIENTS_UNKNOWN,))
     if situation.production.works:

@@ -13,7 +13,7 @@ from __future__ import annotations
 from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup
 from ..facts.client_facts import explain_client_reach
-from ..facts.cluster_overview import ABANDONED, ClusterOverview
+from ..facts.cluster_overview import ABANDONED, BEGUN, ClusterOverview
 from ..facts.site_facts import lacks_last_backup, list_read_only_survivors
 from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
@@ -77,9 +77,8 @@ def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situa
         )
     if _has_chosen_wrong_host(begun, situation):
         findings = (*work.findings, f"{begun.names} cannot decrypt any backup, but another DR node can.")
-        # A failover to another host would mistake a responding host on production's member list for production.
-        was_member = any(situation.is_member(host) and not situation.is_empty(host) for host in begun.hosts)
-        ways = (_build_clearing_way(begun, situation),) if was_member or begun.led else ()
+        blocks_other_hosts = _is_mistaken_for_production(begun, situation) or begun.led
+        ways = (_build_clearing_way(begun, situation),) if blocks_other_hosts else ()
         return work._replace(findings=findings, ways=ways, cautions=tuple(cautions))
 
     cautions.append("Before you continue the failover, make sure that no other operator is running it.")
@@ -89,6 +88,11 @@ def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situa
     if is_still_listed and len(begun.hosts) > 1:
         resume = _build_clearing_way(begun, situation)
     return work._replace(ways=(*_list_ways_to_prepared_nodes(begun, situation), resume), cautions=tuple(cautions))
+
+
+def _is_mistaken_for_production(begun: ClusterOverview, situation: Situation) -> bool:
+    """Return whether a recovery is on one of production's members, where it blocks a failover to another host."""
+    return any(situation.is_member(host) and not situation.is_empty(host) for host in begun.hosts)
 
 
 def _list_ways_to_prepared_nodes(begun: ClusterOverview, situation: Situation) -> list[Way]:
@@ -127,14 +131,13 @@ def _has_chosen_wrong_host(begun: ClusterOverview, situation: Situation) -> bool
     return able.isdisjoint(begun.hosts) and not able.isdisjoint(situation.groups.dr_nodes)
 
 
-def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview) -> Work:
-    return Work(
-        Kind.LEFTOVER_RECOVERY,
-        Harm.NO_SERVICE,
-        tuple(second.hosts),
-        findings=(f"{second.names} holds a second recovery.",),
-        cautions=(f"Do not change {second.names} until {first.names} is serving clients.",),
-    )
+def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview, situation: Situation) -> Work:
+    """Return the work item for a second recovery, which is left alone unless it blocks the first one."""
+    finding = f"{second.names} holds a second recovery."
+    work = Work(Kind.LEFTOVER_RECOVERY, Harm.NO_SERVICE, tuple(second.hosts), (finding,))
+    if second.kind == BEGUN and _is_mistaken_for_production(second, situation):
+        return work._replace(ways=(_build_clearing_way(second, situation),))
+    return work._replace(cautions=(f"Do not change {second.names} until {first.names} is serving clients.",))
 
 
 def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work:
