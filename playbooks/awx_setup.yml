@@ -55,7 +55,7 @@
       no_log: false
       when: __dsm_awx_problems | length > 0
       vars:
-        __dsm_awx_problems: "{{ __dsm_awx_kit | kmsops.fortanix_dsm.dsm_awx_problems(__dsm_awx_wish, __dsm_awx_site) }}"
+        __dsm_awx_problems: "{{ __dsm_awx_kit | kmsops.fortanix_dsm._check_awx_setup(__dsm_awx_wish, __dsm_awx_site) }}"
 
     - name: Find out whether the workflows have to wait for a manual client redirection
       block:

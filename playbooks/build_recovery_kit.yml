@@ -16,7 +16,7 @@
   vars_files: [vars/hosts.yml, vars/setup.yml]
   vars:
     __dsm_groups_of_kit: >-
-      {{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_second_store_group]) }}
+      {{ groups | kmsops.fortanix_dsm._select_groups_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_second_store_group]) }}
     __dsm_hosts_of_task_files: >-
       {{ hostvars | default({}) | kmsops.fortanix_dsm._list_delegate_hosts(groups, __dsm_groups_of_kit, ansible_inventory_sources | default([], true)) }}
   tasks:

@@ -30,7 +30,7 @@
   vars_files: [vars/hosts.yml]
   vars:
     __dsm_compared: >-
-      {{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(
+      {{ __dsm_event_log | kmsops.fortanix_dsm._find_current_production(
            groups, hostvars, __dsm_node_groups, dsm_if_outdated, __dsm_health | default({}), __dsm_identities | default({})) }}
   tasks:
     - name: Show the API status before waiting for unreachable hosts

@@ -15,7 +15,7 @@
       ansible.builtin.import_tasks: private/tasks/begin_awx_job.yml
 
 - name: Check the setup of each host
-  hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list) | join(':') }}"
+  hosts: "{{ groups | kmsops.fortanix_dsm._select_groups_to_read(__dsm_nodes_group, __dsm_groups.values() | list) | join(':') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -31,7 +31,7 @@
     - name: Record whether a blocking problem has been found
       ansible.builtin.set_fact:
         __dsm_is_blocked: >-
-          {{ (hostvars | kmsops.fortanix_dsm.dsm_setup_report(groups, __dsm_groups, inventories=ansible_inventory_sources)).reasons | length > 0 }}
+          {{ (hostvars | kmsops.fortanix_dsm._build_setup_report(groups, __dsm_groups, inventories=ansible_inventory_sources)).reasons | length > 0 }}
       run_once: true
 
     - name: Check whether the next playbooks would refuse to run

@@ -49,7 +49,7 @@
         goal: status
         host: "{{ inventory_hostname }}"
         backup: "{{ 'dsm_backup_id' | kmsops.fortanix_dsm._setting | string }}"
-        accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+        accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
       no_log: false
       when: inventory_hostname in __dsm_standby
       vars:

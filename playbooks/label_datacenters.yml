@@ -28,4 +28,4 @@
         name: kmsops.fortanix_dsm.label_datacenters
       vars:
         label_datacenters_nodes: "{{ __dsm_nodes }}"
-        label_datacenters_labels: "{{ label_datacenters_nodes | kmsops.fortanix_dsm.dsm_labels(hostvars) }}"
+        label_datacenters_labels: "{{ label_datacenters_nodes | kmsops.fortanix_dsm._read_datacenter_labels(hostvars) }}"

@@ -45,7 +45,7 @@
             target: "{{ __dsm_moves_to_all_home_nodes | bool | ternary('', __dsm_destination.hosts | join(':')) }}"
             home: "{{ inventory_hostname in __dsm_home }}"
             opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
-            leaving: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+            leaving: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
 
     - name: Show the result and sign the events
       ansible.builtin.import_tasks: private/tasks/report_move.yml

@@ -28,7 +28,7 @@
       vars: &unknown
         # The step that has redirected the clients passes it on.
         __dsm_time: "{{ [__dsm_time_to_serve | default('')] | select | list }}"
-        __dsm_steps: "{{ __dsm_awx_nodes.json.results | default([]) | kmsops.fortanix_dsm.dsm_awx_steps(__dsm_awx_approvals.results | default([])) }}"
+        __dsm_steps: "{{ __dsm_awx_nodes.json.results | default([]) | kmsops.fortanix_dsm._format_workflow_steps(__dsm_awx_approvals.results | default([])) }}"
         __dsm_unread: "{{ __dsm_awx_nodes | kmsops.fortanix_dsm._explain_unread_steps if __dsm_workflow_job else [] }}"
         __dsm_no_step: >-
           STEP_MISSING: This playbook reports the outcome of an AWX workflow, but it did not receive an outcome from AWX.

@@ -64,8 +64,8 @@
         - name: Explain why a failed shipment did not query the delivery hosts
           kmsops.fortanix_dsm.show:
             warning: >-
-              {{ groups | kmsops.fortanix_dsm.dsm_inventory_problems([], {'dsm_backup_source': [__dsm_backup_sources_group]}, hostvars)
-                 | kmsops.fortanix_dsm.dsm_sentences }}
+              {{ groups | kmsops.fortanix_dsm._check_inventory([], {'dsm_backup_source': [__dsm_backup_sources_group]}, hostvars)
+                 | kmsops.fortanix_dsm._format_reasons }}
           no_log: false
           when: backup_ship_backups is not defined and __dsm_deliveries | length == 0
 

@@ -17,7 +17,7 @@
       {{ (hostvars | default({})).localhost.__dsm_first_status | default(__dsm_no_nodes) | kmsops.fortanix_dsm._from_host
          if __dsm_reads_ahead | default(false) else __dsm_no_nodes }}
     __dsm_others: "{{ [__dsm_backup_sources_group, __dsm_store_group, __dsm_second_store_group] | select('in', groups) | map('extract', groups) | flatten }}"
-    __dsm_observed: "{{ groups | kmsops.fortanix_dsm.dsm_nodes(hostvars | default({}), __dsm_node_groups, __dsm_others) }}"
+    __dsm_observed: "{{ groups | kmsops.fortanix_dsm._list_dsm_nodes(hostvars | default({}), __dsm_node_groups, __dsm_others) }}"
   tasks:
     - name: Read the state of the node
       kmsops.fortanix_dsm.cluster_info:

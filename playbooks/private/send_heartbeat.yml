@@ -14,7 +14,7 @@
     __dsm_heartbeat_url: "{{ 'dsm_heartbeat_url' | kmsops.fortanix_dsm._setting }}"
     __dsm_heartbeat_problems: >-
       {{ ['dsm_heartbeat_url'] | kmsops.fortanix_dsm._check_settings
-         or {'dsm_heartbeat_url': __dsm_heartbeat_url} | kmsops.fortanix_dsm.dsm_value_problems }}
+         or {'dsm_heartbeat_url': __dsm_heartbeat_url} | kmsops.fortanix_dsm._check_variable_values }}
   tasks:
     - name: Notify the monitor that the readiness check has passed
       when:
@@ -25,7 +25,7 @@
       block:
         - name: Warn if the heartbeat URL cannot be used
           kmsops.fortanix_dsm.show:
-            warning: "No heartbeat was sent. {{ __dsm_heartbeat_problems | kmsops.fortanix_dsm.dsm_sentences | join(' ') }}"
+            warning: "No heartbeat was sent. {{ __dsm_heartbeat_problems | kmsops.fortanix_dsm._format_reasons | join(' ') }}"
           no_log: false
           when: __dsm_heartbeat_problems | length > 0
 

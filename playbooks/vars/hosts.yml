@@ -18,7 +18,7 @@ __dsm_dr_nodes: "{{ groups[__dsm_dr_nodes_group] | default([]) }}"
 __dsm_spare_nodes: "{{ groups[__dsm_spare_nodes_group] | default([]) }}"
 __dsm_standby: "{{ (__dsm_dr_nodes + __dsm_spare_nodes) | unique }}"
 __dsm_store: "{{ groups[__dsm_store_group] | default([]) | first | default('') }}"
-__dsm_deliveries: "{{ groups[__dsm_backup_sources_group] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars) }}"
+__dsm_deliveries: "{{ groups[__dsm_backup_sources_group] | default([]) | kmsops.fortanix_dsm._list_backup_sources(hostvars) }}"
 __dsm_known_sources: >-
   {{ __dsm_deliveries | kmsops.fortanix_dsm._merge_sources(
        'dsm_recovery_sources' | kmsops.fortanix_dsm._setting, 'dsm_former_sources' | kmsops.fortanix_dsm._setting, __dsm_store,
@@ -29,11 +29,12 @@ __dsm_confirmed: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting(anywhere=true)
 # The DR node that this run targets. A play can prefer a node with __dsm_preferred, or default to all nodes with __dsm_first:
 # false.
 __dsm_dr_host: >-
-  {{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(
+  {{ hostvars | default({}) | kmsops.fortanix_dsm._choose_target_hosts(
        groups, __dsm_dr_nodes_group, __dsm_named_dr_host, __dsm_preferred | default(__dsm_confirmed, true), __dsm_first | default(true)) }}
 # Once the inventory lists the new production cluster, it may contain no DR node. A failover then finishes on the specified
 # member.
-__dsm_named_member: "{{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(groups, __dsm_nodes_group, __dsm_named_dr_host, __dsm_confirmed, false) }}"
+__dsm_named_member: >-
+  {{ hostvars | default({}) | kmsops.fortanix_dsm._choose_target_hosts(groups, __dsm_nodes_group, __dsm_named_dr_host, __dsm_confirmed, false) }}
 __dsm_runs_on_member: "{{ not __dsm_dr_nodes and __dsm_named_member in __dsm_nodes }}"
 __dsm_failover_host: "{{ __dsm_named_member if __dsm_runs_on_member else __dsm_dr_host }}"
 # The host that replaces a broken node. If only the hardware was exchanged, it has the same name.
@@ -43,7 +44,7 @@ __dsm_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting(anywhere=true)
 # The destination of a move
 __dsm_move_to: "{{ 'dsm_move_to' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_home: "{{ groups[__dsm_home_nodes_group] | default(__dsm_nodes, true) }}"
-__dsm_dead: "{{ 'dsm_also_dead' | kmsops.fortanix_dsm._setting(anywhere=true) | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+__dsm_dead: "{{ 'dsm_also_dead' | kmsops.fortanix_dsm._setting(anywhere=true) | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
 __dsm_destination: >-
-  {{ groups | kmsops.fortanix_dsm.dsm_destination(
+  {{ groups | kmsops.fortanix_dsm._resolve_move_destination(
        __dsm_homeward | default(false) | ternary(__dsm_home, __dsm_move_to), __dsm_dead) }}

@@ -5,7 +5,7 @@
 # changed workflow is therefore created under a temporary name and compared with the kit before it replaces the old workflow.
 - name: Compare the workflow in AWX with the kit
   ansible.builtin.set_fact:
-    __dsm_awx_same: "{{ __dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes) }}"
+    __dsm_awx_same: "{{ __dsm_awx_workflow.nodes | kmsops.fortanix_dsm._is_workflow_complete(__dsm_awx_nodes) }}"
   vars: &read
     __dsm_awx_nodes: >-
       {{ query('awx.awx.controller_api', 'workflow_job_template_nodes', return_all=true, request_timeout=60, query_params={
@@ -21,7 +21,7 @@
     - not __dsm_awx_same
     - not ansible_check_mode
     # Keep a complete workflow that only needs renaming: it holds the roles of the old workflow, which has been deleted.
-    - __dsm_awx_workflow.exists or not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes))
+    - __dsm_awx_workflow.exists or not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm._is_workflow_complete(__dsm_awx_nodes))
   vars: &unfinished
     <<: *read
     __dsm_awx_name: "{{ __dsm_awx_workflow.unfinished }}"
@@ -54,7 +54,7 @@
           WORKFLOW_INCOMPLETE: AWX did not save "{{ __dsm_awx_workflow.unfinished }}" as it was sent, so this workflow will not be used.
           Fix: rerun this playbook. If the error persists, compare the steps in AWX with playbooks/vars/awx_kit.yml.
       no_log: false
-      when: not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes))
+      when: not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm._is_workflow_complete(__dsm_awx_nodes))
       vars: *unfinished
 
     - name: Read the role assignments of the old workflow

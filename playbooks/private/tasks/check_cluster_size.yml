@@ -18,7 +18,7 @@
   run_once: true
   vars:
     __dsm_shortfall: >-
-      {{ ansible_play_hosts_all | kmsops.fortanix_dsm.dsm_expansion_shortfall(
+      {{ ansible_play_hosts_all | kmsops.fortanix_dsm._format_expansion_shortfall(
            hostvars, 'expand_cluster_target' | kmsops.fortanix_dsm._option) }}
 
 - name: Fail if the cluster is too small and no node is available to add

@@ -5,7 +5,7 @@
   run_once: true
   vars:
     __dsm_inventory_problems: >-
-      {{ groups | kmsops.fortanix_dsm.dsm_inventory_problems(
+      {{ groups | kmsops.fortanix_dsm._check_inventory(
            'dsm_needed_groups' | kmsops.fortanix_dsm._setting,
            host=__dsm_named_dr_host,
            in_play=ansible_play_hosts_all,
@@ -32,7 +32,7 @@
 
     - name: Warn about a malformed time that would stop a failover
       kmsops.fortanix_dsm.show:
-        warning: "{{ __dsm_inventory_warnings | kmsops.fortanix_dsm.dsm_sentences }}"
+        warning: "{{ __dsm_inventory_warnings | kmsops.fortanix_dsm._format_reasons }}"
       no_log: false
       when:
         - __dsm_tolerated_codes | length > 0

@@ -11,10 +11,10 @@
   vars:
     __dsm_config_problems: >-
       {{ ansible_play_hosts_all | map('extract', hostvars, 'backup_config_look')
-         | kmsops.fortanix_dsm.dsm_config_problems(ansible_play_hosts_all, 'dsm_config_path' | kmsops.fortanix_dsm._setting) }}
+         | kmsops.fortanix_dsm._check_config_files(ansible_play_hosts_all, 'dsm_config_path' | kmsops.fortanix_dsm._setting) }}
 
 - name: Select the node whose file is applied
   ansible.builtin.set_fact:
     __dsm_config_first: >-
       {{ ansible_play_hosts_all | map('extract', hostvars, 'backup_config_look')
-         | kmsops.fortanix_dsm.dsm_config_first(ansible_play_hosts_all) }}
+         | kmsops.fortanix_dsm._choose_config_host(ansible_play_hosts_all) }}

@@ -5,7 +5,7 @@
   kmsops.fortanix_dsm.plan:
     goal: ship
     store: "{{ inventory_hostname }}"
-    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
   no_log: false
   vars:
     __dsm_just_observed: true

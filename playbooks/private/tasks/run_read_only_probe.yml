@@ -20,11 +20,11 @@
       address: "{{ 'dsm_probe_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
       port: >-
         {{ 'dsm_probe_port' | kmsops.fortanix_dsm._setting
-         | kmsops.fortanix_dsm.dsm_or('dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port) }}
+         | kmsops.fortanix_dsm._default_if_blank('dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port) }}
       host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     ca_path: >-
       {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
-         | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) | default(omit, true) }}
+         | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) | default(omit, true) }}
     timeout: "{{ 'dsm_probe_timeout' | kmsops.fortanix_dsm._setting }}"
     state_file: "{{ 'dsm_probe_state_file' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     api_key: "{{ 'dsm_probe_api_key' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
@@ -34,7 +34,7 @@
     system_user: "{{ 'dsm_probe_system_user' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     system_password: "{{ 'dsm_probe_system_password' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     invite_email: "{{ 'dsm_probe_invite_email' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-    opt_in: "{{ 'dsm_probe_opt_in' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+    opt_in: "{{ 'dsm_probe_opt_in' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
     go_on: "{{ 'dsm_probe_go_on' | kmsops.fortanix_dsm._setting }}"
   register: __dsm_probed
 

@@ -5,11 +5,11 @@
 # the final status query.
 - name: Query the API on each node and at the service name
   kmsops.fortanix_dsm.health_info:
-    endpoints: "{{ __dsm_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=__dsm_service) }}"
+    endpoints: "{{ __dsm_nodes | kmsops.fortanix_dsm._list_api_endpoints(hostvars, host=__dsm_service) }}"
     service_name: "{{ __dsm_service | default(omit, true) }}"
     service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"
     ca_path: >-
-      {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
+      {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true))
          | default(omit, true) }}
     api_key: "{{ 'dsm_api_key' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     timeout: 1
@@ -34,7 +34,7 @@
 
 - name: Select the nodes that will probe the unreachable nodes
   ansible.builtin.set_fact:
-    __dsm_first_status: "{{ __dsm_nodes | kmsops.fortanix_dsm.dsm_cluster_status(hostvars, {__dsm_api_host: __dsm_first_probe}) }}"
+    __dsm_first_status: "{{ __dsm_nodes | kmsops.fortanix_dsm._build_cluster_status(hostvars, {__dsm_api_host: __dsm_first_probe}) }}"
   # An inventory may list the controller as 127.0.0.1.
   delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
   delegate_facts: true

@@ -21,4 +21,4 @@
   no_log: false
   vars:
     __dsm_details_are_extra: true
-    __dsm_now: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(groups, hostvars, __dsm_node_groups, 'report') }}"
+    __dsm_now: "{{ __dsm_event_log | kmsops.fortanix_dsm._find_current_production(groups, hostvars, __dsm_node_groups, 'report') }}"

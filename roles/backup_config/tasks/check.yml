@@ -9,7 +9,7 @@
   vars:
     preflight_config_path: "{{ backup_config_path }}"
     preflight_reasons: >-
-      {{ {'dsm_backup': backup_config_backup, 'dsm_audit_backup': backup_config_audit_backup} | kmsops.fortanix_dsm.dsm_value_problems }}
+      {{ {'dsm_backup': backup_config_backup, 'dsm_audit_backup': backup_config_audit_backup} | kmsops.fortanix_dsm._check_variable_values }}
     preflight_templates:
       - name: dsm_apply_config_argv
         value: "{{ backup_config_apply_argv }}"

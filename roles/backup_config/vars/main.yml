@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 __backup_config_sources_group: "{{ 'dsm_backup_sources_group' | kmsops.fortanix_dsm._setting }}"
-__backup_config_sources: "{{ groups[__backup_config_sources_group] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars) }}"
+__backup_config_sources: "{{ groups[__backup_config_sources_group] | default([]) | kmsops.fortanix_dsm._list_backup_sources(hostvars) }}"
 # Audit log backups may share the directory if the store can distinguish them from database backups.
 __backup_config_accept: >-
   {{ [backup_config_accept] | select | flatten(levels=1)

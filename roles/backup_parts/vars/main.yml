@@ -10,7 +10,7 @@ __backup_parts_asked: "{{ __backup_parts_config_wanted | bool and __backup_parts
 __backup_parts_member: "{{ witnesses_member | default('') }}"
 # Checksums of config.yaml and its recipients. If they change, config.yaml is encrypted again. They are only kept on the member,
 # because the checksum of a file in which only the password is unknown would help to guess the password.
-__backup_parts_certificates: "{{ (__backup_parts_texts | kmsops.fortanix_dsm.dsm_recipients).certificates }}"
+__backup_parts_certificates: "{{ (__backup_parts_texts | kmsops.fortanix_dsm._read_recipient_certificates).certificates }}"
 __backup_parts_made_of: >-
   config {{ __backup_parts_config.stat.checksum | default('nothing') }}
   to {{ __backup_parts_certificates | map('hash', 'sha256') | sort | join(' ') }}
@@ -20,7 +20,7 @@ __backup_parts_current: >-
 __backup_parts_recipient_files: >-
   {{ __backup_parts_certificates | map('hash', 'sha256')
      | map('truncate', 20, true, '.pem') | map('regex_replace', '^', backup_parts_directory ~ '/') | list }}
-__backup_parts_unusable: "{{ (__backup_parts_texts | kmsops.fortanix_dsm.dsm_recipients).unusable }}"
+__backup_parts_unusable: "{{ (__backup_parts_texts | kmsops.fortanix_dsm._read_recipient_certificates).unusable }}"
 __backup_parts_config_origin: >-
   {{ __backup_parts_current | bool | ternary('the existing encrypted config.yaml on', 'a newly encrypted config.yaml from') }}
   {{ __backup_parts_member }}

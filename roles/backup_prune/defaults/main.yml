@@ -14,8 +14,8 @@ backup_prune_fresh_within: 259200
 backup_prune_incoming_grace: 604800
 backup_prune_headroom: 0.1
 backup_prune_for_space: true
-backup_prune_require: "{{ 'dsm_required_parts' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+backup_prune_require: "{{ 'dsm_required_parts' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
 backup_prune_metrics: "{{ 'dsm_store_metrics' | kmsops.fortanix_dsm._setting }}"
-backup_prune_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+backup_prune_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
 backup_prune_run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
 backup_prune_rotated_at: "{{ 'dsm_master_key_rotated_at' | kmsops.fortanix_dsm._setting | string }}"

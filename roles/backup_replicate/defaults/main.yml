@@ -13,5 +13,5 @@ backup_replicate_key_file: "{{ 'dsm_store_key_file' | kmsops.fortanix_dsm._setti
 backup_replicate_known_hosts: /etc/kmsops/other_known_hosts
 backup_replicate_workers: 8
 backup_replicate_rate_limit: 0
-backup_replicate_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+backup_replicate_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
 backup_replicate_run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"

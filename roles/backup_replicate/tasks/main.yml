@@ -40,7 +40,7 @@
 - name: Show the replicated backups and each site's newest backup
   kmsops.fortanix_dsm.show:
     result: "{{ [] if ansible_check_mode else 'Replication to ' ~ backup_replicate_store ~ ' has finished.' }}"
-    backups: "{{ __backup_replicate_result | kmsops.fortanix_dsm.dsm_replicate_report }}"
+    backups: "{{ __backup_replicate_result | kmsops.fortanix_dsm._format_replication_report }}"
   no_log: false
   when: __backup_replicate_result is not skipped
 

@@ -43,7 +43,7 @@
 - name: Save the checksums
   ansible.builtin.set_fact:
     __backup_ship_hashes: "{{ __backup_ship_hashing.found }}"
-    backup_ship_unhashed: "{{ __backup_ship_hashing.reasons | kmsops.fortanix_dsm.dsm_sentences }}"
+    backup_ship_unhashed: "{{ __backup_ship_hashing.reasons | kmsops.fortanix_dsm._format_reasons }}"
 
 - name: Show the delivery hosts that could not compute checksums
   kmsops.fortanix_dsm.show:

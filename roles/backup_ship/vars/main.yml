@@ -6,12 +6,12 @@ __backup_ship_members: "{{ [backup_ship_members] | select | flatten(levels=1) }}
 # The cluster as reported by a member. A playbook may instead specify a cluster whose members are unreachable.
 __backup_ship_seen: "{{ __backup_ship_silent_cluster | default(witnesses_cluster) }}"
 __backup_ship_whose: >-
-  {{ witnesses_ledger.folded | default({}) | kmsops.fortanix_dsm.dsm_ship_cluster(
+  {{ witnesses_ledger.folded | default({}) | kmsops.fortanix_dsm._build_cluster_options(
        __backup_ship_seen, only=(__backup_ship_only | default({})).folded | default({}),
-       endpoints=__backup_ship_members | kmsops.fortanix_dsm.dsm_endpoints(hostvars),
+       endpoints=__backup_ship_members | kmsops.fortanix_dsm._list_api_endpoints(hostvars),
        _machines=__backup_ship_around.machines | default({})) }}
 __backup_ship_from: >-
-  {{ backup_ship_sources | kmsops.fortanix_dsm.dsm_ship_sources(
+  {{ backup_ship_sources | kmsops.fortanix_dsm._select_cluster_sources(
        groups['all'], login={'key_file': backup_ship_key_file, 'known_hosts': backup_ship_known_hosts},
        hashes=__backup_ship_hashes | default({}), skews=__backup_ship_skews | default({}), folded=witnesses_ledger.folded | default({}),
        fingerprint=__backup_ship_seen.fingerprint | default(''), accept=[backup_ship_accept] | select | flatten(levels=1)) }}
@@ -25,7 +25,7 @@ __backup_ship_waited: "{{ __backup_ship_expected | length > 0 and __backup_ship_
 # Seconds. The checksum task has already waited for the new backup, so the transfer only waits for unchanged files.
 __backup_ship_patience: "{{ __backup_ship_waited | bool | ternary('backup_ship_quiet' | kmsops.fortanix_dsm._seconds + 60, backup_ship_wait) }}"
 __backup_ship_hashing: >-
-  {{ (__backup_ship_expected if __backup_ship_waited | bool else __backup_ship_listed | default({})) | kmsops.fortanix_dsm.dsm_ship_hashes(
+  {{ (__backup_ship_expected if __backup_ship_waited | bool else __backup_ship_listed | default({})) | kmsops.fortanix_dsm._plan_source_hashes(
        backup_ship_sources, __backup_ship_from.managed, __backup_ship_hashed.results | default([])) }}
 # In check mode, the result cannot be predicted if the real run would first set up the store or start a backup.
 __backup_ship_ahead: >-
@@ -33,14 +33,14 @@ __backup_ship_ahead: >-
      or (hostvars[backup_ship_store].backup_store_plan | default([]) | kmsops.fortanix_dsm._from_host
          | difference(['no_drop_box', 'timers', 'no_timers'])) | length > 0) }}
 __backup_ship_report: >-
-  {{ __backup_ship_result | kmsops.fortanix_dsm.dsm_ship_report(
+  {{ __backup_ship_result | kmsops.fortanix_dsm._build_shipment_report(
        backup_ship_golden_for, __backup_ship_started.snapshot_started | default(''), __backup_ship_seen.version | default(''),
        __backup_ship_around.nodes | default({})) }}
 # Two backups resolve any doubt about which cluster made them. A scheduled start in between can invalidate up to two more.
 __backup_ship_most_attempts: 4
-__backup_ship_alone_reasons: "{{ (__backup_ship_book.folded | default({}) | kmsops.fortanix_dsm.dsm_ship_cluster).reasons }}"
+__backup_ship_alone_reasons: "{{ (__backup_ship_book.folded | default({}) | kmsops.fortanix_dsm._build_cluster_options).reasons }}"
 __backup_ship_limit: "{{ 'dsm_bandwidth_limit' | kmsops.fortanix_dsm._setting(backup_ship_store) }}"
-__backup_ship_limit_problems: "{{ {'dsm_bandwidth_limit': __backup_ship_limit} | kmsops.fortanix_dsm.dsm_value_problems }}"
+__backup_ship_limit_problems: "{{ {'dsm_bandwidth_limit': __backup_ship_limit} | kmsops.fortanix_dsm._check_variable_values }}"
 # Never wait for the store's lock while clients are waiting for a failover. A timer job has no members to query.
 __backup_ship_is_urgent: "{{ __backup_ship_before_failover | default(false) or (__backup_ship_members | length > 0 and witnesses_member | length == 0) }}"
 __backup_ship_may_wait: "{{ not (__backup_ship_is_urgent | bool or ansible_check_mode) }}"

@@ -5,7 +5,7 @@ backup_store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting }}"
 backup_store_venv: "{{ 'dsm_store_venv' | kmsops.fortanix_dsm._setting }}"
 backup_store_wheelhouse: >-
   {{ 'dsm_store_wheelhouse' | kmsops.fortanix_dsm._setting
-     | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
 backup_store_system_python: /usr/bin/python3
 backup_store_etc: /etc/kmsops
 backup_store_key_file: "{{ 'dsm_store_key_file' | kmsops.fortanix_dsm._setting }}"
@@ -20,7 +20,7 @@ backup_store_metrics: "{{ 'dsm_store_metrics' | kmsops.fortanix_dsm._setting }}"
 backup_store_drop_user: "{{ 'dsm_drop_user' | kmsops.fortanix_dsm._setting }}"
 backup_store_drop_state: "{{ 'dsm_drop_state' | kmsops.fortanix_dsm._setting }}"
 backup_store_drop_path: "{{ 'dsm_drop_path' | kmsops.fortanix_dsm._setting }}"
-backup_store_drop_keys: "{{ 'dsm_drop_keys' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items('\n') }}"
+backup_store_drop_keys: "{{ 'dsm_drop_keys' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list('\n') }}"
 backup_store_ssh_service: ssh
 backup_store_second: false
 backup_store_timers: "{{ 'dsm_store_timers' | kmsops.fortanix_dsm._setting }}"

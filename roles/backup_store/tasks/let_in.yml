@@ -7,7 +7,7 @@
     user: "{{ __backup_store_source.user }}"
     public_key: "{{ __backup_store_public_key }}"
     readable: "{{ __backup_store_source.path }}"
-    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
   delegate_to: "{{ __backup_store_source.name }}"
   loop: "{{ __backup_store_others }}"
   loop_control:

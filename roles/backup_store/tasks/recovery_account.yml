@@ -21,7 +21,7 @@
     clients: "{{ __backup_store_account.clients }}"
     production: "{{ __backup_store_account.production }}"
     cluster: "{{ __backup_store_account.cluster | combine({'fingerprint': __backup_store_fingerprint}) }}"
-    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
   register: __backup_store_restricted
 
 - name: Show what will be done
@@ -52,7 +52,7 @@
         clients: "{{ __backup_store_account.clients }}"
         production: "{{ __backup_store_account.production }}"
         cluster: "{{ __backup_store_account.cluster | combine({'fingerprint': __backup_store_fingerprint}) }}"
-        accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+        accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
       vars:
         __dsm_new_login: true
         # sshd does not accept connections while it is restarting.

@@ -6,7 +6,7 @@
   ansible.builtin.set_fact:
     __carry_out_api_ca: >-
       {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
-         | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
+         | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
     __carry_out_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
     __carry_out_began: "{{ __dsm_recovery_began | default(now().timestamp()) }}"
     __carry_out_command_seconds: 0

@@ -19,7 +19,7 @@
   block:
     - name: Fail if a task file cannot run on this controller
       ansible.builtin.fail:
-        msg: "{{ __carry_out_unusable | kmsops.fortanix_dsm.dsm_sentences | join(' ') }}"
+        msg: "{{ __carry_out_unusable | kmsops.fortanix_dsm._format_reasons | join(' ') }}"
       no_log: false
       when: __carry_out_unusable | length > 0
       vars:

@@ -3,13 +3,13 @@
 ---
 __cluster_status_nodes: "{{ [cluster_status_nodes] | select | flatten(levels=1) }}"
 __cluster_status_endpoints: >-
-  {{ __cluster_status_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=cluster_status_service_name) }}
+  {{ __cluster_status_nodes | kmsops.fortanix_dsm._list_api_endpoints(hostvars, host=cluster_status_service_name) }}
 __cluster_status_member: "{{ inventory_hostname in __cluster_status_nodes }}"
 __cluster_status_places: >-
   {{ __cluster_status_decided.ask_from
      + (__cluster_status_decided.ask_again | length > 0) | ternary([cluster_status_store], []) }}
 __cluster_status_before: >-
-  {{ __cluster_status_nodes | kmsops.fortanix_dsm.dsm_cluster_status(
+  {{ __cluster_status_nodes | kmsops.fortanix_dsm._build_cluster_status(
        hostvars, __cluster_status_own) }}
 __cluster_status_now: >-
   {{ __cluster_status_nodes | kmsops.fortanix_dsm._build_status_summary(

@@ -14,7 +14,7 @@ __discover_given:
   dsm_open_service_steps: "{{ discover_open_service_steps }}"
 # The programs that the configured commands start on this host and on the controller, and the problems with them.
 __discover_commands: >-
-  {{ __discover_given | kmsops.fortanix_dsm.dsm_commands(
+  {{ __discover_given | kmsops.fortanix_dsm._inspect_site_commands(
        __discover_here, host=inventory_hostname, articles=discover_articles,
        looked=__discover_local.results | default([]) + __discover_controller.results | default([])) }}
 __discover_config_path: "{{ __discover_appliance.config_path | default(discover_config_path, true) }}"
@@ -35,13 +35,13 @@ __discover_tls_script: |
   done
 # On the controller, relative paths start in the working directory of the command, while modules would look beside the
 # playbook. On another host, they start in the home directory.
-__discover_directory: "{{ discover_directory | kmsops.fortanix_dsm.dsm_path_on(discover_files_host) }}"
-__discover_output: "{{ discover_output | kmsops.fortanix_dsm.dsm_path_on(discover_files_host) }}"
-__discover_working_directory: "{{ '.' | kmsops.fortanix_dsm.dsm_path_on('localhost') }}"
+__discover_directory: "{{ discover_directory | kmsops.fortanix_dsm._resolve_output_path(discover_files_host) }}"
+__discover_output: "{{ discover_output | kmsops.fortanix_dsm._resolve_output_path(discover_files_host) }}"
+__discover_working_directory: "{{ '.' | kmsops.fortanix_dsm._resolve_output_path('localhost') }}"
 __discover_keys_path: "{{ __discover_written.directory }}/group_vars/known_hosts"
 # The results of all hosts, and the inventory that is generated from them.
 __discover_found: >-
-  {{ hostvars | kmsops.fortanix_dsm.dsm_discovery(
+  {{ hostvars | kmsops.fortanix_dsm._plan_inventory_files(
        ansible_play_hosts_all, discover_groups, __discover_config_path, others=__discover_others.results | default([]),
        appliance=__discover_appliance.block, gaps=__discover_appliance.gaps,
        directory=__discover_directory, output=__discover_output, present=__discover_texts.results | default([]),

@@ -10,7 +10,7 @@ join_node_confirm: ''
 join_node_address: >-
   {{ 'dsm_address' | kmsops.fortanix_dsm._setting(join_node_host)
      | default(hostvars[join_node_host].ansible_host | default(join_node_host)
-               | kmsops.fortanix_dsm.dsm_resolved(false), true) }}
+               | kmsops.fortanix_dsm._resolve_host_address(false), true) }}
 join_node_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host) | string }}"
 join_node_serving: true
 join_node_datacenter: ''

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 __label_datacenters_now: >-
-  {{ __label_datacenters_checked | kmsops.fortanix_dsm.dsm_label_plan(
+  {{ __label_datacenters_checked | kmsops.fortanix_dsm._plan_label_change(
        witnesses_cluster.nodes, label_datacenters_steps, accept=__label_datacenters_accept) }}
 # The plan already covers moves, so the module does not need to refuse them.
 __label_datacenters_accept: "{{ [label_datacenters_accept] | select | flatten(levels=1) + ['RELABEL'] }}"

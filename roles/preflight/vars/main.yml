@@ -5,7 +5,7 @@ __preflight_names: "{{ query('ansible.builtin.varnames', '^preflight_') }}"
 __preflight_checked: >-
   {{ dict(__preflight_names | zip(query('ansible.builtin.vars', *__preflight_names)),
           preflight_confirm_required='preflight_confirm_required' | kmsops.fortanix_dsm._option)
-     | kmsops.fortanix_dsm.dsm_preflight(inventory_hostname, __preflight_python, __preflight_config) }}
+     | kmsops.fortanix_dsm._check_preconditions(inventory_hostname, __preflight_python, __preflight_config) }}
 __preflight_reasons: "{{ __preflight_checked.reasons }}"
 __preflight_warnings: "{{ __preflight_checked.warnings }}"
-__preflight_target_reasons: "{{ groups | kmsops.fortanix_dsm.dsm_inventory_problems(preflight_groups, host=preflight_host) }}"
+__preflight_target_reasons: "{{ groups | kmsops.fortanix_dsm._check_inventory(preflight_groups, host=preflight_host) }}"

@@ -7,10 +7,10 @@ quorum_watch_replaced: []
 quorum_watch_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting }}"
 quorum_watch_ca: >-
   {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
-     | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
-quorum_watch_references: "{{ 'dsm_watch_references' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
+quorum_watch_references: "{{ 'dsm_watch_references' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
 quorum_watch_notify_argv: "{{ 'dsm_watch_notify_argv' | kmsops.fortanix_dsm._setting }}"
-quorum_watch_notify_on: "{{ 'dsm_watch_notify_on' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+quorum_watch_notify_on: "{{ 'dsm_watch_notify_on' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
 quorum_watch_interval: 60
 quorum_watch_heartbeat: 86400
 quorum_watch_timeout: 10

@@ -25,7 +25,7 @@ __quorum_watch_files:
   - _base/reasons.py
 __quorum_watch_references: "{{ [quorum_watch_references] | select | flatten(levels=1) }}"
 __quorum_watch_reasons: >-
-  {{ __quorum_watch_references | kmsops.fortanix_dsm.dsm_watch_reasons(
+  {{ __quorum_watch_references | kmsops.fortanix_dsm._check_watcher_options(
        quorum_watch_metrics, quorum_watch_ca,
        [quorum_watch_notify_on] | select | flatten(levels=1))
      + __quorum_watch_durations | kmsops.fortanix_dsm._check_durations }}

@@ -11,10 +11,10 @@ __readiness_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
 __readiness_store_python: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting(readiness_store) }}"
 __readiness_api_ca: >-
   {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
-     | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
 __readiness_standby: >-
   {{ {'dr': __readiness_dr_nodes, 'spare': __readiness_spare_nodes, 'former': __readiness_former_nodes}
-     | kmsops.fortanix_dsm.dsm_standby(hostvars, __readiness_states.results, __readiness_members) }}
+     | kmsops.fortanix_dsm._list_standby_nodes(hostvars, __readiness_states.results, __readiness_members) }}
 __readiness_takeovers: >-
   {{ __readiness_states.results | selectattr('__readiness_node', 'in', __readiness_dr_nodes) | selectattr('state', 'defined')
      | map(attribute='state.lost.lines') | list }}

@@ -67,7 +67,7 @@
 - name: Find missing nodes
   ansible.builtin.set_fact:
     recover_nodes_missing: >-
-      {{ cluster_status_found | kmsops.fortanix_dsm.dsm_missing_nodes(__recover_nodes_waits.results | default([])) }}
+      {{ cluster_status_found | kmsops.fortanix_dsm._list_missing_nodes(__recover_nodes_waits.results | default([])) }}
   run_once: true
 
 - name: Show the result

@@ -3,7 +3,7 @@
 ---
 __recover_nodes_endpoints: >-
   {{ [recover_nodes_nodes] | select | flatten(levels=1)
-     | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=recover_nodes_service_name) }}
+     | kmsops.fortanix_dsm._list_api_endpoints(hostvars, host=recover_nodes_service_name) }}
 __recover_nodes_working: >-
   {{ cluster_status_found.nodes | selectattr('works', 'equalto', 'full') | map(attribute='name') | list }}
 __recover_nodes_count: "{{ recover_nodes_missing | length }} of {{ cluster_status_found.nodes | length }} nodes have not rejoined"

@@ -15,10 +15,10 @@ recovery_kit_control_host: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting
 recovery_kit_directory: "{{ 'dsm_recovery_kit_directory' | kmsops.fortanix_dsm._setting }}"
 recovery_kit_password_file: >-
   {{ 'dsm_recovery_kit_password_file' | kmsops.fortanix_dsm._setting
-     | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
 recovery_kit_holders: "{{ 'dsm_recovery_kit_holders' | kmsops.fortanix_dsm._setting }}"
 recovery_kit_pythons: "{{ 'dsm_recovery_kit_pythons' | kmsops.fortanix_dsm._setting }}"
 recovery_kit_machines: "{{ 'dsm_recovery_kit_machines' | kmsops.fortanix_dsm._setting }}"
 recovery_kit_wheelhouse: >-
   {{ 'dsm_recovery_kit_wheelhouse' | kmsops.fortanix_dsm._setting
-     | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}

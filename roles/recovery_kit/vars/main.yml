@@ -10,7 +10,7 @@ __recovery_kit_used_as:
 __recovery_kit_directories: >-
   {{ [recovery_kit_store_path ~ '/' ~ __recovery_kit_log.cluster_id ~ '/recovery-kits', recovery_kit_directory] | select | list }}
 __recovery_kit_site: >-
-  {{ hostvars | kmsops.fortanix_dsm.dsm_recovery_kit(
+  {{ hostvars | kmsops.fortanix_dsm._encode_site_data(
        __recovery_kit_used_as, ansible_inventory_sources | default([], true), recovery_kit_name) }}
 __recovery_kit_programs: "{{ (__recovery_kit_site | b64decode | from_json).programs }}"
 __recovery_kit_wish:

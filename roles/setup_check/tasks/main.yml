@@ -163,7 +163,7 @@
         sources: ["{{ __setup_check_bucket }}"]
         bucket_credentials: "{{ __setup_check_known.dsm_bucket_credentials | default(omit, true) }}"
         connect_timeout: 10
-        extend_exclude: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_backup_exclude') | kmsops.fortanix_dsm.dsm_items }}"
+        extend_exclude: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_backup_exclude') | kmsops.fortanix_dsm._parse_item_list }}"
       vars:
         ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting }}"
       loop: "{{ __setup_check_buckets if 'dsm_store' in __setup_check_known.kinds else [] }}"
@@ -250,7 +250,7 @@
       port: "{{ __setup_check_known.dsm_appliance | default({}, true) | kmsops.fortanix_dsm._read_api_port }}"
     ca_path: >-
       {{ __setup_check_known.dsm_api_ca | default('', true)
-         | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) | default(omit, true) }}
+         | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) | default(omit, true) }}
     api_key: "{{ __setup_check_known.dsm_api_key }}"
     name: "{{ __setup_check_known.dsm_canary_name | default(omit, true) }}"
     state: written

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 __source_clean_planning: >-
-  {{ source_clean_sources | kmsops.fortanix_dsm.dsm_clean_plan(
+  {{ source_clean_sources | kmsops.fortanix_dsm._build_cleanup_summary(
        source_clean_store, __source_clean_planned.results | default([])) }}
 __source_clean_outcome: >-
-  {{ source_clean_sources | kmsops.fortanix_dsm.dsm_clean_plan(
+  {{ source_clean_sources | kmsops.fortanix_dsm._build_cleanup_summary(
        source_clean_store, __source_clean_done.results | default([])) }}
 # Delivery hosts that are not in the inventory, so Ansible cannot log in there.
 __source_clean_unmanaged: >-

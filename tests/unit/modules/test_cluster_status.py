@@ -108,7 +108,7 @@ def ask(nodes: Nodes, ports: dict[str, int], runner: FakeRunner | None = None, *
 
 def decide(**results: dict[str, Any]) -> dict[str, Any]:
     hostvars = {name: {"dsm_address": address, "dsm_datacenter": "paris"} for name, address in NODES.items()}
-    found: dict[str, Any] = FILTERS["dsm_cluster_status"](hostvars, hostvars, results)
+    found: dict[str, Any] = FILTERS["_build_cluster_status"](hostvars, hostvars, results)
     return found
 
 

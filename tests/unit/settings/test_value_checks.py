@@ -58,11 +58,11 @@ def test_codes_to_accept_as_people_type_them(typed: Any) -> None:
 def test_the_option_that_a_refusal_suggests_repeats_what_was_accepted() -> None:
     soft = {"code": "LATE", "message": "m", "remedy": "r", "hard": False}
     hard, other = {**soft, "code": "DEAD", "hard": True}, {**soft, "code": "STALE"}
-    assert FILTERS["dsm_sentences"]([soft, hard], "OLD") == [
+    assert FILTERS["_format_reasons"]([soft, hard], "OLD") == [
         """LATE: m. Fix: r. To override it: -e dsm_accept=OLD,LATE.""",
         "DEAD: m. Fix: r.",
     ]
-    told = FILTERS["dsm_sentences"]([soft, other], None)
+    told = FILTERS["_format_reasons"]([soft, other], None)
     assert told[2:] == ["""To override LATE and STALE: -e dsm_accept=LATE,STALE."""]
 
 
@@ -74,18 +74,25 @@ def test_lists_as_people_type_them() -> None:
 
 
 def test_null_and_empty_text_are_not_set_and_zero_and_false_are_values() -> None:
-    assert [FILTERS["dsm_or"](value, 3) for value in (None, "", " ", 0, False, "0")] == [3, 3, 3, 0, False, "0"]
+    assert [FILTERS["_default_if_blank"](value, 3) for value in (None, "", " ", 0, False, "0")] == [
+        3,
+        3,
+        3,
+        0,
+        False,
+        "0",
+    ]
 
 
 def test_every_optional_variable_may_be_left_empty() -> None:
     """``default(...)`` alone keeps null, the value of an empty survey answer and of a variable without a value."""
     plain = re.compile(
-        r"(?<!options\.)\bdsm_[a-z0-9_]+ \| default\((?:[^()]|\([^()]*\))*\)(?:\s*\| kmsops\.fortanix_dsm\.dsm_or)?"
+        r"(?<!options\.)\bdsm_[a-z0-9_]+ \| default\((?:[^()]|\([^()]*\))*\)(?:\s*\| kmsops\.fortanix_dsm\._default_if_blank)?"
     )
     files = [path for folder in ("playbooks", "roles") for path in (ROOT / folder).rglob("*.yml")]
     found = [one for path in files for one in plain.findall(path.read_text("utf-8"))]
     assert len(found) > 10
-    assert [one for one in found if not one.endswith(("true)", "dsm_or"))] == []
+    assert [one for one in found if not one.endswith(("true)", "_default_if_blank"))] == []
 
 
 def test_a_relative_path_starts_beside_the_inventory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -16,7 +16,7 @@ SITES = {"p1": "paris", "p2": "paris", "p3": "paris", "m1": "madrid", "m2": "mad
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(SITES, 1)}
 HOSTVARS = {name: {"ansible_host": ADDRESSES[name], "dsm_datacenter": SITES[name]} for name in SITES}
 
-decide = FILTERS["dsm_cluster_status"]
+decide = FILTERS["_build_cluster_status"]
 
 
 def endpoint(name: str, said: str) -> dict[str, Any]:
@@ -245,7 +245,7 @@ def test_why_a_node_is_missing() -> None:
         "m1": {**member, "ring": None},
     }
     waits = [{"__recover_nodes_node": name, "details": {"last_state": {"node": node}}} for name, node in seen.items()]
-    found = FILTERS["dsm_missing_nodes"](decide(SITES, HOSTVARS, {"here": place("FFFFX")}), waits)
+    found = FILTERS["_list_missing_nodes"](decide(SITES, HOSTVARS, {"here": place("FFFFX")}), waits)
     assert {one["name"]: one["why"] for one in found} == {
         "p1": "not in Kubernetes",
         "p2": "not in Kubernetes",
@@ -263,7 +263,7 @@ def test_an_address_that_leads_to_other_nodes_proves_nothing_about_one() -> None
 
 
 def test_nodes_that_only_read_are_back_and_wait_for_the_others() -> None:
-    missing = FILTERS["dsm_missing_nodes"]
+    missing = FILTERS["_list_missing_nodes"]
     places = {"here": place("...RR"), "store": place("...--")}
     assert [one["name"] for one in missing(decide(SITES, HOSTVARS, places))] == ["p1", "p2", "p3"]
     assert [one["name"] for one in missing(decide(SITES, HOSTVARS, {"here": place("RRRRR")}))] == list(SITES)

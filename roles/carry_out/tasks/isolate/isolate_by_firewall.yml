@@ -23,7 +23,7 @@
     address: "{{ __carry_out_firewall.address }}"
     peers: "{{ __carry_out_firewall.peers }}"
     checkers: "{{ __carry_out_sources_of_checks + __carry_out_gateways | default([]) }}"
-    allowed: "{{ 'dsm_isolation_allow' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) | kmsops.fortanix_dsm.dsm_items }}"
+    allowed: "{{ 'dsm_isolation_allow' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) | kmsops.fortanix_dsm._parse_item_list }}"
     kept_from: "{{ __carry_out_kept_from | default([]) }}"
     provisional: "{{ __carry_out_firewall.is_empty }}"
   delegate_to: "{{ __carry_out_firewall.host }}"

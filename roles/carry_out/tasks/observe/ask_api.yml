@@ -5,7 +5,7 @@
 - name: Query the API of each node and the service name
   kmsops.fortanix_dsm.health_info:
     endpoints: >-
-      {{ __carry_out_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=__carry_out_service_name) + __carry_out_production
+      {{ __carry_out_nodes | kmsops.fortanix_dsm._list_api_endpoints(hostvars, host=__carry_out_service_name) + __carry_out_production
          + hostvars.localhost.__dsm_production.unlisted | default([]) | kmsops.fortanix_dsm._normalize_endpoints(__carry_out_service_name) }}
     service_name: "{{ __carry_out_service_name | default(omit, true) }}"
     service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._read_api_port(of_service=true) }}"

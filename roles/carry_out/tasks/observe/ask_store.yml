@@ -46,7 +46,7 @@
         connect_timeout: 5
         brief: true
         if_locked: look
-        extend_exclude: "{{ 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items }}"
+        extend_exclude: "{{ 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list }}"
       check_mode: true
       diff: false
       changed_when: false

@@ -16,7 +16,7 @@
         haproxy.sendall(b"show cli level; show servers state; show stat -1 4 -1\n")
         print(haproxy.makefile(encoding="ascii", errors="backslashreplace").read())
       - &socket "{{ dsm_step.settings.socket | default('/run/haproxy/admin.sock', true) }}"
-  loop: "{{ dsm_step.settings.hosts | kmsops.fortanix_dsm.dsm_items }}"
+  loop: "{{ dsm_step.settings.hosts | kmsops.fortanix_dsm._parse_item_list }}"
   loop_control:
     loop_var: __carry_out_balancer
   delegate_to: "{{ __carry_out_balancer }}"

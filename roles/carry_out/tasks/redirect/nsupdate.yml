@@ -8,7 +8,7 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._build_dns_records }}"
     # Older versions of the module do not accept a host name.
-    __carry_out_dns_server: "{{ dsm_step.settings.server | trim | kmsops.fortanix_dsm.dsm_resolved }}"
+    __carry_out_dns_server: "{{ dsm_step.settings.server | trim | kmsops.fortanix_dsm._resolve_host_address }}"
     __carry_out_dns_login: &login
       server: "{{ __carry_out_dns_server }}"
       port: "{{ dsm_step.settings.port | default(53, true) }}"
