@@ -91,7 +91,6 @@ def test_a_configuration_applies_only_to_its_own_site(tmp_path: Path) -> None:
 
 
 def test_each_test_starts_empty_at_the_same_path_and_keeps_its_files(tmp_path: Path) -> None:
-    """The fixtures are loaded as plugins, as in ``make last-release``."""
     (tmp_path / "test_outcomes.py").write_text(TESTS)
     kept = tmp_path / "kept"
     fixtures = ["-p", "tests.conftest", "-p", "tests.playbooks.conftest"]

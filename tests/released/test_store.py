@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,7 @@ from tarballs import unpack_tarball
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.drill_files import read_drills
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import read_store_info
 
@@ -94,3 +96,41 @@ def test_the_event_log_of_release_4433f63_tells_of_the_same_failover(store_after
     assert log.find_backups_opened_since_join("dr1") == [RESTORED, RESTORED]
     assert [log.is_drill(proof["fingerprint"]) for proof in log.proofs] == [True, False]
     assert not log.guests and not log.open_recovery and not log.find_last_removal("dr1")["out"]
+
+
+@pytest.fixture
+def store_of_0_7_0(tmp_path: Path) -> str:
+    """The store after a preparation, a rehearsal and a failover."""
+    unpack_tarball(Path(__file__).parent / "stores" / "ec7b0daa.tar.gz", tmp_path)
+    return str(tmp_path / "dsm-store")
+
+
+def test_all_backups_of_release_0_7_0_verify(store_of_0_7_0: str) -> None:
+    verified = run("backup_verify", {"store": store_of_0_7_0})
+    assert not verified.failed, verified.text
+    assert [one["verdict"] for one in verified.result["verdicts"]] == ["ok"] * 3
+    backups = read_store_info(store_of_0_7_0, "", "")["backups"]
+    assert [
+        (one["id"], one["digest"][:16], {pair["node"]: pair["kind"] for pair in one["pairs"]}) for one in backups
+    ] == [
+        ("00000001-20270105T122847Z", "cb3b81fa9863b345", {"dr1": "golden"}),
+        ("00000002-20270105T132851Z", "a8876a028213b424", {"dr1": "proved"}),
+        ("00000003-20270105T135412Z", "734dd205c1837e2e", {"dr1": "golden"}),
+    ]
+
+
+def test_all_events_and_records_of_release_0_7_0_are_read(store_of_0_7_0: str) -> None:
+    result = run("ledger", {"store": store_of_0_7_0, "state": "verified"}).result
+    (log_file,) = Path(store_of_0_7_0).glob("*/ledger.jsonl")
+    written = [json.loads(line) for line in log_file.read_text(encoding="utf-8").splitlines()]
+    assert len(written) == 25
+    assert [(one["kind"], one["data"]) for one in result["events"]] == [(one["kind"], one["data"]) for one in written]
+    log = EventLog(result["folded"])
+    former, recovery = log.generations
+    assert former["fenced"] and log.is_retired(former["fingerprint"])
+    assert (log.production, recovery["backup"]) == (recovery["fingerprint"], "00000002-20270105T132851Z")
+    records = read_drills(ClusterStore.require(store_of_0_7_0))
+    assert {one["id"]: one["result"] for one in records} == {
+        "drill-20270105T135357Z": "passed",
+        "recovery-20270105T135405Z": "passed",
+    }
