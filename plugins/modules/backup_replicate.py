@@ -15,7 +15,7 @@ description:
     restricted to this access.
   - Backups keep their IDs and manifests. Each backup is checked against the other store's manifest during the transfer,
     and is read back from disk before it is stored. Bundles (M(kmsops.fortanix_dsm.backup_part)) and the records of
-    rehearsals and recoveries (M(kmsops.fortanix_dsm.drill)) are also replicated.
+    rehearsals and recoveries are also replicated.
   - The second store has its own event log. Events about the cluster are copied from the other store's log, but events
     about backup copies (shipped, verified, pruned) are not. The module also keeps an unmodified copy of the other
     store's log (C(other.jsonl)), from which that log can be restored. If the other store's log is repaired

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_create
-short_description: (Building block) sdkms-cluster create
+short_description: Run sdkms-cluster create
 version_added: 0.1.0
 description:
   - Runs C(sdkms-cluster create --self=ADDRESS --config FILE) on the DR node.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_join
-short_description: (Building block) sdkms-cluster join
+short_description: Run sdkms-cluster join
 version_added: 0.1.0
 description:
   - Runs C(sdkms-cluster join --peer=PEER --token=TOKEN) on the joining node.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_remove
-short_description: (Building block) sdkms-cluster remove
+short_description: Run sdkms-cluster remove
 version_added: 0.1.0
 description:
   - Runs C(sdkms-cluster remove --node NODE) on one of the remaining nodes.

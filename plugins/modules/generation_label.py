@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: generation_label
-short_description: (Building block) Label a generation
+short_description: (Private) Label a generation
 version_added: 0.2.0
 description:
   - Runs on a member. Sets the Kubernetes label C(kmsops-generation) on the cluster's nodes, so that production can be
@@ -15,8 +15,8 @@ description:
   - Nodes that joined only to be prepared as DR nodes have the label C(kmsops-guest) instead.
   - If Kubernetes rejects a label, the module only issues a warning.
 notes:
-  - O(appliance) has no effect on this module. The option has been accepted since version 0.3.0, so that
-    C(module_defaults) can set it for the whole action group.
+  - O(appliance) has no effect on this module. The option is accepted so that C(module_defaults) can set it for the
+    whole action group.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes

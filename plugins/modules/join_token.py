@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: join_token
-short_description: (Building block) Manage join tokens
+short_description: Create or delete join tokens
 version_added: 0.1.0
 description:
   - Runs C(kubeadm token) on a member. Returns an existing token that is valid for long enough, or creates a new one and
@@ -16,8 +16,8 @@ description:
   - The token is a secret that allows nodes to join the cluster. Set C(no_log) on the task. Delete the token after the
     join, but never while a join is pending.
 notes:
-  - O(appliance) has no effect on this module. The option has been accepted since version 0.3.0, so that
-    C(module_defaults) can set it for the whole action group.
+  - O(appliance) has no effect on this module. The option is accepted so that C(module_defaults) can set it for the
+    whole action group.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes

@@ -153,7 +153,6 @@ attributes:
     details: This module does not return a diff.
 seealso:
   - module: kmsops.fortanix_dsm.backup_info
-  - module: kmsops.fortanix_dsm.drill
 """
 
 EXAMPLES = r"""

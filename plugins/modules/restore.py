@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore
-short_description: (Building block) Restore a DSM backup
+short_description: Restore a DSM backup
 version_added: 0.1.0
 description:
   - Selects the first candidate that is not refused, and runs your restore commands for it in order. Each command runs

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: source_clean
-short_description: (Building block) Delete shipped files
+short_description: (Private) Delete shipped files
 version_added: 0.1.0
 description:
   - Runs on the delivery host, because the store's SSH key has only read access there.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: source_hash
-short_description: (Building block) Hash delivered files
+short_description: (Private) Hash delivered files
 version_added: 0.1.0
 description:
   - Runs on the delivery host, if Ansible manages that host. Returns the SHA-256 of delivered files, for use in

@@ -3,10 +3,12 @@
 ---
 argument_specs:
   main:
-    short_description: (Building block) Join a node to a cluster
+    short_description: Join a node to a cluster
     description:
       - Creates a join token on a member, starts the join on this host, and sets the data centre label before the node's
         database starts. The role then waits for the node to become healthy and deletes the token.
+      - Specify both O(join_node_member) and O(join_node_peer). The role checks the joining host, but not the rest of
+        the site, and it does not record the join in the event log.
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors

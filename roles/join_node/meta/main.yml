@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: (Building block) Join a node to a cluster
+  description: Join a node to a cluster
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

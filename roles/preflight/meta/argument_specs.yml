@@ -3,7 +3,7 @@
 ---
 argument_specs:
   main:
-    short_description: (Building block) Check requirements and report all problems at once
+    short_description: (Private) Check requirements and report all problems at once
     description:
       - Checks the Python interpreter, confirmation, allowed hosts, DSM version, C(config.yaml) and your commands before
         anything is changed. The interpreter is checked with the C(raw) module, before any other module needs it. The

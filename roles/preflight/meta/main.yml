@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: (Building block) Check requirements and report all problems at once
+  description: (Private) Check requirements and report all problems at once
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

@@ -3,7 +3,7 @@
 ---
 argument_specs:
   main:
-    short_description: (Building block) Check a host's setup
+    short_description: (Private) Check a host's setup
     description:
       - Checks the programs, files and permissions that the playbooks need on the host, the DSM API's CA, and the backup
         store's free space. The role also writes a test file to the backup destination that a restored cluster would

@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: (Building block) Check a host's setup
+  description: (Private) Check a host's setup
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false
