@@ -138,8 +138,6 @@ def main(arguments: t.Sequence[str]) -> int:
     except (OSError, ValueError) as error:
         sys.stderr.write(f"watch: {os.path.basename(arguments[0])} cannot be used: {error}\n")
         return 2
-    # Earlier releases did not write it.
-    config.setdefault("replaced", [])
     try:
         return watch_once(config)
     except OSError as error:
