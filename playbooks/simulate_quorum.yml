@@ -17,7 +17,7 @@
   vars:
     __dsm_simulation: >-
       {{ 'dsm_layout' | kmsops.fortanix_dsm._setting | default(__dsm_present.layout, true)
-         | kmsops.fortanix_dsm.dsm_quorum(dsm_labelled | default('') | kmsops.fortanix_dsm._default_if_blank(__dsm_labelled)) }}
+         | kmsops.fortanix_dsm.dsm_quorum('dsm_labelled' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._default_if_blank(__dsm_labelled)) }}
     __dsm_labelled: "{{ 'dsm_layout' | kmsops.fortanix_dsm._setting | length > 0 or __dsm_present.labelled }}"
     __dsm_present: "{{ __dsm_nodes | kmsops.fortanix_dsm._count_nodes_by_datacenter(hostvars) }}"
   tasks:

@@ -32,7 +32,7 @@ TASK_FILE = """
   loop: [east, west]
 - ansible.builtin.debug: {msg: "{{ dsm_step.settings.token }}"}
   no_log: true
-- kmsops.fortanix_dsm.show: {msg: "{{ dsm_step.settings.token }}"}
+- kmsops.fortanix_dsm.show: {note: "{{ dsm_step.settings.token }}"}
   no_log: true
 - name: Switch the second balancer
   ansible.builtin.fail: {msg: It is busy.}
@@ -153,7 +153,7 @@ def test_the_output_is_as_usual_with_v(site: Site, steps: None) -> None:
 
 
 def test_the_output_of_other_playbooks_is_as_usual_without_escape_sequences_of_files(site: Site, steps: None) -> None:
-    tasks = [{"kmsops.fortanix_dsm.show": {"answer": "Shown."}}, {"ansible.builtin.debug": {"msg": "Debugged."}}]
+    tasks = [{"kmsops.fortanix_dsm.show": {"result": "Shown."}}, {"ansible.builtin.debug": {"msg": "Debugged."}}]
     (site.top / "motd").write_text("\x1b[2Jwelcome\n")
     copy = {"content": "hello", "dest": str(site.top / "motd")}
     tasks.append({"ansible.builtin.copy": copy, "diff": True, "vars": {"ansible_become": False}})

@@ -16,8 +16,6 @@ ROOT = Path(__file__).resolve().parents[2]
 TABLE = ROOT / "docs/reference/codes.yml"
 REMEDIES = ROOT / "docs/reference/remedies.yml"
 PAGE = ROOT / "docs/reference/codes.md"
-#: The heading of codes that were released, and that the source does not have
-RETIRED = "Codes that nothing raises any more"
 
 _CODE = "[A-Z]{3,}[A-Z0-9]*(?:_[A-Z0-9]+)*|[A-Z]{2}(?:_[A-Z0-9]+)+"
 _WHOLE = re.compile(_CODE)

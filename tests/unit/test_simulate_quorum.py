@@ -55,14 +55,14 @@ def test_the_playbook_prints_the_report_of_the_manual_page(played: subprocess.Co
 def test_wrong_use_layout_that_cannot_be_simulated(played: subprocess.CompletedProcess[str]) -> None:
     told = played.stdout + played.stderr
     assert played.returncode != 0 and "Traceback" not in told
-    assert "LABELLED_INVALID: dsm_labelled must be true or false, not 'maybe'. Fix: use true" in told
+    assert "VARIABLE_TYPE: dsm_labelled must be true or false." in told
 
 
 @pytest.mark.parametrize(
     ("layout", "labelled", "code", "cause"),
     [
-        ({"paris": 3}, "maybe", "LABELLED_INVALID", "'maybe'"),
-        ({"paris": 3}, None, "LABELLED_INVALID", "None"),
+        ({"paris": 3}, "maybe", "LAYOUT_INVALID", "'maybe'"),
+        ({"paris": 3}, None, "LAYOUT_INVALID", "None"),
         ({}, True, "LAYOUT_INVALID", "empty"),
         (None, True, "LAYOUT_INVALID", "empty"),
         ("paris: 3", True, "LAYOUT_INVALID", "'paris: 3'"),
@@ -92,7 +92,7 @@ def test_bad_input_gets_one_message_with_its_cause_and_an_example(
 
 def test_several_mistakes_are_told_at_once_with_one_example() -> None:
     reasons = simulate({"paris": -1, "Paris": 2}, "maybe")["reasons"]
-    assert [reason["code"] for reason in reasons] == ["LABELLED_INVALID", "NAME_SPELLING", "COUNT_INVALID"]
+    assert [reason["code"] for reason in reasons] == ["LAYOUT_INVALID", "NAME_SPELLING", "COUNT_INVALID"]
     assert ["dsm_layout" in reason["remedy"] for reason in reasons] == [False, False, True]
 
 

@@ -4,8 +4,8 @@
 
 """Types for the folded event log and its records, as documented in the ``ledger`` module's ``RETURN``.
 
-All keys are optional: events from older releases lack some keys, released filters accept partial logs, and an empty
-record represents an unknown record. Only the event data that the collection reads is declared. No side effects.
+All keys are optional: events from older releases lack some keys, and an empty record represents an unknown record.
+Only the event data that the collection reads is declared. No side effects.
 """
 
 from __future__ import annotations

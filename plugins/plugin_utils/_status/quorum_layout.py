@@ -79,8 +79,8 @@ def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, 
     has_labels = _WORDS.get(str(labelled).lower())
     reasons = Reasons()
     if has_labels is None:
-        message = f"dsm_labelled must be true or false, not {labelled!r}"
-        reasons.add("LABELLED_INVALID", message, "use true or false")
+        message = f"labelled must be true or false, not {labelled!r}"
+        reasons.add("LAYOUT_INVALID", message, "use true or false")
     if not isinstance(layout, t.Mapping) or not layout:
         message = "the layout is empty" if not layout else f"the layout is not a dictionary: {layout!r}"
         reasons.add("LAYOUT_INVALID", message, "specify the number of nodes in each data centre")

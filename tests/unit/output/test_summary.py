@@ -113,10 +113,10 @@ def test_a_summarised_failure_keeps_its_own_result_unless_another_host_fails() -
     assert (both["result"][0], both["error"]) == ("FAILED. x made no changes.", ["dr2: NO_DISK: full."])
 
 
-def test_the_options_of_earlier_releases_are_mapped_to_fields() -> None:
-    run = show(RunNotes("x"), standing="dr1", answer=["Done.", "Twice."], msg="A fact.", details="Hidden.")
+def test_the_options_become_fields_except_for_the_details() -> None:
+    run = show(RunNotes("x"), clients="dr1", result="Done.", note="A fact.", details="Hidden.")
     fields = summarise(run)
-    assert (fields["clients"], fields["result"], fields["note"]) == (["dr1"], ["Done.\nTwice."], ["A fact."])
+    assert (fields["clients"], fields["result"], fields["note"]) == (["dr1"], ["Done."], ["A fact."])
     assert "Hidden." not in str(fields)
 
 

@@ -10,6 +10,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_r
 
 
 def test_a_message_that_fails_its_task_is_not_repeated_as_data() -> None:
-    shown = {**build_message_result({"answer": "AT RISK."}), "failed": True, "failed_when_result": True}
+    shown = {**build_message_result({"result": "AT RISK."}), "failed": True, "failed_when_result": True}
     assert format_failure_details(shown) == []
     assert format_failure_details({**shown, "rc": 1}) == ["rc: 1"]

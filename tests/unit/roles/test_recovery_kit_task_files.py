@@ -205,7 +205,7 @@ def test_a_path_that_only_this_controller_gives_is_a_warning(top: Path) -> None:
         ("{debug: , when: 1 is example.other.odd}", "example.other"),
         ("haproxy: {state: enabled}", "community.general"),
         ("debug: {msg: '{{ a | json_query(b) }}'}", "community.general"),
-        ("kmsops.fortanix_dsm.show: {answer: '{{ dsm.example.com | default(1) | list | join }}'}", ""),
+        ("kmsops.fortanix_dsm.show: {result: '{{ dsm.example.com | default(1) | list | join }}'}", ""),
     ],
 )
 def test_the_collections_that_a_file_names_are_found_with_theirs(top: Path, task: str, collections: str) -> None:
