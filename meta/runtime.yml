@@ -42,6 +42,7 @@ action_groups:
     - kmsops.fortanix_dsm.refuse
     - kmsops.fortanix_dsm.report_page
     - kmsops.fortanix_dsm.report_readiness
+    - kmsops.fortanix_dsm.role_check
     - kmsops.fortanix_dsm.show
     - kmsops.fortanix_dsm.source_clean
     - kmsops.fortanix_dsm.source_hash

@@ -84,8 +84,8 @@
         # Nodes wiped by a move count as DR nodes even before the inventory is updated.
         readiness_dr_nodes: "{{ hostvars.localhost.__dsm_production.groups[__dsm_dr_nodes_group] | default(__dsm_dr_nodes) | kmsops.fortanix_dsm._from_host }}"
         readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
-        readiness_metrics: ''
-        readiness_output: ''
+        __readiness_metrics: ''
+        __readiness_output: ''
         __readiness_is_brief: true
         # The details above already include the failover previews.
         __readiness_takeovers: []

@@ -57,6 +57,6 @@
              | kmsops.fortanix_dsm._find_production_fingerprint }}
         __backup_store_standby: "{{ __dsm_standby }}"
         # Leave the rest of the store unchanged.
-        backup_store_drop_user: ''
-        backup_store_timers: []
+        __backup_store_drop_user: ''
+        __backup_store_timers: []
         backup_store_leave_timers: true

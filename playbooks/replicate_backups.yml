@@ -29,11 +29,11 @@
         name: kmsops.fortanix_dsm.backup_store
       vars:
         backup_store_sources: ["{{ 'dsm_other_store' | kmsops.fortanix_dsm._setting | default(__dsm_first, true) }}"]
-        backup_store_known_hosts: /etc/kmsops/other_known_hosts
+        __backup_store_known_hosts: /etc/kmsops/other_known_hosts
         backup_store_second: true
-        backup_store_timers: "{{ __dsm_repair | ternary([], 'dsm_second_store_timers' | kmsops.fortanix_dsm._setting) }}"
+        __backup_store_timers: "{{ __dsm_repair | ternary([], 'dsm_second_store_timers' | kmsops.fortanix_dsm._setting) }}"
         backup_store_leave_timers: "{{ __dsm_repair }}"
-        backup_store_drop_user: ''
+        __backup_store_drop_user: ''
 
     - name: Pull missing backups and repair damaged copies
       ansible.builtin.include_role:

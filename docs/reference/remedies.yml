@@ -102,6 +102,8 @@ Refusals that you can override:
     restore never uses hard links.
   OLDER_THAN_JOIN: Use a later backup, or use the DR node for which this backup was taken.
   ONLY_COPY: Find out whether clients have written to the restored cluster. If they have, do not wipe the cluster.
+  OPTION_REMOVED: >-
+    Use the variable that the message names. With the override, the run ignores the option. Roles that delete backups do not accept the override.
   OTHER_BACKUP_RESTORED: Omit `dsm_backup_id` to keep the restored backup, or [start over](../failover.md#it-was-the-wrong-backup).
   OTHER_STORE: Mount the store's disk, or select the other store with `dsm_store_group`.
   PARTIAL_LABELS: >-

@@ -21,8 +21,8 @@
         name: kmsops.fortanix_dsm.backup_store
       vars: &dismissed
         backup_store_sources: ["{{ dsm_backup_source }}"]
-        backup_store_timers: []
-        backup_store_drop_state: absent
+        dsm_store_timers: []
+        dsm_drop_state: absent
 
     - name: Run the role a second time
       ansible.builtin.include_role:

@@ -41,7 +41,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.t
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.step_view import StepView
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import (
-    SHOW,
+    SHOWING,
     read_result_attribute,
     read_returned_values,
 )
@@ -66,7 +66,7 @@ class CallbackModule(UsualOutput):
         if (
             not self._view
             and stdout_owner.is_steps_callback_active()
-            and read_result_attribute(result, "task").action == SHOW
+            and read_result_attribute(result, "task").action in SHOWING
         ):
             found = read_returned_values(result)
             for one in found.get("results") or [found]:

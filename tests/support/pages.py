@@ -12,6 +12,7 @@ from typing import Any
 import changelog
 import code_table
 import playbook_table
+import role_variables
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import appliance_guesses, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import DerivedDefault, SameAs
@@ -33,15 +34,16 @@ def generated() -> dict[Path, str]:
         playbook_table.PAGE: playbook_table.write_page(),
         ROOT / "roles/recovery_kit/files/disaster-runbook.md": (ROOT / "docs/disaster-runbook.md").read_text("utf-8"),
         ROOT / "changelogs/changelog.yaml": changelog.as_yaml((ROOT / "CHANGELOG.md").read_text("utf-8")),
-        **{path: _add_example(path) for path in sorted(ROOT.glob("roles/*/meta/argument_specs.yml"))},
+        **{path: _complete_specification(path) for path in sorted(ROOT.glob("roles/*/meta/argument_specs.yml"))},
     }
 
 
-def _add_example(specification: Path) -> str:
-    """Return a role's argument specification with the example from its README added for ansible-doc."""
+def _complete_specification(specification: Path) -> str:
+    """Return a role's argument specification with its variables and the example from its README."""
     (example,) = re.findall(r"(?s)```yaml\n(.*?)```", (specification.parents[1] / "README.md").read_text("utf-8"))
     key = "    examples: |  # `make pages` copies this from the README.\n"
-    text = re.sub(re.escape(key) + r"(?:(?: {6}.*)?\n)+", "", specification.read_text("utf-8"))
+    text = role_variables.add_variables(specification.parents[1], specification.read_text("utf-8"))
+    text = re.sub(re.escape(key) + r"(?:(?: {6}.*)?\n)+", "", text)
     options = text.index("\n    options:", text.index("\n  main:\n")) + 1
     return text[:options] + key + textwrap.indent(example, " " * 6) + text[options:]
 

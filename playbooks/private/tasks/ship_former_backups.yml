@@ -10,8 +10,8 @@
         name: kmsops.fortanix_dsm.backup_ship
       vars:
         backup_ship_sources: "{{ 'dsm_former_sources' | kmsops.fortanix_dsm._setting | default(__dsm_deliveries, true) }}"
-        backup_ship_cluster_id: "{{ __dsm_event_log.cluster_id }}"
-        backup_ship_now: false
+        __backup_ship_cluster_id: "{{ __dsm_event_log.cluster_id }}"
+        __backup_ship_now: false
         __backup_ship_silent_cluster: "{{ __dsm_former }}"
 
     - name: Show the shipped backups

@@ -28,7 +28,7 @@ from .sign_of_life import SignOfLife
 from .summary_layout import BANNER
 from .task_results import (
     DEBUG,
-    SHOW,
+    SHOWING,
     read_failure_message,
     read_failure_report,
     read_own_message,
@@ -52,6 +52,7 @@ ON_CONTROLLER = (
     "meta",
     "plan",
     "refuse",
+    "role_check",
     "set_fact",
     "set_stats",
     "show",
@@ -178,7 +179,7 @@ class Summarizer:
         """Record the messages, plans, facts and changes of a successful task."""
         found, host = read_returned_values(result), read_task_host(result)
         task = read_result_attribute(result, "task")
-        if task.action in (SHOW, *DEBUG):
+        if task.action in (*SHOWING, *DEBUG):
             message = read_task_message(result)
             self._run.note_message(str(task.get_path()), host, message.fields, message.is_lasting)
             return

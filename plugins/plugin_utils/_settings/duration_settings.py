@@ -37,13 +37,6 @@ OPTIONS = frozenset(
 )
 #: The options that have durations among their suboptions
 WITH_OPTIONS = ("isolation",)
-#: The role options and variables from which a module may get a retention age
-_RETENTION_AGES = (
-    "backup_prune_max_age",
-    "backup_prune_keep_within",
-    "source_clean_older_than",
-    *retention_mistakes.AGES,
-)
 #: The variables and ``carry_out`` options that a plan's steps read, possibly long after the first change
 _VARIABLES_OF_STEPS = variables.list_with_check(Check.BEFORE_FIRST_STEP)
 OPTIONS_OF_STEPS = (
@@ -81,7 +74,9 @@ def convert_duration_options(
 
 def _check_retention_option(option: str, value: t.Any, task_vars: Data) -> list[Reason]:
     """Check a module's retention age. A refusal identifies the variable that has this value, if there is one."""
-    holders = [name for name in _RETENTION_AGES if name.endswith(option) and str(task_vars.get(name)) == str(value)]
+    holders = [
+        name for name in retention_mistakes.AGES if name.endswith(option) and str(task_vars.get(name)) == str(value)
+    ]
     return retention_mistakes.check_retention_age(holders[0] if holders else option, value)
 
 
@@ -132,14 +127,18 @@ def _build_refusal(name: str, value: t.Any, literals: Data) -> Reason:
 @setting_lookup.reads_undefined
 @jinja2.pass_context
 def read_variable_seconds(context: t.Any, name: str, whole: bool = False) -> int | float | jinja2.Undefined:
-    """Return an option in seconds, 0 if it is empty: ``'join_node_timeout' | ..._seconds``. ``whole`` rounds up."""
-    value = context.resolve(name)
+    """Return a setting or an option in seconds, 0 if it is empty: ``'dsm_max_age' | ..._seconds``.
+
+    :param whole: whether to round up
+    """
+    is_setting = name in variables.BY_NAME
+    value = setting_lookup.look_up_setting(context, name) if is_setting else context.resolve(name)
     if isinstance(value, jinja2.Undefined):
         return value
     if not durations.is_invalid_duration(value):
         seconds = durations.parse_duration(value) or 0
         return math.ceil(seconds) if whole else seconds
-    # The option may have taken its default from an inventory variable.
+    # A role's private variable may have taken its value from a setting.
     origins = {origin: setting_lookup.look_up_setting(context, origin) for origin in variables.DURATIONS}
     reason = _build_refusal(name, value, origins)
     raise AnsibleFilterError(f"{reason.code}: {reason.message}. Fix: {reason.remedy}.")

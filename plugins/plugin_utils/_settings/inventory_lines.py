@@ -30,14 +30,14 @@ def list_inventory_decisions(
             continue
         stored = value_origins.read_inventory_variables(hostvars, host)
         for name in candidates:
-            text = read_text(stored, name)
+            text = _read_text(stored, name)
             is_unreadable = text is None
-            if is_unreadable or is_choice(name, text or ""):
-                found.append(InventoryChoice(name, name, text or ""))
+            if is_unreadable or _is_choice(name, text or ""):
+                found.append(InventoryChoice(name, text or ""))
     return list(dict.fromkeys(found))
 
 
-def is_choice(variable: str, value: str) -> bool:
+def _is_choice(variable: str, value: str) -> bool:
     """Return whether a value asks for anything other than the variable's default behaviour."""
     text = value.strip().lower()
     if variable == BACKUP:
@@ -46,7 +46,7 @@ def is_choice(variable: str, value: str) -> bool:
     return bool(text) and not is_switched_off
 
 
-def read_text(known: t.Mapping[str, t.Any], name: str) -> str | None:
+def _read_text(known: t.Mapping[str, t.Any], name: str) -> str | None:
     """Return a variable as text, which is empty if the variable is not set. Return None if it is unreadable."""
     with contextlib.suppress(*host_variables.FAILURES):
         value = host_variables.evaluate_value(known[name]) if name in known else ""

@@ -13,6 +13,7 @@ only file that uses its private attributes to tell the sources apart.
 from __future__ import annotations
 
 import contextlib
+import functools
 import typing as t
 
 from ansible.executor.process import worker
@@ -52,16 +53,16 @@ def is_inventory_value(hostvars: t.Any, host: str, name: str) -> bool:
 
 def task_has_inventory_value(hostvars: t.Any, host: str, name: str) -> bool:
     """Return whether the running task takes a variable from the inventory, rather than from its playbook or ``-e``."""
-    return is_inventory_value(hostvars, host, name) and not _is_set_by_playbook(hostvars, host, name)
+    return is_inventory_value(hostvars, host, name) and not is_set_by_playbook(hostvars, host, name)
 
 
-def _is_set_by_playbook(hostvars: t.Any, host: str, name: str) -> bool:
-    """Return whether the play, a role call or the task overrides an inventory variable, even with the same value."""
-    if worker.current_worker is None:
+def is_set_by_playbook(hostvars: t.Any, host: str, name: str) -> bool:
+    """Return whether the play, a role call or the task overrides a host's variable, even with the same value."""
+    if worker.current_worker is None or not isinstance(hostvars, HostVars):
         return False
     task = worker.current_worker._task
     manager = hostvars._variable_manager
-    of_playbook = manager.get_vars(play=task.get_play(), task=task)
+    of_playbook = _read_playbook_variables(manager, task)
     if name not in of_playbook:
         return False
     # The playbook's value may be a role default, over which the inventory takes precedence.
@@ -69,6 +70,11 @@ def _is_set_by_playbook(hostvars: t.Any, host: str, name: str) -> bool:
     with contextlib.suppress(*host_variables.FAILURES):
         return bool(of_playbook[name] == of_task[name])
     return False
+
+
+@functools.lru_cache(maxsize=1)
+def _read_playbook_variables(manager: VariableManager, task: t.Any) -> Variables:
+    return t.cast(Variables, manager.get_vars(play=task.get_play(), task=task))
 
 
 def hide_inventory_decisions(hostvars: t.Any, host: str) -> Variables:

@@ -13,7 +13,7 @@ from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import UsedBy, Variable
 from ...module_utils._report.retention_notes import format_warnings
-from .._settings import retention_mistakes, value_checks
+from .._settings import removed_options, retention_mistakes, value_checks
 
 Data = t.Mapping[str, t.Any]
 
@@ -49,7 +49,7 @@ def check_pruning_timer(
     stopping = []
     for problem in unreadable:
         if problem["variable"] in given:
-            # The role's options supply a value instead.
+            # backup_store_timer_variables supplies a value instead.
             continue
         reason = Reason.from_dict(problem)
         if problem["variable"] in _KEEPING:
@@ -58,7 +58,9 @@ def check_pruning_timer(
             found.append(replace(reason, hard=False))
     if has_pruning_timer:
         found += stopping
-        found += retention_mistakes.check_retention_mistakes(sorted({*map(str, names), *given}), given)
+        all_names = sorted({*map(str, names), *given})
+        found += retention_mistakes.check_retention_mistakes(all_names, given)
+        found += [option.as_reason() for option in removed_options.find_removed_options(all_names, ["backup_prune"])]
         for name in VARIABLES:
             found += value_checks.check_variable_value(name, given.get(name))
     if any(reason.hard for reason in found):

@@ -38,7 +38,7 @@ from .._settings import (
     host_text,
     host_variables,
     inventory_lines,
-    inventory_options,
+    removed_options,
     schedule_targets,
 )
 from . import config_selection, recovery_account
@@ -256,11 +256,10 @@ def _check_groups(setup: _Setup) -> list[Reason]:
 
 
 def _check_inventory_choices(setup: _Setup) -> list[Reason]:
-    """Return an error for each decision that was left in the inventory."""
+    """Return an error for each decision or removed role option that was left in the inventory."""
     choices = inventory_lines.list_inventory_decisions(setup.hostvars, setup.hosts)
-    for host in setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes"):
-        choices += inventory_options.list_inventory_options(setup.hostvars, host)
-    return [choice.as_reason() for choice in choices]
+    options = removed_options.list_inventory_options(setup.hostvars, setup.hosts)
+    return [choice.as_reason() for choice in choices] + [option.as_reason() for option in options]
 
 
 def _check_sources(setup: _Setup) -> list[Reason]:

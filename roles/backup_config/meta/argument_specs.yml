@@ -7,6 +7,15 @@ argument_specs:
     description:
       - Sets the C(backup) and C(auditBackup) sections of C(config.yaml), then applies the file with the command that
         you supply. The rest of the file is left unchanged.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_backup): The C(backup) section of C(config.yaml), in the format of the C(backup_config) module.'
+      - 'C(dsm_apply_config_argv): The vendor''s command for applying a changed C(config.yaml).'
+      - 'C(dsm_backup_sources_group): The inventory group of delivery hosts.'
+      - 'C(dsm_config_path): The path of the C(config.yaml) that was used to create the cluster.'
+      - 'C(dsm_audit_backup): The C(auditBackup) section of C(config.yaml), in the same format as C(dsm_backup).'
+      - 'C(dsm_backup_exclude): File names to ignore on the delivery hosts.'
+      - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -17,33 +26,6 @@ argument_specs:
         roles:
           - role: kmsops.fortanix_dsm.backup_config
     options:
-      backup_config_path:
-        description:
-          - Path to the C(config.yaml) file that was used to create the cluster.
-          - Defaults to the variable C(dsm_config_path).
-        type: str
-      backup_config_backup:
-        description:
-          - The C(backup) section of C(config.yaml), in the format that the C(backup_config) module accepts.
-          - Defaults to the variable C(dsm_backup).
-        type: dict
-      backup_config_audit_backup:
-        description:
-          - The C(auditBackup) section of C(config.yaml), in the same format as C(dsm_backup).
-          - Defaults to the variable C(dsm_audit_backup).
-        type: dict
-      backup_config_accept:
-        description:
-          - Refusals to override. Specify each one exactly as the refusal prints it.
-          - Defaults to the variable C(dsm_accept).
-        type: list
-        elements: str
-      backup_config_apply_argv:
-        description:
-          - The vendor's command for applying a modified C(config.yaml).
-          - Defaults to the variable C(dsm_apply_config_argv).
-        type: list
-        elements: str
       backup_config_apply:
         description:
           - Whether to apply the modified file to the cluster. Applying the file replaces the cluster's configuration,

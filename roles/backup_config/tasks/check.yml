@@ -7,10 +7,10 @@
     tasks_from: "{{ __dsm_preflight_tasks | default('main.yml') }}"
     rolespec_validate: false
   vars:
-    preflight_config_path: "{{ backup_config_path }}"
+    preflight_config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
     preflight_reasons: >-
-      {{ {'dsm_backup': backup_config_backup, 'dsm_audit_backup': backup_config_audit_backup} | kmsops.fortanix_dsm._check_variable_values }}
+      {{ {'dsm_backup': __backup_config_backup, 'dsm_audit_backup': __backup_config_audit_backup} | kmsops.fortanix_dsm._check_variable_values }}
     preflight_templates:
       - name: dsm_apply_config_argv
-        value: "{{ backup_config_apply_argv }}"
+        value: "{{ 'dsm_apply_config_argv' | kmsops.fortanix_dsm._setting }}"
         article: fortanix-data-security-manager-cluster-management-quick-reference

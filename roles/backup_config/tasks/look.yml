@@ -3,11 +3,11 @@
 ---
 - name: Read config.yaml and determine the required changes
   kmsops.fortanix_dsm.backup_config:
-    path: "{{ backup_config_path }}"
-    backup: "{{ backup_config_backup }}"
-    audit_backup: "{{ (backup_config_audit_backup | length > 0) | ternary(backup_config_audit_backup, omit) }}"
+    path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
+    backup: "{{ __backup_config_backup }}"
+    audit_backup: "{{ (__backup_config_audit_backup | length > 0) | ternary(__backup_config_audit_backup, omit) }}"
     apply: false
-    accept: "{{ __backup_config_accept }}"
+    accept: "{{ __backup_config_codes }}"
   check_mode: true
   changed_when: false
   failed_when: false

@@ -1,17 +1,22 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: backup_config
+  no_log: false
+
 - name: Run the preflight checks
   ansible.builtin.import_tasks: check.yml
 
 - name: Set the backup sections of config.yaml and apply them
   kmsops.fortanix_dsm.backup_config:
-    path: "{{ backup_config_path }}"
-    backup: "{{ backup_config_backup }}"
-    audit_backup: "{{ (backup_config_audit_backup | length > 0) | ternary(backup_config_audit_backup, omit) }}"
+    path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
+    backup: "{{ __backup_config_backup }}"
+    audit_backup: "{{ (__backup_config_audit_backup | length > 0) | ternary(__backup_config_audit_backup, omit) }}"
     apply: "{{ backup_config_apply }}"
-    apply_argv: "{{ backup_config_apply_argv }}"
-    accept: "{{ __backup_config_accept }}"
+    apply_argv: "{{ 'dsm_apply_config_argv' | kmsops.fortanix_dsm._setting }}"
+    accept: "{{ __backup_config_codes }}"
   register: __backup_config_set
   vars: {__dsm_node_options: true}
 

@@ -1,9 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+__backup_config_backup: "{{ 'dsm_backup' | kmsops.fortanix_dsm._setting }}"
+__backup_config_audit_backup: "{{ 'dsm_audit_backup' | kmsops.fortanix_dsm._setting }}"
+__backup_config_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
+
 __backup_config_sources_group: "{{ 'dsm_backup_sources_group' | kmsops.fortanix_dsm._setting }}"
 __backup_config_sources: "{{ groups[__backup_config_sources_group] | default([]) | kmsops.fortanix_dsm._list_backup_sources(hostvars) }}"
 # Audit log backups may share the directory if the store can distinguish them from database backups.
-__backup_config_accept: >-
-  {{ [backup_config_accept] | select | flatten(levels=1)
+__backup_config_codes: >-
+  {{ [__backup_config_accept] | select | flatten(levels=1)
      + 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._list_codes_to_accept(__backup_config_sources) }}

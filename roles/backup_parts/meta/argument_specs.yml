@@ -9,6 +9,15 @@ argument_specs:
         secrets.
       - The role encrypts C(config.yaml) on a member for the specified recipients and copies it to the backup store. A
         secrets bundle that is already encrypted is copied unchanged. The store cannot decrypt either file.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_config_path): The path of the C(config.yaml) that was used to create the cluster.'
+      - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
+      - 'C(dsm_escrow_recipients): The certificates of the recipients who can decrypt the stored copy of C(config.yaml).'
+      - 'C(dsm_secrets_bundle): A file on the controller that contains the encrypted Kubernetes secrets.'
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
+      - 'C(dsm_run_id): The run''s identifier in the journals and the event log. It has no effect in the inventory.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -20,7 +29,7 @@ argument_specs:
           - role: kmsops.fortanix_dsm.backup_parts
             vars:
               backup_parts_members: [fra-dsm1, ams-dsm1, par-dsm1]
-              backup_parts_recipients: [keys/first-officer.pem, keys/second-officer.pem]
+              dsm_escrow_recipients: [keys/first-officer.pem, keys/second-officer.pem]
     options:
       backup_parts_members:
         description:
@@ -34,43 +43,7 @@ argument_specs:
           - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
-      backup_parts_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
-      backup_parts_cluster_id:
-        description:
-          - The cluster's ID in the backup store.
-          - Defaults to the variable C(dsm_cluster_id).
-        type: str
-      backup_parts_kubeconfig:
-        description:
-          - Path to the kubeconfig file on the nodes.
-          - Defaults to the variable C(dsm_kubeconfig).
-        type: str
-      backup_parts_config_path:
-        description:
-          - Path to the C(config.yaml) file that was used to create the cluster.
-          - Defaults to the variable C(dsm_config_path).
-        type: str
-      backup_parts_recipients:
-        description:
-          - Certificates of the recipients who may decrypt the stored copy of C(config.yaml).
-          - Defaults to the variable C(dsm_escrow_recipients).
-        type: list
-        elements: str
-      backup_parts_secrets_bundle:
-        description:
-          - File on the controller that contains the encrypted Kubernetes secrets. It is stored with the backups.
-          - Defaults to the variable C(dsm_secrets_bundle).
-        type: str
       backup_parts_directory:
         description: Working directory for encrypted files, on both the member and the backup store.
         type: str
         default: /var/lib/kmsops/escrow
-      backup_parts_run_id:
-        description:
-          - Run ID that is recorded in the journals and the event log.
-          - Defaults to the variable C(dsm_run_id).
-        type: str

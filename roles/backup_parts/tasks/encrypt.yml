@@ -32,7 +32,7 @@
 - name: Encrypt config.yaml for the recipients
   ansible.builtin.command:
     argv: >-
-      {{ ['openssl', 'cms', '-encrypt', '-binary', '-aes256', '-outform', 'PEM', '-in', backup_parts_config_path,
+      {{ ['openssl', 'cms', '-encrypt', '-binary', '-aes256', '-outform', 'PEM', '-in', 'dsm_config_path' | kmsops.fortanix_dsm._setting,
           '-out', backup_parts_directory ~ '/config.cms'] + __backup_parts_recipient_files }}
     stdin: ''
   delegate_to: "{{ __backup_parts_member }}"

@@ -22,12 +22,12 @@
 
 - name: Add the encrypted file to the backups in the store
   kmsops.fortanix_dsm.backup_part:
-    store: "{{ backup_parts_store_path }}"
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_parts_store) }}"
     # A bundle belongs to the cluster generation that it comes from, or to the newest one if no member was queried.
-    cluster_id: "{{ (__backup_parts_asked | bool or backup_parts_cluster_id | length == 0) | ternary(omit, backup_parts_cluster_id) }}"
+    cluster_id: "{{ (__backup_parts_asked | bool or __backup_parts_cluster_id | length == 0) | ternary(omit, __backup_parts_cluster_id) }}"
     fingerprint: "{{ (__backup_parts_asked | bool) | ternary(witnesses_cluster.fingerprint | default(omit), omit) }}"
     part: "{{ __backup_parts_part }}"
     src: "{{ backup_parts_directory }}/{{ __backup_parts_part }}.stored"
     if_locked: queue
-    run_id: "{{ backup_parts_run_id }}"
+    run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
   delegate_to: "{{ backup_parts_store }}"

@@ -7,7 +7,6 @@
     rolespec_validate: false
   vars:
     witnesses_members: "{{ backup_parts_members }}"
-    witnesses_kubeconfig: "{{ backup_parts_kubeconfig }}"
     witnesses_one_is_enough: true
 
 - name: Inspect the member
@@ -16,7 +15,7 @@
   block:
     - name: Compute the checksum of config.yaml on the member
       ansible.builtin.stat:
-        path: "{{ backup_parts_config_path }}"
+        path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
         checksum_algorithm: sha256
         get_mime: false
         get_attributes: false

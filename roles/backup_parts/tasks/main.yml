@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: backup_parts
+  no_log: false
+
 - name: Read the recipients' certificates on the controller
   ansible.builtin.set_fact:
     __backup_parts_given: "{{ lookup('ansible.builtin.file', __backup_parts_path, errors='ignore', rstrip=false) | default('', true) }}"
@@ -18,7 +23,7 @@
       {{ dict(__backup_parts_recipients
               | zip(__backup_parts_read.results | map(attribute='ansible_facts.__backup_parts_given'))) }}
     __backup_parts_secrets_text: >-
-      {{ lookup('ansible.builtin.file', backup_parts_secrets_bundle, errors='ignore', rstrip=false) | default('', true)
+      {{ lookup('ansible.builtin.file', __backup_parts_secrets_bundle, errors='ignore', rstrip=false) | default('', true)
          if __backup_parts_secrets_wanted | bool else '' }}
   no_log: true
 

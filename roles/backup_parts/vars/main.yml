@@ -1,11 +1,17 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A string is accepted in place of a list.
-__backup_parts_recipients: "{{ [backup_parts_recipients] | select | flatten(levels=1) }}"
+__backup_parts_cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting(backup_parts_store) | string }}"
+__backup_parts_recipients: >-
+  {{ 'dsm_escrow_recipients' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
+__backup_parts_secrets_bundle: >-
+  {{ 'dsm_secrets_bundle' | kmsops.fortanix_dsm._setting
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
+
 __backup_parts_members: "{{ [backup_parts_members] | select | flatten(levels=1) }}"
 __backup_parts_config_wanted: "{{ __backup_parts_recipients | length > 0 }}"
-__backup_parts_secrets_wanted: "{{ backup_parts_secrets_bundle | length > 0 }}"
+__backup_parts_secrets_wanted: "{{ __backup_parts_secrets_bundle | length > 0 }}"
 __backup_parts_asked: "{{ __backup_parts_config_wanted | bool and __backup_parts_member | length > 0 }}"
 __backup_parts_member: "{{ witnesses_member | default('') }}"
 # Checksums of config.yaml and its recipients. If they change, config.yaml is encrypted again. They are only kept on the member,
@@ -43,7 +49,7 @@ __backup_parts_checks:
       {{ __backup_parts_config_wanted | bool and __backup_parts_member | length > 0
          and not (__backup_parts_config.stat.exists | default(false)) }}
     code: CONFIG_MISSING
-    message: "{{ backup_parts_config_path }} does not exist on {{ __backup_parts_member }}"
+    message: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }} does not exist on {{ __backup_parts_member }}"
     remedy: set dsm_config_path to the config.yaml that the cluster was created with
   - refuse: "{{ __backup_parts_unusable | length > 0 }}"
     code: RECIPIENT_INVALID
@@ -54,13 +60,13 @@ __backup_parts_checks:
   - refuse: >-
       {{ __backup_parts_secrets_wanted | bool and __backup_parts_secrets_text | length == 0 }}
     code: BUNDLE_MISSING
-    message: "{{ backup_parts_secrets_bundle }} does not exist or is empty"
+    message: "{{ __backup_parts_secrets_bundle }} does not exist or is empty"
     remedy: >-
       create the bundle: openssl cms -encrypt -binary -aes256 -outform PEM -in SECRETS -out FILE RECIPIENT.pem
       (one certificate file per recipient)
   - refuse: "{{ __backup_parts_secrets_text | length > 0 and '-----BEGIN CMS-----' not in __backup_parts_secrets_text }}"
     code: NOT_ENCRYPTED
-    message: "{{ backup_parts_secrets_bundle }} is not an encrypted bundle in PEM format, so it was not copied from the controller"
+    message: "{{ __backup_parts_secrets_bundle }} is not an encrypted bundle in PEM format, so it was not copied from the controller"
     remedy: >-
       encrypt the bundle: openssl cms -encrypt -binary -aes256 -outform PEM -in SECRETS -out FILE RECIPIENT.pem
       (one certificate file per recipient)

@@ -9,6 +9,20 @@ argument_specs:
         decision, and deletes the expired backups.
       - The role always keeps the newest verified copies, pinned backups, backups that are being read, and the last
         backup that a DR node can decrypt.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_master_key_rotated_at): The time of the last cluster master key rotation, in UTC.'
+      - 'C(dsm_required_parts): The parts that a backup must include in addition to its data, such as C(config).'
+      - 'C(dsm_max_age): The age after which backups are deleted.'
+      - 'C(dsm_max_copies): The limit on the number of backups.'
+      - 'C(dsm_keep): The number of most recent verified backups that are always kept.'
+      - 'C(dsm_keep_within): Backups that are younger than this age are never deleted because of C(dsm_max_copies).'
+      - 'C(dsm_keep_history): The number of C(daily), C(weekly) and C(monthly) backups to keep after they expire.'
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
+      - 'C(dsm_store_metrics): The OpenMetrics file (C(*.prom)) to which the backup store''s metrics are written.'
+      - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
+      - 'C(dsm_run_id): The run''s identifier in the journals and the event log. It has no effect in the inventory.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -19,50 +33,14 @@ argument_specs:
         roles:
           - role: kmsops.fortanix_dsm.backup_prune
             vars:
-              backup_prune_keep: 7
-              backup_prune_max_age: 30d
+              dsm_keep: 7
+              dsm_max_age: 30d
     options:
       backup_prune_store:
         description:
           - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
-      backup_prune_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
-      backup_prune_cluster_id:
-        description:
-          - The cluster's ID in the backup store.
-          - Defaults to the variable C(dsm_cluster_id).
-        type: str
-      backup_prune_keep:
-        description:
-          - Number of most recent verified copies that are always kept.
-          - Defaults to the variable C(dsm_keep).
-        type: int
-      backup_prune_max_copies:
-        description:
-          - Delete a backup once this many newer verified copies exist. C(0) means no limit.
-          - Defaults to the variable C(dsm_max_copies).
-        type: int
-      backup_prune_max_age:
-        description:
-          - Delete backups older than this age, which needs a unit, as in C(30d). C(0) means no age limit.
-          - Defaults to the variable C(dsm_max_age).
-        type: raw
-      backup_prune_keep_within:
-        description:
-          - Exempt backups younger than this age, which needs a unit, from C(backup_prune_max_copies).
-          - If set to C(0), C(dsm_keep_within) is used.
-        type: raw
-        default: 0
-      backup_prune_keep_history:
-        description:
-          - Number of C(daily), C(weekly) and C(monthly) backups to keep after they have expired.
-          - Defaults to the variable C(dsm_keep_history).
-        type: dict
       backup_prune_failed_grace:
         description: How long to keep a copy that failed verification so that it can be repaired, in seconds or with a
           unit.
@@ -87,30 +65,3 @@ argument_specs:
           does not. Good backups are deleted for space only with the override C(STORE_FULL).
         type: bool
         default: true
-      backup_prune_require:
-        description:
-          - Parts that a backup must include in addition to its data, for example C(config).
-          - Defaults to the variable C(dsm_required_parts).
-        type: list
-        elements: str
-      backup_prune_metrics:
-        description:
-          - OpenMetrics file to write.
-          - Defaults to the variable C(dsm_store_metrics).
-        type: str
-      backup_prune_accept:
-        description:
-          - Refusals to override. Specify each one exactly as the refusal prints it.
-          - Defaults to the variable C(dsm_accept).
-        type: list
-        elements: str
-      backup_prune_run_id:
-        description:
-          - Run ID that is recorded in the journals and the event log.
-          - Defaults to the variable C(dsm_run_id).
-        type: str
-      backup_prune_rotated_at:
-        description:
-          - Time when the cluster master key was last rotated, in UTC.
-          - Defaults to the variable C(dsm_master_key_rotated_at).
-        type: str

@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: backup_prune
+  no_log: false
+
 - name: Stop if a retention setting cannot be read
   kmsops.fortanix_dsm.refuse:
     reasons: >-
@@ -9,29 +14,27 @@
 
 - name: Delete backups that have expired under the retention policy
   kmsops.fortanix_dsm.backup_prune:
-    store: "{{ backup_prune_store_path }}"
-    cluster_id: "{{ backup_prune_cluster_id | default(omit, true) }}"
-    keep: "{{ backup_prune_keep }}"
-    max_copies: "{{ ('backup_prune_max_copies' | kmsops.fortanix_dsm._option > 0) | ternary(backup_prune_max_copies, omit) }}"
-    max_age: "{{ 'backup_prune_max_age' | kmsops.fortanix_dsm._seconds | ternary(backup_prune_max_age, omit) }}"
-    keep_within: "{{ __backup_prune_has_window | ternary(backup_prune_keep_within, 'dsm_keep_within' | kmsops.fortanix_dsm._setting) }}"
-    keep_history: "{{ backup_prune_keep_history }}"
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_prune_store) }}"
+    cluster_id: "{{ __backup_prune_cluster_id | default(omit, true) }}"
+    keep: "{{ 'dsm_keep' | kmsops.fortanix_dsm._setting }}"
+    max_copies: "{{ ('dsm_max_copies' | kmsops.fortanix_dsm._setting > 0) | ternary('dsm_max_copies' | kmsops.fortanix_dsm._setting, omit) }}"
+    max_age: "{{ 'dsm_max_age' | kmsops.fortanix_dsm._seconds | ternary('dsm_max_age' | kmsops.fortanix_dsm._setting, omit) }}"
+    keep_within: "{{ 'dsm_keep_within' | kmsops.fortanix_dsm._setting }}"
+    keep_history: "{{ 'dsm_keep_history' | kmsops.fortanix_dsm._setting_or_default }}"
     failed_grace: "{{ backup_prune_failed_grace }}"
     fresh_within: "{{ backup_prune_fresh_within }}"
     incoming_grace: "{{ backup_prune_incoming_grace }}"
     headroom: "{{ backup_prune_headroom }}"
     need: "{{ 'backup_prune_for_space' | kmsops.fortanix_dsm._option | ternary(omit, 0) }}"
-    require: "{{ backup_prune_require }}"
-    metrics: "{{ backup_prune_metrics | default(omit, true) }}"
-    rotated_at: "{{ backup_prune_rotated_at }}"
+    require: "{{ __backup_prune_require }}"
+    metrics: "{{ 'dsm_store_metrics' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    rotated_at: "{{ __backup_prune_rotated_at }}"
     if_locked: queue
     hold_large_expiry: true
     production: "{{ __dsm_seen_production | default({}) }}"
-    accept: "{{ backup_prune_accept }}"
-    run_id: "{{ backup_prune_run_id }}"
+    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
+    run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
   delegate_to: "{{ backup_prune_store }}"
-  vars:
-    __backup_prune_has_window: "{{ 'backup_prune_keep_within' | kmsops.fortanix_dsm._seconds != 0 }}"
   register: __backup_prune_result
 
 - name: Show details of every backup

@@ -9,6 +9,17 @@ argument_specs:
         verification.
       - Only read access to the other store is required. Backups that are deleted from the other store are kept in this
         store.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_second_store_group): The inventory group that contains the second backup store.'
+      - 'C(dsm_bandwidth_limit): The bandwidth limit for everything that a backup store pulls, with a unit, such as C(100Mbit/s) or C(12.5MB/s).'
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
+      - 'C(dsm_store_python): A Python interpreter on the backup store that has paramiko installed.'
+      - 'C(dsm_store_key_file): The SSH private key that the backup store uses to pull backups.'
+      - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
+      - 'C(dsm_replicate_state): With C(replicated), C(replicate_backups) copies missing backups and repairs damaged ones.'
+      - 'C(dsm_run_id): The run''s identifier in the journals and the event log. It has no effect in the inventory.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -28,40 +39,15 @@ argument_specs:
             on this host.
         type: dict
         required: true
-      backup_replicate_state:
-        description:
-          - C(replicated) copies missing backups and repairs damaged copies. C(repaired) only repairs damaged copies.
-          - Defaults to the variable C(dsm_replicate_state).
-        type: str
       backup_replicate_store:
         description:
           - Inventory name of the backup store to replicate to.
           - Defaults to the host that the role runs on.
         type: str
-      backup_replicate_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
-      backup_replicate_store_python:
-        description:
-          - Python interpreter on the backup store. It must have paramiko installed.
-          - Defaults to the variable C(dsm_store_python).
-        type: str
-      backup_replicate_cluster_id:
-        description:
-          - The cluster's ID in the backup store.
-          - Defaults to the variable C(dsm_cluster_id).
-        type: str
       backup_replicate_new_cluster:
         description: Whether this backup store may receive backups from a second cluster.
         type: bool
         default: false
-      backup_replicate_key_file:
-        description:
-          - SSH private key that the backup store uses to pull backups.
-          - Defaults to the variable C(dsm_store_key_file).
-        type: str
       backup_replicate_known_hosts:
         description: Known hosts file that contains the other store's host key.
         type: str
@@ -70,20 +56,3 @@ argument_specs:
         description: Maximum number of parallel connections.
         type: int
         default: 8
-      backup_replicate_rate_limit:
-        description:
-          - Maximum transfer rate in bytes per second.
-          - If set to C(0), the rate is unlimited unless C(dsm_bandwidth_limit) is set.
-        type: int
-        default: 0
-      backup_replicate_accept:
-        description:
-          - Refusals to override. Specify each one exactly as the refusal prints it.
-          - Defaults to the variable C(dsm_accept).
-        type: list
-        elements: str
-      backup_replicate_run_id:
-        description:
-          - Run ID that is recorded in the journals and the event log.
-          - Defaults to the variable C(dsm_run_id).
-        type: str

@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: backup_replicate
+  no_log: false
+
 - name: Fail if the bandwidth limit is invalid
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_replicate_limit_problems }}"
@@ -9,9 +14,9 @@
 
 - name: Replicate backups from the other store and repair damaged copies
   kmsops.fortanix_dsm.backup_replicate:
-    store: "{{ backup_replicate_store_path }}"
-    state: "{{ backup_replicate_state }}"
-    cluster_id: "{{ (backup_replicate_cluster_id | length > 0) | ternary(backup_replicate_cluster_id, omit) }}"
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
+    state: "{{ 'dsm_replicate_state' | kmsops.fortanix_dsm._setting }}"
+    cluster_id: "{{ (__backup_replicate_cluster_id | length > 0) | ternary(__backup_replicate_cluster_id, omit) }}"
     new_cluster: "{{ backup_replicate_new_cluster }}"
     other:
       name: "{{ backup_replicate_other.name | default(omit) }}"
@@ -19,19 +24,17 @@
       port: "{{ backup_replicate_other.port | default(omit) }}"
       user: "{{ backup_replicate_other.user | default(omit) }}"
       path: "{{ backup_replicate_other.path }}"
-      key_file: "{{ backup_replicate_key_file }}"
+      key_file: "{{ 'dsm_store_key_file' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
       known_hosts: "{{ backup_replicate_known_hosts }}"
     workers: "{{ backup_replicate_workers }}"
-    rate_limit: >-
-      {{ 'backup_replicate_rate_limit' | kmsops.fortanix_dsm._option
-         | default(__backup_replicate_limit | kmsops.fortanix_dsm._parse_bandwidth_limit, true) | default(omit, true) }}
+    rate_limit: "{{ __backup_replicate_limit | kmsops.fortanix_dsm._parse_bandwidth_limit | default(omit, true) }}"
     store_group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
     if_locked: queue
-    accept: "{{ backup_replicate_accept }}"
-    run_id: "{{ backup_replicate_run_id }}"
+    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
+    run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
   delegate_to: "{{ backup_replicate_store }}"
   vars:
-    ansible_python_interpreter: "{{ backup_replicate_store_python }}"
+    ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
   # In check mode, the result cannot be predicted if the store is not set up yet.
   when: >-
     not (ansible_check_mode and (hostvars[backup_replicate_store].backup_store_plan | default([])) | length > 0)

@@ -8,6 +8,31 @@ argument_specs:
       - Queries the cluster state, and optionally updates the canary and starts a backup. The role then pulls new
         backups from the delivery hosts, stores them and verifies them in full. It either runs on the backup store or
         delegates its tasks to the store.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_service_name): The host name that clients use to reach DSM.'
+      - 'C(dsm_backup_now_argv): The vendor''s command for starting a backup on a cluster member.'
+      - 'C(dsm_api_key): The API key of the DSM app that owns the canary keys.'
+      - 'C(dsm_api_host): The host that sends DSM API requests.'
+      - 'C(dsm_appliance): The ways in which your appliances differ from the collection''s assumptions.'
+      - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
+      - 'C(dsm_api_ca): The CA file on the controller that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_canary_name): The name of the canary keys.'
+      - 'C(dsm_backup_exclude): File names to ignore on the delivery hosts.'
+      - 'C(dsm_backup_quiet): How long a backup''s files must remain unchanged before the backup is considered complete.'
+      - 'C(dsm_bandwidth_limit): The bandwidth limit for everything that a backup store pulls, with a unit, such as C(100Mbit/s) or C(12.5MB/s).'
+      - 'C(dsm_backup_scheduled): A regular expression that matches the names of DSM''s scheduled backup jobs.'
+      - 'C(dsm_source_hashes): Whether to compute checksums of new backups on the delivery hosts, to detect damage in transit.'
+      - 'C(dsm_backup_schedule): The cron schedule for backups, in UTC.'
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
+      - 'C(dsm_store_metrics): The OpenMetrics file (C(*.prom)) to which the backup store''s metrics are written.'
+      - 'C(dsm_store_python): A Python interpreter on the backup store that has paramiko installed.'
+      - 'C(dsm_store_key_file): The SSH private key that the backup store uses to pull backups.'
+      - 'C(dsm_store_known_hosts): The known hosts file that contains the delivery hosts'' SSH keys.'
+      - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
+      - 'C(dsm_backup_now): Whether C(ship_backups) starts a backup first. It has no effect in the inventory.'
+      - 'C(dsm_run_id): The run''s identifier in the journals and the event log. It has no effect in the inventory.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -33,16 +58,6 @@ argument_specs:
         description:
           - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
-        type: str
-      backup_ship_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
-      backup_ship_store_python:
-        description:
-          - Python interpreter on the backup store. It must have paramiko installed.
-          - Defaults to the variable C(dsm_store_python).
         type: str
       backup_ship_sources:
         description: Directories to which production delivers its backups.
@@ -91,127 +106,20 @@ argument_specs:
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
         default: []
-      backup_ship_key_file:
-        description:
-          - SSH private key that the backup store uses to pull backups.
-          - Defaults to the variable C(dsm_store_key_file).
-        type: str
-      backup_ship_known_hosts:
-        description:
-          - Known hosts file that contains the delivery hosts' keys.
-          - Defaults to the variable C(dsm_store_known_hosts).
-        type: str
-      backup_ship_kubeconfig:
-        description:
-          - Path to the kubeconfig file on the nodes.
-          - Defaults to the variable C(dsm_kubeconfig).
-        type: str
-      backup_ship_cluster_id:
-        description:
-          - The cluster's ID in the backup store.
-          - Defaults to the variable C(dsm_cluster_id).
-        type: str
-      backup_ship_now:
-        description:
-          - Whether C(ship_backups) starts a backup first.
-          - Defaults to the variable C(dsm_backup_now).
-        type: bool
-      backup_ship_now_argv:
-        description:
-          - The vendor's command for starting a backup on a member.
-          - Defaults to the variable C(dsm_backup_now_argv).
-        type: list
-        elements: str
-      backup_ship_scheduled:
-        description:
-          - Regular expression that matches the names of DSM's scheduled backup jobs.
-          - Defaults to the variable C(dsm_backup_scheduled).
-        type: str
-      backup_ship_cron_schedule:
-        description:
-          - DSM's backup schedule in cron format and UTC, as set in C(config.yaml). It is used to record when each
-            scheduled snapshot started.
-          - Defaults to the variable C(dsm_backup_schedule), else C(dsm_backup).
-        type: str
-        version_added: 0.2.0
       backup_ship_wait:
         description: How long to wait for a backup to arrive after starting it, in seconds or with a unit.
         type: raw
         default: 3600
-      backup_ship_quiet:
-        description:
-          - A backup is considered complete once its files have not changed for this long, in seconds or with a unit.
-          - Defaults to the variable C(dsm_backup_quiet).
-        type: raw
-      backup_ship_exclude:
-        description:
-          - Names of files to ignore on the delivery hosts. Wildcards are allowed.
-          - Defaults to the variable C(dsm_backup_exclude).
-        type: list
-        elements: str
-      backup_ship_hash:
-        description:
-          - Whether to compute checksums of new backups on the delivery hosts, to detect damage in transit.
-          - Defaults to the variable C(dsm_source_hashes).
-        type: bool
       backup_ship_workers:
         description: Maximum number of connections per delivery host, from 1 to 8.
         type: int
         default: 8
-      backup_ship_rate_limit:
-        description:
-          - Maximum combined transfer rate of all connections, in bytes per second.
-          - If set to C(0), the rate is unlimited unless C(dsm_bandwidth_limit) is set.
-        type: int
-        default: 0
       backup_ship_golden_for:
         description:
           - Name of a node. The role fails unless it receives a backup that this node can decrypt (a golden backup). Not
             checked when empty.
         type: str
         default: ''
-      backup_ship_metrics:
-        description:
-          - OpenMetrics file to write.
-          - Defaults to the variable C(dsm_store_metrics).
-        type: str
-      backup_ship_accept:
-        description:
-          - Refusals to override. Specify each one exactly as the refusal prints it.
-          - Defaults to the variable C(dsm_accept).
-        type: list
-        elements: str
-      backup_ship_run_id:
-        description:
-          - Run ID that is recorded in the journals and the event log.
-          - Defaults to the variable C(dsm_run_id).
-        type: str
-      backup_ship_canary:
-        description:
-          - Name of the canary keys.
-          - Defaults to the variable C(dsm_canary_name).
-        type: str
-      backup_ship_service_name:
-        description:
-          - Host name that clients use to reach DSM.
-          - Defaults to the variable C(dsm_service_name).
-        type: str
-      backup_ship_api_key:
-        description:
-          - API key of the DSM app that owns the canary keys.
-          - Defaults to the variable C(dsm_api_key).
-        type: str
-        no_log: true
-      backup_ship_api_ca:
-        description:
-          - CA file on the controller that is used to verify the DSM API certificates.
-          - Defaults to the variable C(dsm_api_ca).
-        type: str
-      backup_ship_api_host:
-        description:
-          - Host that sends requests to the DSM API.
-          - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
-        type: str
   alone:
     short_description: Ship backups to the backup store without querying the members
     description:
@@ -226,16 +134,6 @@ argument_specs:
         description:
           - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
-        type: str
-      backup_ship_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
-      backup_ship_cluster_id:
-        description:
-          - The cluster's ID in the backup store.
-          - Defaults to the variable C(dsm_cluster_id).
         type: str
       backup_ship_sources:
         description: Directories to which production delivers its backups.

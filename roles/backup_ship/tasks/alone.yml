@@ -4,8 +4,8 @@
 # Used by the timer jobs of the store, which can read from the delivery hosts but cannot reach a cluster member.
 - name: Read the store's event log
   kmsops.fortanix_dsm.ledger:
-    store: "{{ backup_ship_store_path }}"
-    cluster_id: "{{ (backup_ship_cluster_id | length > 0) | ternary(backup_ship_cluster_id, omit) }}"
+    store: "{{ __backup_ship_store_path }}"
+    cluster_id: "{{ (__backup_ship_cluster_id | length > 0) | ternary(__backup_ship_cluster_id, omit) }}"
     state: read
     events: false
     brief: true
@@ -24,4 +24,4 @@
     file: main.yml
   vars:
     backup_ship_members: []
-    backup_ship_cluster_id: "{{ __backup_ship_book.cluster_id }}"
+    __backup_ship_cluster_id: "{{ __backup_ship_book.cluster_id }}"

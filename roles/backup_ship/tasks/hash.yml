@@ -3,27 +3,27 @@
 ---
 - name: List new backups on the delivery hosts and wait for pending ones
   kmsops.fortanix_dsm.backup_ship:
-    store: "{{ backup_ship_store_path }}"
+    store: "{{ __backup_ship_store_path }}"
     cluster: "{{ __backup_ship_whose.cluster }}"
     sources: "{{ __backup_ship_from.options }}"
     snapshot_started: "{{ __backup_ship_started.snapshot_started | default(omit) }}"
     there_before: "{{ __backup_ship_looks_before | first | default(omit) }}"
-    quiet: "{{ 'backup_ship_quiet' | kmsops.fortanix_dsm._seconds }}"
+    quiet: "{{ '__backup_ship_quiet' | kmsops.fortanix_dsm._seconds }}"
     patience: "{{ 'backup_ship_wait' | kmsops.fortanix_dsm._seconds }}"
     if_locked: look
-    extend_exclude: "{{ backup_ship_exclude }}"
-    accept: "{{ backup_ship_accept }}"
+    extend_exclude: "{{ __backup_ship_exclude }}"
+    accept: "{{ __backup_ship_accept }}"
   delegate_to: "{{ backup_ship_store }}"
   check_mode: true
   changed_when: false
   failed_when: false
   diff: false
   vars:
-    ansible_python_interpreter: "{{ backup_ship_store_python }}"
+    ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting(backup_ship_store) }}"
   # The playbook may already have listed the backups. That list is sufficient unless a backup may still be growing.
   when: >-
-    'backup_ship_now' | kmsops.fortanix_dsm._option or __backup_ship_listed.backups is not defined
-    or __backup_ship_hashing.newest > now().timestamp() - 'backup_ship_quiet' | kmsops.fortanix_dsm._seconds
+    __backup_ship_now | bool or __backup_ship_listed.backups is not defined
+    or __backup_ship_hashing.newest > now().timestamp() - '__backup_ship_quiet' | kmsops.fortanix_dsm._seconds
   register: __backup_ship_expected
 
 - name: Compute checksums of new backups on the delivery hosts

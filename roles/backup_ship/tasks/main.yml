@@ -6,10 +6,15 @@
 #
 #   step            does                                     module            file
 #   record_members  label the nodes of production            generation_label  main.yml
-#   (back_up)       start a backup, with backup_ship_now     backup_run        now.yml
+#   (back_up)       start a backup, with dsm_backup_now      backup_run        now.yml
 #   (hash)          compute checksums on the delivery hosts  source_hash       hash.yml
 #   ship            pull new backups into the store          backup_ship       main.yml
 #   verify          verify every byte of them                backup_verify     main.yml, then role backup_verify
+
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: backup_ship
+  no_log: false
 
 - name: Fail if the bandwidth limit is invalid
   kmsops.fortanix_dsm.refuse:
@@ -32,16 +37,14 @@
     name: kmsops.fortanix_dsm.witnesses
   vars:
     witnesses_members: "{{ backup_ship_members }}"
-    witnesses_kubeconfig: "{{ backup_ship_kubeconfig }}"
     witnesses_one_is_enough: true
     witnesses_store: "{{ backup_ship_store }}"
-    witnesses_store_path: "{{ backup_ship_store_path }}"
-    witnesses_cluster_id: "{{ backup_ship_cluster_id }}"
+    __witnesses_cluster_id: "{{ __backup_ship_cluster_id }}"
 
 # When production is lost, the delivery host may still hold a backup that is newer than all others.
 - name: Read the event log of the only cluster in the store
   kmsops.fortanix_dsm.ledger:
-    store: "{{ backup_ship_store_path }}"
+    store: "{{ __backup_ship_store_path }}"
     state: read
     events: false
     brief: true
@@ -49,7 +52,7 @@
   failed_when: false
   when:
     - witnesses_cluster.fingerprint is not defined
-    - backup_ship_cluster_id | length == 0
+    - __backup_ship_cluster_id | length == 0
   register: __backup_ship_only
 
 - name: Fail if no cluster was specified
@@ -78,14 +81,14 @@
 - name: Show what will be done
   kmsops.fortanix_dsm.show:
     plan: >-
-      {{ 'backup_ship_now' | kmsops.fortanix_dsm._option | ternary('A backup will be started. ', '') }}{{ backup_ship_store }} copies new backups from
+      {{ __backup_ship_now | bool | ternary('A backup will be started. ', '') }}{{ backup_ship_store }} copies new backups from
       {{ __backup_ship_from.places | join(', ') }} and verifies them.
   no_log: false
 
 # If the event log has no production yet, this cluster is recorded as the first one.
 - name: Label the production nodes with the cluster generation
   kmsops.fortanix_dsm.generation_label:
-    kubeconfig: "{{ backup_ship_kubeconfig }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
     generations: >-
       {{ (witnesses_ledger.folded | default({})).generations
          | default([{'fingerprint': witnesses_cluster.fingerprint, 'generation': 1}], true) }}
@@ -102,14 +105,14 @@
   ansible.builtin.include_tasks:
     file: now.yml
   when:
-    - "'backup_ship_now' | kmsops.fortanix_dsm._option"
+    - __backup_ship_now | bool
     - not ansible_check_mode
 
 - name: Compute checksums of new backups on the delivery hosts
   ansible.builtin.include_tasks:
     file: hash.yml
   when:
-    - "'backup_ship_hash' | kmsops.fortanix_dsm._option"
+    - "'dsm_source_hashes' | kmsops.fortanix_dsm._setting"
     - __backup_ship_from.managed | length > 0
     - not ansible_check_mode
 
@@ -117,29 +120,27 @@
   block:
     - name: Pull new backups from the delivery hosts
       kmsops.fortanix_dsm.backup_ship:
-        store: "{{ backup_ship_store_path }}"
+        store: "{{ __backup_ship_store_path }}"
         cluster: "{{ __backup_ship_whose.cluster }}"
         sources: "{{ __backup_ship_from.options }}"
         skipped_sources: "{{ __backup_ship_from.skipped }}"
         sealed_for: "{{ __backup_ship_whose.sealed_for }}"
         snapshot_started: "{{ __backup_ship_started.snapshot_started | default(omit) }}"
-        cron_schedule: "{{ (backup_ship_cron_schedule | length > 0) | ternary(backup_ship_cron_schedule, omit) }}"
+        cron_schedule: "{{ (__backup_ship_cron_schedule | length > 0) | ternary(__backup_ship_cron_schedule, omit) }}"
         running_clusters: "{{ __backup_ship_around.running | default(omit) }}"
         there_before: "{{ __backup_ship_looks_before | first | default(omit) }}"
-        quiet: "{{ backup_ship_quiet }}"
+        quiet: "{{ __backup_ship_quiet }}"
         complete: "{{ __backup_ship_hashing.complete if __backup_ship_waited | bool else [] }}"
         patience: "{{ __backup_ship_patience }}"
         workers: "{{ backup_ship_workers }}"
-        rate_limit: >-
-          {{ 'backup_ship_rate_limit' | kmsops.fortanix_dsm._option
-             | default(__backup_ship_limit | kmsops.fortanix_dsm._parse_bandwidth_limit, true) | default(omit, true) }}
+        rate_limit: "{{ __backup_ship_limit | kmsops.fortanix_dsm._parse_bandwidth_limit | default(omit, true) }}"
         if_locked: "{{ __backup_ship_may_wait | bool | ternary(__backup_ship_way_to_wait, 'look') }}"
-        extend_exclude: "{{ backup_ship_exclude }}"
-        accept: "{{ backup_ship_accept }}"
-        run_id: "{{ backup_ship_run_id }}"
+        extend_exclude: "{{ __backup_ship_exclude }}"
+        accept: "{{ __backup_ship_accept }}"
+        run_id: "{{ __backup_ship_run_id }}"
       delegate_to: "{{ backup_ship_store }}"
       vars:
-        ansible_python_interpreter: "{{ backup_ship_store_python }}"
+        ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting(backup_ship_store) }}"
       when: not (__backup_ship_ahead | bool)
       register: __backup_ship_result
   rescue:
@@ -153,17 +154,14 @@
         name: kmsops.fortanix_dsm.backup_verify
       vars:
         backup_verify_store: "{{ backup_ship_store }}"
-        backup_verify_store_path: "{{ backup_ship_store_path }}"
-        backup_verify_cluster_id: "{{ __backup_ship_report.cluster_id }}"
+        __backup_verify_cluster_id: "{{ __backup_ship_report.cluster_id }}"
         backup_verify_ids: "{{ __backup_ship_report.published }}"
-        backup_verify_run_id: "{{ backup_ship_run_id }}"
-        backup_verify_metrics: "{{ backup_ship_metrics }}"
         # Only check the backups that were just shipped.
-        backup_verify_slice: ''
-        backup_verify_cron_schedule: ''
-        backup_verify_max_age: 0
-        backup_verify_max_lag: 0
-        backup_verify_require: []
+        __backup_verify_slice: ''
+        __backup_verify_cron_schedule: ''
+        __backup_verify_max_age: 0
+        __backup_verify_max_lag: 0
+        __backup_verify_require: []
         __dsm_details_are_extra: true
       when:
         - not ansible_check_mode

@@ -9,6 +9,28 @@ argument_specs:
         backups. Packages are installed from wheels on the controller, so the store does not need internet access.
       - On the delivery hosts, the key is restricted to read-only SFTP access. Host keys are read over the existing
         Ansible connections and then pinned.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_backup): The C(backup) section of C(config.yaml), in the format of the C(backup_config) module.'
+      - 'C(dsm_recovery_sources): The locations to which a restored cluster delivers its backups.'
+      - 'C(dsm_datacenter): The host''s data centre.'
+      - 'C(dsm_bucket_credentials): Read-only credentials, keyed by bucket name.'
+      - 'C(dsm_bandwidth_limit): The bandwidth limit for everything that a backup store pulls, with a unit, such as C(100Mbit/s) or C(12.5MB/s).'
+      - 'C(dsm_former_sources): The locations to which a former production cluster delivers its backups.'
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
+      - 'C(dsm_store_wheelhouse): A directory of Python wheels on the controller, for a backup store without internet access.'
+      - 'C(dsm_store_timers): The jobs that the backup store runs from systemd timers.'
+      - 'C(dsm_timer_on_failure): The systemd unit to start when a timer job fails.'
+      - 'C(dsm_store_metrics): The OpenMetrics file (C(*.prom)) to which the backup store''s metrics are written.'
+      - 'C(dsm_store_venv): The Python virtual environment on the backup store.'
+      - 'C(dsm_store_key_file): The SSH private key that the backup store uses to pull backups.'
+      - 'C(dsm_store_known_hosts): The known hosts file that contains the delivery hosts'' SSH keys.'
+      - 'C(dsm_drop_user): An SFTP-only account that DSM uses to deliver backups directly to the backup store.'
+      - 'C(dsm_drop_keys): The public SSH keys for C(dsm_drop_user).'
+      - 'C(dsm_drop_path): The chroot directory for C(dsm_drop_user).'
+      - 'C(dsm_drop_state): Set to C(absent) to remove the C(dsm_drop_user) account.'
+      - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -22,21 +44,6 @@ argument_specs:
               backup_store_sources:
                 - {name: fra-landing, address: 192.0.2.50, user: dsmbackup, path: /home/dsmbackup/backup/*}
     options:
-      backup_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
-      backup_store_venv:
-        description:
-          - Path to the Python virtual environment on the backup store.
-          - Defaults to the variable C(dsm_store_venv).
-        type: str
-      backup_store_wheelhouse:
-        description:
-          - Directory on the controller that contains Python wheels, for a backup store without internet access.
-          - Defaults to the variable C(dsm_store_wheelhouse).
-        type: str
       backup_store_system_python:
         description: Python interpreter used to create the virtual environment. Version 3.9 or later is required.
         type: str
@@ -45,16 +52,6 @@ argument_specs:
         description: Directory for the SSH key and the known hosts file.
         type: str
         default: /etc/kmsops
-      backup_store_key_file:
-        description:
-          - SSH private key that the backup store uses to pull backups.
-          - Defaults to the variable C(dsm_store_key_file).
-        type: str
-      backup_store_known_hosts:
-        description:
-          - Known hosts file that contains the delivery hosts' keys.
-          - Defaults to the variable C(dsm_store_known_hosts).
-        type: str
       backup_store_sources:
         description: Directories to which production delivers its backups.
         type: list
@@ -98,22 +95,11 @@ argument_specs:
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
         default: []
-      backup_store_bucket_credentials:
-        description:
-          - Read-only credentials, keyed by bucket name. Keep them in a vault.
-          - Defaults to the variable C(dsm_bucket_credentials).
-        type: dict
-        no_log: true
       backup_store_authorize:
         description: Whether to add the store's public key to C(authorized_keys) on the delivery hosts, or on the other
           store.
         type: bool
         default: true
-      backup_store_datacenter:
-        description:
-          - The host's data centre.
-          - Defaults to the variable C(dsm_datacenter).
-        type: str
       backup_store_production_nodes:
         description: Production nodes, as returned by the C(cluster_info) module.
         type: list
@@ -125,36 +111,6 @@ argument_specs:
             own file.
         type: str
         default: requirements.txt
-      backup_store_metrics:
-        description:
-          - OpenMetrics file to write.
-          - Defaults to the variable C(dsm_store_metrics).
-        type: str
-      backup_store_drop_user:
-        description:
-          - SFTP-only account that DSM uses to deliver backups directly to the backup store.
-          - Defaults to the variable C(dsm_drop_user).
-        type: str
-      backup_store_drop_state:
-        description:
-          - Whether the delivery account should exist. C(absent) removes the account, its keys and its sshd
-            configuration, but keeps backups that have not been pulled yet.
-          - Defaults to the variable C(dsm_drop_state), else C(present).
-        type: str
-        choices:
-          - present
-          - absent
-      backup_store_drop_path:
-        description:
-          - Chroot directory for C(dsm_drop_user).
-          - Defaults to the variable C(dsm_drop_path).
-        type: str
-      backup_store_drop_keys:
-        description:
-          - Public SSH keys for C(dsm_drop_user).
-          - Defaults to the variable C(dsm_drop_keys).
-        type: list
-        elements: str
       backup_store_ssh_service:
         description: Name of the sshd systemd unit on the backup store. The role also tries C(sshd), the name used on
           RHEL and SUSE.
@@ -169,29 +125,6 @@ argument_specs:
           from another.
         type: bool
         default: false
-      backup_store_timers:
-        description:
-          - Jobs that the backup store runs on systemd timers. Timers that this role installed earlier are removed if
-            they are not listed.
-          - Defaults to the variable C(dsm_store_timers).
-        type: list
-        elements: dict
-        options:
-          job:
-            description:
-              - C(ship) pulls new backups, C(replicate) pulls from another store, C(verify) verifies the stored backups,
-                and C(prune) deletes expired backups.
-            type: str
-            required: true
-            choices:
-              - ship
-              - replicate
-              - verify
-              - prune
-          calendar:
-            description: Schedule in UTC, in systemd's C(OnCalendar) format. See C(man systemd.time).
-            type: str
-            required: true
       backup_store_timer_requirements:
         description: Same as C(backup_store_requirements), but for ansible-core, which is installed only if the backup
           store has timers.
@@ -207,8 +140,3 @@ argument_specs:
         description: Maximum random delay before a timer job starts, in seconds or with a unit.
         type: raw
         default: 300
-      backup_store_timer_on_failure:
-        description:
-          - Systemd unit to start when a timer job fails.
-          - Defaults to the variable C(dsm_timer_on_failure).
-        type: str

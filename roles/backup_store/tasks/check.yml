@@ -13,12 +13,12 @@
 - name: Check the timers
   ansible.builtin.include_tasks:
     file: look_at_timers.yml
-  when: backup_store_timers | length > 0
+  when: __backup_store_timers | length > 0
 
 - name: Check the delivery account
   ansible.builtin.include_tasks:
     file: look_at_drop_box.yml
-  when: backup_store_drop_user | length > 0
+  when: __backup_store_drop_user | length > 0
 
 # Evaluated here, because role_path changes inside the next role.
 - name: Compute the plan  # noqa: var-naming[no-role-prefix]
@@ -37,7 +37,7 @@
     rolespec_validate: false
   vars:
     preflight_python: "{{ backup_store_system_python }}"
-    preflight_python_minimum: "{{ (backup_store_timers | length > 0) | ternary('3.11', '3.9') }}"
-    preflight_store_datacenter: "{{ backup_store_datacenter }}"
+    preflight_python_minimum: "{{ (__backup_store_timers | length > 0) | ternary('3.11', '3.9') }}"
+    preflight_store_datacenter: "{{ __backup_store_datacenter }}"
     preflight_production_nodes: "{{ backup_store_production_nodes }}"
     preflight_reasons: "{{ __backup_store_reasons }}"

@@ -4,7 +4,7 @@
 # The account is created after its restrictions, so that it never exists without them.
 - name: Create the chroot directory of the delivery account
   ansible.builtin.file:
-    path: "{{ backup_store_drop_path }}"
+    path: "{{ __backup_store_drop_path }}"
     state: directory
     owner: root
     group: root
@@ -31,12 +31,12 @@
 
     - name: Check that sshd restricts the delivery account
       kmsops.fortanix_dsm.lenient_command:
-        argv: [/usr/sbin/sshd, -T, -C, "user={{ backup_store_drop_user }},host=localhost,addr=127.0.0.1"]
+        argv: [/usr/sbin/sshd, -T, -C, "user={{ __backup_store_drop_user }},host=localhost,addr=127.0.0.1"]
         stdin: ''
       changed_when: false
       failed_when: >-
         __backup_store_drop_effective.rc != 0
-        or ('chrootdirectory ' ~ backup_store_drop_path) not in __backup_store_drop_effective.stdout_lines
+        or ('chrootdirectory ' ~ __backup_store_drop_path) not in __backup_store_drop_effective.stdout_lines
         or 'forcecommand internal-sftp -d /incoming -u 0077' not in __backup_store_drop_effective.stdout_lines
       register: __backup_store_drop_effective
   rescue:
@@ -48,7 +48,7 @@
     - name: Fail because sshd would not restrict the delivery account
       ansible.builtin.fail:
         msg: >-
-          SSHD_REFUSES: sshd would not restrict {{ backup_store_drop_user }} to its directory
+          SSHD_REFUSES: sshd would not restrict {{ __backup_store_drop_user }} to its directory
           ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }}). The new sshd configuration was
           removed, and sshd was not reloaded. Fix: include /etc/ssh/sshd_config.d/*.conf in /etc/ssh/sshd_config before any Match block (requires
           OpenSSH 8.2 or newer), then rerun this playbook.
@@ -60,17 +60,17 @@
 
 - name: Create the delivery account with no shell or password
   ansible.builtin.user:
-    name: "{{ backup_store_drop_user }}"
+    name: "{{ __backup_store_drop_user }}"
     comment: kmsops drop box
     system: true
-    home: "{{ backup_store_drop_path }}"
+    home: "{{ __backup_store_drop_path }}"
     create_home: false
     shell: /usr/sbin/nologin
     password: '*'
 
 - name: Create the directory for deliveries
   ansible.builtin.file:
-    path: "{{ backup_store_drop_path }}/incoming"
+    path: "{{ __backup_store_drop_path }}/incoming"
     state: directory
-    owner: "{{ backup_store_drop_user }}"
+    owner: "{{ __backup_store_drop_user }}"
     mode: '0700'

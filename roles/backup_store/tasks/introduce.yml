@@ -4,7 +4,7 @@
 - name: Pin the SSH host keys of the delivery hosts
   ansible.builtin.copy:
     content: "{{ __backup_store_decided.known_hosts | join('\n') }}\n"
-    dest: "{{ backup_store_known_hosts }}"
+    dest: "{{ __backup_store_known_hosts }}"
     owner: root
     group: root
     mode: '0600'

@@ -4,8 +4,8 @@
 - name: Check the store's directories, Python packages, SSH key and systemd units
   ansible.builtin.command:
     argv: >-
-      {{ [backup_store_system_python, '-', __backup_store_python, __backup_store_probe, backup_store_key_file,
-          backup_store_known_hosts] + __backup_store_directories + ([] if ansible_check_mode else ['--try']) }}
+      {{ [backup_store_system_python, '-', __backup_store_python, __backup_store_probe, __backup_store_key_file,
+          __backup_store_known_hosts] + __backup_store_directories + ([] if ansible_check_mode else ['--try']) }}
     stdin: "{{ lookup('ansible.builtin.file', role_path ~ '/files/look.py') }}"
   changed_when: false
   failed_when: false

@@ -3,7 +3,7 @@
 ---
 - name: Look for the delivery account
   kmsops.fortanix_dsm.lenient_command:
-    argv: [getent, passwd, "{{ backup_store_drop_user }}"]
+    argv: [getent, passwd, "{{ __backup_store_drop_user }}"]
     stdin: ''
   changed_when: false
   failed_when: false
@@ -35,8 +35,8 @@
     get_mime: false
     get_attributes: false
   loop:
-    - "{{ backup_store_drop_path }}"
-    - "{{ backup_store_drop_path }}/incoming"
+    - "{{ __backup_store_drop_path }}"
+    - "{{ __backup_store_drop_path }}/incoming"
   loop_control:
     loop_var: __backup_store_drop_directory
   failed_when: false

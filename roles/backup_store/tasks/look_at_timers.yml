@@ -4,7 +4,7 @@
 - name: Check the settings of the pruning timer
   ansible.builtin.set_fact:
     __backup_store_pruning: >-
-      {{ backup_store_timers | kmsops.fortanix_dsm._check_pruning_timer(
+      {{ __backup_store_timers | kmsops.fortanix_dsm._check_pruning_timer(
            __backup_store_timer_given | combine(backup_store_timer_variables), query('ansible.builtin.varnames', '^(?!__)'),
            __backup_store_timer_names | kmsops.fortanix_dsm._check_settings) }}
 
@@ -12,7 +12,7 @@
   ansible.builtin.command:
     argv: [systemd-analyze, calendar, "{{ __backup_store_timer.calendar }} UTC"]
     stdin: ''
-  loop: "{{ __backup_store_timers }}"
+  loop: "{{ __backup_store_allowed_timers }}"
   loop_control:
     loop_var: __backup_store_timer
     label: "{{ __backup_store_timer.job }}"
@@ -24,7 +24,7 @@
 - name: Check which timers are active
   ansible.builtin.command:
     argv: [systemctl, show, --property=ActiveState, --property=UnitFileState, "kmsops-store-{{ __backup_store_timer.job }}.timer"]
-  loop: "{{ __backup_store_timers }}"
+  loop: "{{ __backup_store_allowed_timers }}"
   loop_control:
     loop_var: __backup_store_timer
     label: "{{ __backup_store_timer.job }}"

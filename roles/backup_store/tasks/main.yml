@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: backup_store
+  no_log: false
+
 - name: Compute the plan and run the preflight checks
   ansible.builtin.import_tasks: check.yml
 
@@ -34,13 +39,13 @@
 # The timer jobs also need these credentials. A second store does not pull from buckets.
 - name: Install the bucket credentials on the store
   ansible.builtin.copy:
-    content: "{{ backup_store_bucket_credentials | to_json(sort_keys=true, vault_to_text=true) }}\n"
-    dest: "{{ backup_store_known_hosts | dirname }}/bucket-credentials.json"
+    content: "{{ __backup_store_bucket_credentials | to_json(sort_keys=true, vault_to_text=true) }}\n"
+    dest: "{{ __backup_store_known_hosts | dirname }}/bucket-credentials.json"
     owner: root
     group: root
     mode: '0600'
   no_log: true
   diff: false
   when:
-    - backup_store_bucket_credentials | length > 0
+    - __backup_store_bucket_credentials | length > 0
     - not 'backup_store_second' | kmsops.fortanix_dsm._option

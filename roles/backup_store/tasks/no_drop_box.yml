@@ -8,7 +8,7 @@
 
 - name: Delete the delivery account
   ansible.builtin.user:
-    name: "{{ backup_store_drop_user }}"
+    name: "{{ __backup_store_drop_user }}"
     state: absent
 
 - name: Remove the sshd configuration of the delivery account
@@ -29,8 +29,8 @@
   environment:
     LC_ALL: C
   loop:
-    - "{{ backup_store_drop_path }}/incoming"
-    - "{{ backup_store_drop_path }}"
+    - "{{ __backup_store_drop_path }}/incoming"
+    - "{{ __backup_store_drop_path }}"
   loop_control:
     loop_var: __backup_store_drop_directory
   register: __backup_store_drop_removal

@@ -1,23 +1,23 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A virtual environment cannot be moved, so each is built in its own directory. backup_store_venv links to the latest working
+# A virtual environment cannot be moved, so each is built in its own directory. dsm_store_venv links to the latest working
 # environment.
 - name: Name the new Python environment
   ansible.builtin.set_fact:
-    __backup_store_new_venv: "{{ backup_store_venv | normpath }}.built-{{ now(utc=true, fmt='%Y%m%dT%H%M%S.%f') }}"
+    __backup_store_new_venv: "{{ __backup_store_venv | normpath }}.built-{{ now(utc=true, fmt='%Y%m%dT%H%M%S.%f') }}"
 
 - name: Build a new Python environment alongside the current one
   block:
     - name: Copy the Python wheels to the store
       ansible.builtin.copy:
-        src: "{{ backup_store_wheelhouse }}/"
-        dest: "{{ backup_store_venv }}.wheels/"
+        src: "{{ __backup_store_wheelhouse }}/"
+        dest: "{{ __backup_store_venv }}.wheels/"
         owner: root
         group: root
         mode: '0644'
         directory_mode: '0755'
-      when: backup_store_wheelhouse | length > 0
+      when: __backup_store_wheelhouse | length > 0
 
     - name: Copy the requirements files to the store
       ansible.builtin.copy:
@@ -43,7 +43,7 @@
 
     - name: Test the new environment and switch to it
       ansible.builtin.command:
-        argv: ["{{ backup_store_system_python }}", '-', "{{ backup_store_venv | normpath }}", "{{ __backup_store_new_venv }}", "{{ __backup_store_probe }}"]
+        argv: ["{{ backup_store_system_python }}", '-', "{{ __backup_store_venv | normpath }}", "{{ __backup_store_new_venv }}", "{{ __backup_store_probe }}"]
         stdin: "{{ lookup('ansible.builtin.file', role_path ~ '/files/switch_venv.py') }}"
       changed_when: true
   rescue:

@@ -16,7 +16,7 @@
   kmsops.fortanix_dsm.recovery_account:
     state: restricted
     scp: "{{ __backup_store_account.scp }}"
-    store_path: "{{ backup_store_path }}"
+    store_path: "{{ __backup_store_path }}"
     host_names: "{{ __backup_store_account.host_names }}"
     clients: "{{ __backup_store_account.clients }}"
     production: "{{ __backup_store_account.production }}"
@@ -47,7 +47,7 @@
       kmsops.fortanix_dsm.recovery_account:
         state: present
         scp: "{{ __backup_store_account.scp }}"
-        store_path: "{{ backup_store_path }}"
+        store_path: "{{ __backup_store_path }}"
         host_names: "{{ __backup_store_account.host_names }}"
         clients: "{{ __backup_store_account.clients }}"
         production: "{{ __backup_store_account.production }}"
@@ -114,13 +114,13 @@
 
     - name: Deliver a test file as a restored cluster would, then remove it
       kmsops.fortanix_dsm.delivery_trial:
-        store: "{{ backup_store_path }}"
+        store: "{{ __backup_store_path }}"
         cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         scp: "{{ __backup_store_account.scp }}"
         clients: "{{ __backup_store_senders.clients }}"
         ssh_versions: "{{ __backup_store_senders.ssh_versions }}"
-        key_file: "{{ backup_store_key_file }}"
-        known_hosts: "{{ backup_store_known_hosts }}"
+        key_file: "{{ __backup_store_key_file }}"
+        known_hosts: "{{ __backup_store_known_hosts }}"
       vars:
         ansible_python_interpreter: "{{ __backup_store_python }}"
         __backup_store_senders: "{{ hostvars | kmsops.fortanix_dsm._read_sender_options(__backup_store_standby) }}"

@@ -75,14 +75,14 @@
     daemon_reload: true
     enabled: true
     state: restarted
-  loop: "{{ __backup_store_timers }}"
+  loop: "{{ __backup_store_allowed_timers }}"
   loop_control:
     loop_var: __backup_store_timer
     label: "kmsops-store-{{ __backup_store_timer.job }}"
 
 - name: Find earlier copies of this collection on the store
   ansible.builtin.find:
-    paths: "{{ backup_store_venv | dirname }}"
+    paths: "{{ __backup_store_venv | dirname }}"
     patterns: collections-*
     file_type: directory
   register: __backup_store_old

@@ -2,22 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 backup_verify_store: "{{ inventory_hostname }}"
-backup_verify_store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_verify_store) }}"
-backup_verify_cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting(backup_verify_store) | string }}"
 backup_verify_ids: []
 backup_verify_newest: false
-backup_verify_slice: "{{ 'dsm_verify_slice' | kmsops.fortanix_dsm._setting }}"
 # Three days if there is no schedule (see the README). If specific backups are requested, the newest backup's age is not checked.
-backup_verify_max_age: >-
-  {{ 'dsm_backup_max_age' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._default_if_blank(
-         (backup_verify_cron_schedule | length + backup_verify_ids | length > 0) | ternary(0, 259200)) }}
-backup_verify_cron_schedule: "{{ 'dsm_backup_schedule' | kmsops.fortanix_dsm._setting }}"
-backup_verify_grace: "{{ 'dsm_backup_grace' | kmsops.fortanix_dsm._setting }}"
-backup_verify_max_lag: "{{ 'dsm_max_lag' | kmsops.fortanix_dsm._setting }}"
-backup_verify_min_ratio: "{{ 'dsm_backup_min_ratio' | kmsops.fortanix_dsm._setting }}"
-backup_verify_provenance: "{{ 'dsm_backup_provenance' | kmsops.fortanix_dsm._setting }}"
-backup_verify_require: "{{ 'dsm_required_parts' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
-backup_verify_metrics: "{{ 'dsm_store_metrics' | kmsops.fortanix_dsm._setting }}"
 backup_verify_report_only: false
-backup_verify_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
-backup_verify_run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"

@@ -7,6 +7,21 @@ argument_specs:
     description:
       - Reads the backups in full and compares them with their manifests. A backup fails verification if it is
         unreadable or empty, belongs to another cluster, or has a manifest in an unknown format.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_backup_schedule): The cron schedule for backups, in UTC.'
+      - 'C(dsm_backup_grace): How long after its scheduled time a backup may take to reach the store.'
+      - 'C(dsm_backup_max_age): The maximum age of the newest backup.'
+      - 'C(dsm_backup_min_ratio): The minimum size of the newest backup, as a fraction of the previous backup''s size.'
+      - 'C(dsm_backup_provenance): Set to C(by_template) to require proof of which cluster made the newest backup.'
+      - 'C(dsm_verify_slice): The fraction of stored backups to verify in each run.'
+      - 'C(dsm_required_parts): The parts that a backup must include in addition to its data, such as C(config).'
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
+      - 'C(dsm_store_metrics): The OpenMetrics file (C(*.prom)) to which the backup store''s metrics are written.'
+      - 'C(dsm_max_lag): How far the second store may lag behind the first.'
+      - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
+      - 'C(dsm_run_id): The run''s identifier in the journals and the event log. It has no effect in the inventory.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -22,16 +37,6 @@ argument_specs:
           - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
-      backup_verify_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
-      backup_verify_cluster_id:
-        description:
-          - The cluster's ID in the backup store.
-          - Defaults to the variable C(dsm_cluster_id).
-        type: str
       backup_verify_ids:
         description: IDs of the backups to verify. If empty, all backups are verified.
         type: list
@@ -40,68 +45,10 @@ argument_specs:
       backup_verify_newest:
         description:
           - Whether to verify only the newest backup. Cannot be combined with C(backup_verify_ids) or
-            C(backup_verify_slice).
+            C(dsm_verify_slice).
         type: bool
         default: false
-      backup_verify_slice:
-        description:
-          - Fraction of the backups to read in each run, for example C(auto/7).
-          - Defaults to the variable C(dsm_verify_slice).
-        type: str
-      backup_verify_max_age:
-        description:
-          - Maximum age of the newest backup, in seconds or with a unit. Not checked when 0.
-          - Defaults to the variable C(dsm_backup_max_age).
-        type: raw
-      backup_verify_cron_schedule:
-        description:
-          - Backup schedule in cron format and UTC.
-          - Defaults to the variable C(dsm_backup_schedule), else C(dsm_backup).
-        type: str
-      backup_verify_grace:
-        description:
-          - Time allowed for a scheduled backup to reach the backup store, in seconds or with a unit.
-          - Defaults to the variable C(dsm_backup_grace).
-        type: raw
-      backup_verify_max_lag:
-        description:
-          - Maximum time that a second store may lag behind the first, in seconds or with a unit. Not checked when 0.
-          - Defaults to the variable C(dsm_max_lag).
-        type: raw
-      backup_verify_min_ratio:
-        description:
-          - Minimum size of the newest backup, as a fraction of the previous backup's size. Not checked when 0.
-          - Defaults to the variable C(dsm_backup_min_ratio).
-        type: float
-      backup_verify_provenance:
-        description:
-          - C(by_template) requires proof that the newest backup belongs to the cluster. Either your own command or a
-            restore can provide this proof.
-          - Defaults to the variable C(dsm_backup_provenance).
-        type: str
-      backup_verify_require:
-        description:
-          - Parts that a backup must include in addition to its data, for example C(config).
-          - Defaults to the variable C(dsm_required_parts).
-        type: list
-        elements: str
-      backup_verify_metrics:
-        description:
-          - OpenMetrics file to write.
-          - Defaults to the variable C(dsm_store_metrics).
-        type: str
       backup_verify_report_only:
         description: Whether to report the results without failing.
         type: bool
         default: false
-      backup_verify_accept:
-        description:
-          - Refusals to override. Specify each one exactly as the refusal prints it.
-          - Defaults to the variable C(dsm_accept).
-        type: list
-        elements: str
-      backup_verify_run_id:
-        description:
-          - Run ID that is recorded in the journals and the event log.
-          - Defaults to the variable C(dsm_run_id).
-        type: str

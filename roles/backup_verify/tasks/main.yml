@@ -1,25 +1,30 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: backup_verify
+  no_log: false
+
 - name: Verify the stored backups
   kmsops.fortanix_dsm.backup_verify:
-    store: "{{ backup_verify_store_path }}"
-    cluster_id: "{{ backup_verify_cluster_id | default(omit, true) }}"
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_verify_store) }}"
+    cluster_id: "{{ __backup_verify_cluster_id | default(omit, true) }}"
     # Unset options are omitted, so that the module can reject combinations that exclude each other.
     ids: "{{ [backup_verify_ids] | select | flatten(levels=1) | default(omit, true) }}"
     newest: "{{ 'backup_verify_newest' | kmsops.fortanix_dsm._option | ternary(true, omit) }}"
-    slice: "{{ backup_verify_slice | default(omit, true) }}"
-    max_age: "{{ ('backup_verify_max_age' | kmsops.fortanix_dsm._seconds > 0) | ternary(backup_verify_max_age, omit) }}"
-    cron_schedule: "{{ backup_verify_cron_schedule | default(omit, true) }}"
-    grace: "{{ backup_verify_grace }}"
-    max_lag: "{{ ('backup_verify_max_lag' | kmsops.fortanix_dsm._seconds > 0) | ternary(backup_verify_max_lag, omit) }}"
-    min_ratio: "{{ backup_verify_min_ratio }}"
-    provenance: "{{ backup_verify_provenance | default(omit, true) }}"
-    require: "{{ backup_verify_require }}"
-    metrics: "{{ backup_verify_metrics | default(omit, true) }}"
+    slice: "{{ __backup_verify_slice | default(omit, true) }}"
+    max_age: "{{ ('__backup_verify_max_age' | kmsops.fortanix_dsm._seconds > 0) | ternary(__backup_verify_max_age, omit) }}"
+    cron_schedule: "{{ __backup_verify_cron_schedule | default(omit, true) }}"
+    grace: "{{ 'dsm_backup_grace' | kmsops.fortanix_dsm._setting }}"
+    max_lag: "{{ ('__backup_verify_max_lag' | kmsops.fortanix_dsm._seconds > 0) | ternary(__backup_verify_max_lag, omit) }}"
+    min_ratio: "{{ __backup_verify_min_ratio }}"
+    provenance: "{{ __backup_verify_provenance | default(omit, true) }}"
+    require: "{{ __backup_verify_require }}"
+    metrics: "{{ 'dsm_store_metrics' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     report_only: "{{ backup_verify_report_only }}"
-    accept: "{{ backup_verify_accept }}"
-    run_id: "{{ backup_verify_run_id }}"
+    accept: "{{ __backup_verify_accept }}"
+    run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
   delegate_to: "{{ backup_verify_store }}"
   register: __backup_verify_result
 

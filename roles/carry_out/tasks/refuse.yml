@@ -4,5 +4,5 @@
 - name: Stop because the next step is refused
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ carry_out_plan.refusals }}"
-    accepted: "{{ carry_out_accept | kmsops.fortanix_dsm._parse_accepted_codes | reject('in', carry_out_plan.around.ignored_overrides) | list }}"
+    accepted: "{{ carry_out_accept }}"
   no_log: false

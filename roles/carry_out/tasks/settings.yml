@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Each setting comes from the role option, the variable or the default, in that order. Saved to avoid evaluating them for every task.
+# Saved to avoid evaluating them for every task.
 - name: Read the settings
   ansible.builtin.set_fact:
     __carry_out_api_ca: >-

@@ -7,6 +7,15 @@ argument_specs:
     description:
       - Checks each node's health at the node's own address. Unreachable nodes are checked again from the backup store
         and from other nodes. The play must include the nodes and the store. The role makes no changes.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_service_name): The host name that clients use to reach DSM.'
+      - 'C(dsm_api_key): The API key of the DSM app that owns the canary keys.'
+      - 'C(dsm_api_host): The host that sends DSM API requests.'
+      - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
+      - 'C(dsm_api_ca): The CA file on the controller that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_node_api_ca): The CA file on the nodes that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_nodetool_argv): The command that runs C(nodetool) on a node without Kubernetes.'
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -34,42 +43,6 @@ argument_specs:
           cluster is also running.
         type: str
         default: ''
-      cluster_status_api_host:
-        description:
-          - Host that sends requests to the DSM API.
-          - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
-        type: str
-      cluster_status_api_ca:
-        description:
-          - CA file on the controller that is used to verify the DSM API certificates.
-          - Defaults to the variable C(dsm_api_ca).
-        type: str
-      cluster_status_api_key:
-        description:
-          - API key of the DSM app that owns the canary keys. Keep it in a vault.
-          - Defaults to the variable C(dsm_api_key).
-        type: str
-      cluster_status_node_api_ca:
-        description:
-          - CA file on the nodes that is used to verify the DSM API certificates.
-          - Defaults to the variable C(dsm_node_api_ca).
-        type: str
-      cluster_status_service_name:
-        description:
-          - Host name that clients use to reach DSM.
-          - Defaults to the variable C(dsm_service_name).
-        type: str
-      cluster_status_kubeconfig:
-        description:
-          - Path to the kubeconfig file on the nodes.
-          - Defaults to the variable C(dsm_kubeconfig).
-        type: str
-      cluster_status_nodetool_argv:
-        description:
-          - Command that runs C(nodetool) on a node without Kubernetes.
-          - Defaults to the variable C(dsm_nodetool_argv).
-        type: list
-        elements: str
       cluster_status_timeout:
         description: How long to wait for each node to respond, in seconds or with a unit.
         type: raw

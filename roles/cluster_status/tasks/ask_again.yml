@@ -6,9 +6,9 @@
   kmsops.fortanix_dsm.health_info:
     endpoints: >-
       {{ __cluster_status_endpoints | selectattr('name', 'in', __cluster_status_decided.ask_again) | list }}
-    ca_path: "{{ __cluster_status_member | ternary(cluster_status_node_api_ca, cluster_status_api_ca) | default(omit, true) }}"
-    kubeconfig: "{{ __cluster_status_member | ternary(cluster_status_kubeconfig, omit) }}"
-    nodetool_argv: "{{ cluster_status_nodetool_argv }}"
+    ca_path: "{{ __cluster_status_member | ternary('dsm_node_api_ca' | kmsops.fortanix_dsm._setting, __cluster_status_api_ca) | default(omit, true) }}"
+    kubeconfig: "{{ __cluster_status_member | ternary('dsm_kubeconfig' | kmsops.fortanix_dsm._setting, omit) }}"
+    nodetool_argv: "{{ 'dsm_nodetool_argv' | kmsops.fortanix_dsm._setting }}"
     timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds }}"
   ignore_unreachable: true
   any_errors_fatal: false

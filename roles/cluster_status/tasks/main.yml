@@ -1,15 +1,20 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: cluster_status
+  no_log: false
+
 # A load balancer hides nodes that are down and read-only data centres, so each node is queried at its own address.
 - name: Query each node
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __cluster_status_endpoints }}"
-    ca_path: "{{ cluster_status_api_ca | default(omit, true) }}"
-    api_key: "{{ cluster_status_api_key | default(omit, true) }}"
+    ca_path: "{{ __cluster_status_api_ca | default(omit, true) }}"
+    api_key: "{{ 'dsm_api_key' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds }}"
-  delegate_to: "{{ cluster_status_api_host }}"
-  become: "{{ cluster_status_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  delegate_to: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
+  become: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
   run_once: true
   ignore_unreachable: true
   any_errors_fatal: false

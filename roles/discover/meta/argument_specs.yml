@@ -8,6 +8,27 @@ argument_specs:
       - Reads the nodes, addresses, data centres, serial numbers, API certificate and the C(backup) section of
         C(config.yaml), then writes an inventory with C(group_vars). Values that cannot be read are marked UNKNOWN, with
         a link to the vendor's article. The role fails if it cannot read any cluster member.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_service_name): The host name that clients use to reach DSM.'
+      - 'C(dsm_apply_config_argv): The vendor''s command for applying a changed C(config.yaml).'
+      - 'C(dsm_backup_now_argv): The vendor''s command for starting a backup on a cluster member.'
+      - 'C(dsm_restore_steps): The vendor''s restore procedure.'
+      - 'C(dsm_isolation): C(firewall) to isolate the DR node with its own firewall, or the path of your own task file.'
+      - 'C(dsm_open_service_steps): The steps that redirect clients to the restored cluster, such as C([{tasks: by_hand}]).'
+      - 'C(dsm_address): The node''s address in the cluster network.'
+      - 'C(dsm_control_host): The host that isolates nodes, redirects clients, sends DSM API requests and stores the files that playbooks write.'
+      - 'C(dsm_api_host): The host that sends DSM API requests.'
+      - 'C(dsm_config_path): The path of the C(config.yaml) that was used to create the cluster.'
+      - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
+      - 'C(dsm_node_api_ca): The CA file on the nodes that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_isolate_argv): Your command for isolating the DR node from clients and production.'
+      - 'C(dsm_unisolate_argv): Your command for removing the network isolation.'
+      - 'C(dsm_isolate_host): The host on which the isolation commands run.'
+      - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
+      - 'C(dsm_discover_directory): The directory on C(dsm_control_host) to which C(discover) writes the inventory.'
+      - 'C(dsm_discover_output): A file to which C(discover) writes only the variables, without any hosts.'
+      - 'C(dsm_discover_replace): Whether C(discover) overwrites existing files that have different contents. It has no effect in the inventory.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -19,26 +40,6 @@ argument_specs:
           - role: kmsops.fortanix_dsm.discover
     options:
       <<: &shared
-        discover_kubeconfig:
-          description:
-            - Path to the kubeconfig file on the nodes.
-            - Defaults to the variable C(dsm_kubeconfig).
-          type: str
-        discover_node_api_ca:
-          description:
-            - CA file on the nodes that is used to verify the DSM API certificates.
-            - Defaults to the variable C(dsm_node_api_ca).
-          type: str
-        discover_service_name:
-          description:
-            - Host name that clients use to reach DSM.
-            - Defaults to the variable C(dsm_service_name).
-          type: str
-        discover_config_path:
-          description:
-            - Path to the C(config.yaml) file that was used to create the cluster.
-            - Defaults to the variable C(dsm_config_path).
-          type: str
         discover_articles:
           description: Base URL of the vendor's articles.
           type: str
@@ -48,69 +49,6 @@ argument_specs:
           type: list
           elements: str
           default: []
-        discover_restore_steps:
-          description:
-            - The vendor's restore procedure.
-            - Defaults to the variable C(dsm_restore_steps).
-          type: list
-          elements: dict
-        discover_apply_config_argv:
-          description:
-            - The vendor's command for applying a modified C(config.yaml).
-            - Defaults to the variable C(dsm_apply_config_argv).
-          type: list
-          elements: str
-        discover_backup_now_argv:
-          description:
-            - The vendor's command for starting a backup on a member.
-            - Defaults to the variable C(dsm_backup_now_argv).
-          type: list
-          elements: str
-        discover_isolate_argv:
-          description:
-            - Command that isolates the DR node from clients and production.
-            - Defaults to the variable C(dsm_isolate_argv).
-          type: list
-          elements: str
-        discover_unisolate_argv:
-          description:
-            - Command that removes the network isolation.
-            - Defaults to the variable C(dsm_unisolate_argv).
-          type: list
-          elements: str
-        discover_open_service_steps:
-          description:
-            - "Steps that redirect clients to the restored cluster, such as C([{tasks: by_hand}])."
-            - Defaults to the variable C(dsm_open_service_steps).
-          type: list
-          elements: dict
-        discover_controller_host:
-          description:
-            - Host on which the isolation commands run.
-            - Defaults to the variable C(dsm_isolate_host), else C(dsm_control_host).
-          type: str
-      discover_directory:
-        description:
-          - Directory on C(dsm_control_host) to which C(discover) writes the inventory.
-          - Defaults to the variable C(dsm_discover_directory).
-        type: str
-      discover_files_host:
-        description:
-          - Host that isolates nodes, redirects clients, sends requests to the DSM API and holds the files that
-            playbooks write.
-          - Defaults to the variable C(dsm_control_host).
-        type: str
-      discover_replace:
-        description:
-          - Whether C(discover) replaces existing files that differ.
-          - Defaults to the variable C(dsm_discover_replace).
-        type: bool
-      discover_output:
-        description:
-          - If set, only the variables are written to this file, for example C(dsm_group_vars.yml). No inventory is
-            written.
-          - Defaults to the variable C(dsm_discover_output).
-        type: str
       discover_groups:
         description: Maps each default group name to the group's name in the existing inventory.
         type: dict
@@ -135,8 +73,3 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     options:
       <<: *shared
-      discover_output:
-        description:
-          - File to which C(discover) writes only the variables, without hosts.
-          - Defaults to the variable C(dsm_discover_output).
-        type: str

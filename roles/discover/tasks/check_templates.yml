@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: discover
+  no_log: false
+
 - name: Check the programs that run on this host
   ansible.builtin.command:
     argv: [sh, -c, command -v -- "$1", sh, "{{ __discover_program }}"]
@@ -17,8 +22,8 @@
   ansible.builtin.command:
     argv: [sh, -c, command -v -- "$1", sh, "{{ __discover_program }}"]
     stdin: ''
-  delegate_to: "{{ discover_controller_host }}"
-  become: "{{ discover_controller_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  delegate_to: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}"
+  become: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   run_once: true
   changed_when: false

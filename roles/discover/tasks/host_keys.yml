@@ -33,8 +33,8 @@
   register: __discover_other_keys
 
 - name: Add the host keys to the known keys
-  delegate_to: "{{ discover_files_host }}"
-  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  delegate_to: "{{ __discover_files_host }}"
+  become: "{{ __discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   run_once: true
   block:

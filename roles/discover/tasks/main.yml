@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: discover
+  no_log: false
+
 # Saved here, because hostvars does not contain command line options such as --user.
 - name: Save the host's connection variables
   ansible.builtin.set_fact:
@@ -12,7 +17,7 @@
 
 - name: Inspect the host and search for config.yaml
   kmsops.fortanix_dsm.appliance_info:
-    config_path: "{{ discover_config_path }}"
+    config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
     thorough: false
     timeout: 20
   ignore_unreachable: true
@@ -20,8 +25,7 @@
   failed_when: false
   register: __dsm_appliance_read  # noqa: var-naming[no-role-prefix]
   vars:
-    __dsm_node_options:
-      kubeconfig: "{{ discover_kubeconfig }}"
+    __dsm_node_options: true
 
 - name: Compare the findings with the assumptions
   ansible.builtin.set_fact:
@@ -30,10 +34,10 @@
 
 - name: Read the cluster state
   kmsops.fortanix_dsm.cluster_info:
-    kubeconfig: "{{ discover_kubeconfig }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
     appliance: "{{ __discover_appliance.settings }}"
-    ca_path: "{{ (discover_node_api_ca | length > 0) | ternary(discover_node_api_ca, omit) }}"
-    api_host: "{{ (discover_service_name | length > 0) | ternary(discover_service_name, omit) }}"
+    ca_path: "{{ ('dsm_node_api_ca' | kmsops.fortanix_dsm._setting | length > 0) | ternary('dsm_node_api_ca' | kmsops.fortanix_dsm._setting, omit) }}"
+    api_host: "{{ ('dsm_service_name' | kmsops.fortanix_dsm._setting | length > 0) | ternary('dsm_service_name' | kmsops.fortanix_dsm._setting, omit) }}"
     api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
   ignore_unreachable: true
   any_errors_fatal: false
@@ -100,7 +104,7 @@
 
 - name: Read the cluster state on members that are not in the inventory
   kmsops.fortanix_dsm.cluster_info:
-    kubeconfig: "{{ discover_kubeconfig }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
     appliance: "{{ __discover_appliance.settings }}"
     api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__discover_other) | default(omit, true) }}"
     api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__discover_other) | default(omit, true) }}"
@@ -134,22 +138,22 @@
     get_checksum: false
     get_mime: false
     get_attributes: false
-  delegate_to: "{{ discover_files_host }}"
-  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  delegate_to: "{{ __discover_files_host }}"
+  become: "{{ __discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   run_once: true
   loop: "{{ __discover_found.files | map(attribute='path') | list }}"
   loop_control:
     loop_var: __discover_path
-  when: not 'discover_replace' | kmsops.fortanix_dsm._option
+  when: not 'dsm_discover_replace' | kmsops.fortanix_dsm._setting
   register: __discover_present
 
 # The output is hidden, because users may have added passwords.
 - name: Read existing inventory files
   ansible.builtin.slurp:
     src: "{{ __discover_there.stat.path }}"
-  delegate_to: "{{ discover_files_host }}"
-  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  delegate_to: "{{ __discover_files_host }}"
+  become: "{{ __discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   run_once: true
   no_log: true
@@ -180,12 +184,12 @@
     path: "{{ __discover_found.directory }}/group_vars/all"
     state: directory
     mode: '0755'
-  delegate_to: "{{ discover_files_host }}"
-  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  delegate_to: "{{ __discover_files_host }}"
+  become: "{{ __discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   run_once: true
   when:
-    - discover_output | length == 0
+    - __discover_output | length == 0
     - __discover_found.files | length > 0
   register: __discover_directories
 
@@ -194,9 +198,9 @@
     content: "{{ (__discover_found.files | selectattr('path', 'equalto', __discover_path) | first).text }}"
     dest: "{{ __discover_path }}"
     mode: "{{ (__discover_found.files | selectattr('path', 'equalto', __discover_path) | first).mode }}"
-    backup: "{{ discover_output | length == 0 }}"
-  delegate_to: "{{ discover_files_host }}"
-  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+    backup: "{{ __discover_output | length == 0 }}"
+  delegate_to: "{{ __discover_files_host }}"
+  become: "{{ __discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {ansible_become: null}
   run_once: true
   # Only hosts.yml is shown in diffs, because users may have added passwords to the other files.
@@ -209,13 +213,13 @@
 
 - name: Save the SSH host keys with the inventory
   ansible.builtin.include_tasks: host_keys.yml
-  when: discover_output | length == 0 and __discover_written.directory | length > 0
+  when: __discover_output | length == 0 and __discover_written.directory | length > 0
 
 # Only for a new inventory. With an existing inventory, the user has already chosen an output format.
 - name: Configure playbooks to show steps instead of tasks
   ansible.builtin.include_tasks: short_output.yml
   when:
-    - discover_output | length == 0
+    - __discover_output | length == 0
     - __discover_present.results | default([]) | selectattr('stat.exists', 'defined') | selectattr('stat.exists') | list | length == 0
     - lookup('ansible.builtin.config', 'DEFAULT_STDOUT_CALLBACK') in ['default', 'ansible.builtin.default']
 

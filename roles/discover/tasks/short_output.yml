@@ -5,7 +5,7 @@
 - name: Write ansible.cfg into the working directory
   when:
     - not ansible_config_file | default('', true)
-    - discover_files_host == 'localhost'
+    - __discover_files_host == 'localhost'
     - (__discover_written.directory ~ '/').startswith(__discover_working_directory ~ '/')
   delegate_to: localhost
   become: false

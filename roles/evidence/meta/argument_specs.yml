@@ -7,6 +7,11 @@ argument_specs:
     description:
       - Signs the end of the event log, together with this run's events and reports, so that an auditor can verify them
         with C(verify_evidence.py). Include the role at the end of a run. It does nothing if no key is set.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
+      - 'C(dsm_evidence_key): The path of an SSH private key on the controller that is used to sign the event log and reports.'
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -27,25 +32,10 @@ argument_specs:
           evidence_reports:
             - /srv/reports/drill.html
     options:
-      evidence_key:
-        description:
-          - Path to an SSH private key on the controller. The key must not have a passphrase.
-          - Defaults to the variable C(dsm_evidence_key).
-        type: str
       evidence_store:
         description:
           - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
-        type: str
-      evidence_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
-      evidence_cluster_id:
-        description:
-          - The cluster's ID in the backup store.
-          - Defaults to the variable C(dsm_cluster_id).
         type: str
       evidence_reports:
         description: Paths to additional reports on the backup store to sign.

@@ -1,13 +1,18 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: evidence
+  no_log: false
+
 - name: Sign the event log and reports
-  when: evidence_key | length > 0
+  when: "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
   block:
     - name: Prepare the statement to sign
       kmsops.fortanix_dsm.evidence:
-        store: "{{ evidence_store_path }}"
-        cluster_id: "{{ (evidence_cluster_id | length > 0) | ternary(evidence_cluster_id, omit) }}"
+        store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(evidence_store) }}"
+        cluster_id: "{{ (__evidence_cluster_id | length > 0) | ternary(__evidence_cluster_id, omit) }}"
         # The head of the event log at the start of the run. Later events belong to this run. If it is unknown, none do.
         began: "{{ ('head' in __evidence_log) | ternary(__evidence_log.head | default({}, true), omit) }}"
         reports: "{{ evidence_reports }}"
@@ -20,7 +25,7 @@
     - name: Sign the statement on the controller
       kmsops.fortanix_dsm.evidence:
         state: signed
-        key: "{{ evidence_key }}"
+        key: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting }}"
         statement: "{{ __evidence_found.statement }}"
       delegate_to: localhost
       become: false
@@ -31,8 +36,8 @@
     - name: Store the signature
       kmsops.fortanix_dsm.evidence:
         state: kept
-        store: "{{ evidence_store_path }}"
-        cluster_id: "{{ (evidence_cluster_id | length > 0) | ternary(evidence_cluster_id, omit) }}"
+        store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(evidence_store) }}"
+        cluster_id: "{{ (__evidence_cluster_id | length > 0) | ternary(__evidence_cluster_id, omit) }}"
         statement: "{{ __evidence_signed.statement }}"
         signature: "{{ __evidence_signed.signature }}"
       delegate_to: "{{ evidence_store }}"

@@ -9,6 +9,16 @@ argument_specs:
         database starts. The role then waits for the node to become healthy and deletes the token.
       - Specify both O(join_node_member) and O(join_node_peer). The role checks the joining host, but not the rest of
         the site, and it does not record the join in the event log.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_service_name): The host name that clients use to reach DSM.'
+      - 'C(dsm_address): The node''s address in the cluster network.'
+      - 'C(dsm_serial): The host''s expected serial number.'
+      - 'C(dsm_node_name): The node''s name in Kubernetes.'
+      - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
+      - 'C(dsm_node_api_ca): The CA file on the nodes that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_version_argv): A command that prints an empty host''s DSM version.'
+      - 'C(dsm_join_extra_args): Additional arguments for the join command, if your DSM version needs them.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -41,26 +51,11 @@ argument_specs:
         type: list
         elements: str
         default: []
-      join_node_name:
-        description:
-          - Kubernetes node name.
-          - Defaults to the variable C(dsm_node_name).
-        type: str
       join_node_confirm:
         description: Host name of the target machine, exactly as C(hostname) prints it on that machine. Not checked when
           empty.
         type: str
         default: ''
-      join_node_address:
-        description:
-          - The node's address on the cluster network.
-          - Defaults to the variable C(dsm_address).
-        type: str
-      join_node_serial:
-        description:
-          - Serial number that the host must have. Not checked when empty.
-          - Defaults to the variable C(dsm_serial).
-        type: str
       join_node_datacenter:
         description: The node's data centre label. If empty, no label is set.
         type: str
@@ -69,21 +64,6 @@ argument_specs:
         description: Data centre labels to set on other nodes, keyed by node name.
         type: dict
         default: {}
-      join_node_kubeconfig:
-        description:
-          - Path to the kubeconfig file on the nodes.
-          - Defaults to the variable C(dsm_kubeconfig).
-        type: str
-      join_node_node_api_ca:
-        description:
-          - CA file on the nodes that is used to verify the DSM API certificates.
-          - Defaults to the variable C(dsm_node_api_ca).
-        type: str
-      join_node_service_name:
-        description:
-          - Host name that clients use to reach DSM.
-          - Defaults to the variable C(dsm_service_name).
-        type: str
       join_node_timeout:
         description: Maximum duration of the join, in seconds or with a unit. This includes any time spent waiting for
           approval.
@@ -101,12 +81,6 @@ argument_specs:
         description: The cluster's DSM version, if known.
         type: str
         default: ''
-      join_node_version_argv:
-        description:
-          - Command that prints the DSM version of an empty host.
-          - Defaults to the variable C(dsm_version_argv).
-        type: list
-        elements: str
       join_node_down:
         description: Cluster nodes that are down. The role does not wait for these nodes to respond.
         type: list
@@ -125,12 +99,6 @@ argument_specs:
         description: Minimum remaining validity of an existing token, in seconds or with a unit.
         type: raw
         default: 3600
-      join_node_extra_args:
-        description:
-          - Additional arguments for the join command, for DSM versions that require them.
-          - Defaults to the variable C(dsm_join_extra_args).
-        type: list
-        elements: str
       join_node_accept:
         description: Refusals to override. Specify each one exactly as the refusal prints it. Some refusals cannot be
           overridden.

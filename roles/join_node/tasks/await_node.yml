@@ -5,7 +5,7 @@
 - name: Wait until the node appears in Kubernetes (at most {{ join_node_object_timeout | kmsops.fortanix_dsm._format_duration_setting }})
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: node_object
-    node: "{{ join_node_name }}"
+    node: "{{ __join_node_name }}"
     # Check often, because the label must be set before the database of the node starts.
     interval: 1
     timeout: "{{ __join_node_turn }}"
@@ -15,11 +15,7 @@
     - __join_node_appeared is failed
     - __join_node_appeared.error_code | default('') != 'TIMED_OUT'
   vars:
-    __dsm_node_options:
-      kubeconfig: "{{ join_node_kubeconfig }}"
-      api_address: "{{ join_node_peer }}"
-      ca_path: "{{ join_node_node_api_ca }}"
-      api_host: "{{ join_node_service_name }}"
+    __dsm_node_options: {api_address: "{{ join_node_peer }}"}
 
 - name: Check the progress of the join
   ansible.builtin.include_tasks: watch.yml

@@ -10,15 +10,15 @@
   kmsops.fortanix_dsm.cluster_join:
     peer: "{{ join_node_peer }}"
     members: "{{ join_node_members }}"
-    node_name: "{{ join_node_name }}"
+    node_name: "{{ __join_node_name }}"
     confirm: "{{ (join_node_confirm | length > 0) | ternary(join_node_confirm, omit) }}"
-    expected_addresses: "{{ [join_node_address] | select | list }}"
-    expected_serial: "{{ join_node_serial | default('dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host), true) | default(omit, true) }}"
+    expected_addresses: "{{ [__join_node_address] | select | list }}"
+    expected_serial: "{{ __join_node_serial | default('dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host), true) | default(omit, true) }}"
     own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
     cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
     guest: "{{ join_node_guest }}"
     accept: "{{ join_node_accept }}"
-    extra_args: "{{ join_node_extra_args }}"
+    extra_args: "{{ 'dsm_join_extra_args' | kmsops.fortanix_dsm._setting(join_node_host) }}"
   delegate_to: "{{ join_node_host }}"
   check_mode: true
   changed_when: false

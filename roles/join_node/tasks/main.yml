@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: join_node
+  no_log: false
+
 - name: Read the node's DSM version
   ansible.builtin.import_tasks: release.yml
 
@@ -18,7 +23,7 @@
   block:
     - name: Get a join token on {{ join_node_member }}
       kmsops.fortanix_dsm.join_token:
-        kubeconfig: "{{ join_node_kubeconfig }}"
+        kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
         min_ttl: "{{ join_node_token_ttl }}"
         state: present
       delegate_to: "{{ join_node_member }}"
@@ -33,13 +38,12 @@
 
     - name: Set the node's data centre label
       kmsops.fortanix_dsm.datacenter_label:
-        labels: "{{ join_node_labels | combine({join_node_name: join_node_datacenter}) }}"
+        labels: "{{ join_node_labels | combine({__join_node_name: join_node_datacenter}) }}"
         accept: "{{ join_node_accept }}"
       delegate_to: "{{ join_node_member }}"
       when: join_node_datacenter | length > 0
       vars:
-        __dsm_node_options:
-          kubeconfig: "{{ join_node_kubeconfig }}"
+        __dsm_node_options: true
 
     - name: Wait until the node reports that it has joined (at most {{ join_node_timeout | kmsops.fortanix_dsm._format_duration_setting }})
       kmsops.fortanix_dsm.cluster_join:
@@ -47,7 +51,7 @@
         token: "{{ __join_node_token.token }}"
         token_expires: "{{ __join_node_token.expires | default(omit, true) }}"
         members: "{{ join_node_members }}"
-        node_name: "{{ join_node_name }}"
+        node_name: "{{ __join_node_name }}"
         datacenter: "{{ (join_node_datacenter | length > 0) | ternary(join_node_datacenter, omit) }}"
         own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
         cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
@@ -55,7 +59,7 @@
         serving: "{{ join_node_serving }}"
         guest: "{{ join_node_guest }}"
         accept: "{{ join_node_accept }}"
-        extra_args: "{{ join_node_extra_args }}"
+        extra_args: "{{ 'dsm_join_extra_args' | kmsops.fortanix_dsm._setting(join_node_host) }}"
         timeout: "{{ join_node_timeout }}"
         wait: true
         expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host) | default(omit, true) }}"
@@ -69,7 +73,7 @@
     - name: Wait until the cluster reports the node as healthy (at most {{ join_node_timeout | kmsops.fortanix_dsm._format_duration_setting }})
       kmsops.fortanix_dsm.cluster_wait_for:
         condition: "{{ __join_node_condition }}"
-        node: "{{ (__join_node_condition == 'member_ready') | ternary(join_node_name, omit) }}"
+        node: "{{ (__join_node_condition == 'member_ready') | ternary(__join_node_name, omit) }}"
         timeout: "{{ join_node_timeout }}"
       delegate_to: "{{ join_node_member }}"
       loop:
@@ -78,15 +82,11 @@
       loop_control:
         loop_var: __join_node_condition
       vars:
-        __dsm_node_options:
-          kubeconfig: "{{ join_node_kubeconfig }}"
-          api_address: "{{ join_node_peer }}"
-          ca_path: "{{ join_node_node_api_ca }}"
-          api_host: "{{ join_node_service_name }}"
+        __dsm_node_options: {api_address: "{{ join_node_peer }}"}
   always:
     - name: Delete the join token
       kmsops.fortanix_dsm.join_token:
-        kubeconfig: "{{ join_node_kubeconfig }}"
+        kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
         token: "{{ __join_node_token.token }}"
         state: absent
       delegate_to: "{{ join_node_member }}"

@@ -11,7 +11,7 @@
 - name: Fail if the timeout has expired
   ansible.builtin.fail:
     msg: >-
-      TIMED_OUT: {{ join_node_name }} has not appeared in Kubernetes within {{ __join_node_object_timeout }} s. Last output of the join command:
+      TIMED_OUT: {{ __join_node_name }} has not appeared in Kubernetes within {{ __join_node_object_timeout }} s. Last output of the join command:
       {{ (__join_node_started.vendor_words | default('nothing', true))[-300:] | trim | kmsops.fortanix_dsm._quote_output }}
       Fix: if the node is waiting for approval, have it approved. Then rerun the playbook, which will attach to the running join.
   no_log: false

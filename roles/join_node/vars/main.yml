@@ -1,11 +1,18 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+__join_node_name: "{{ 'dsm_node_name' | kmsops.fortanix_dsm._setting(join_node_host) | default(join_node_host, true) | string }}"
+__join_node_address: >-
+  {{ 'dsm_address' | kmsops.fortanix_dsm._setting(join_node_host)
+     | default(hostvars[join_node_host].ansible_host | default(join_node_host)
+               | kmsops.fortanix_dsm._resolve_host_address(false), true) }}
+__join_node_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host) | string }}"
+
 # While the join is running, the token is still needed. The next run attaches to the join and deletes the token.
 __join_node_pending:
   - joining
   - awaiting_approval
-__join_node_version_argv: "{{ [join_node_version_argv] | select | flatten(levels=1) }}"
+__join_node_version_argv: "{{ ['dsm_version_argv' | kmsops.fortanix_dsm._setting(join_node_host)] | select | flatten(levels=1) }}"
 __join_node_down: "{{ [join_node_down] | select | flatten(levels=1) }}"
 # Play variables apply only to the play's own host.
 # Seconds until the next check of the join. The interval grows, because every check adds a level of included files.

@@ -11,6 +11,13 @@ argument_specs:
         Nodes are moved one at a time, and only while all nodes are healthy. Without these steps, the role refuses to
         relabel the node (C(RELABEL_STEPS_MISSING)), because changing only the label may prevent the database from
         restarting.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_service_name): The host name that clients use to reach DSM.'
+      - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
+      - 'C(dsm_node_api_ca): The CA file on the nodes that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_relabel_steps): The commands that move the database of C({node}) to C({datacenter}).'
+      - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -23,7 +30,7 @@ argument_specs:
             vars:
               label_datacenters_nodes: [fra-dsm1, ams-dsm1, par-dsm1]
               label_datacenters_labels: {fra-dsm1: frankfurt, ams-dsm1: amsterdam, par-dsm1: paris}
-              label_datacenters_steps: "{{ my_relabel_steps }}"
+              dsm_relabel_steps: "{{ my_relabel_steps }}"
     options:
       label_datacenters_nodes:
         description: Inventory names of the cluster nodes.
@@ -34,45 +41,8 @@ argument_specs:
         description: Each node's data centre, keyed by node name. All nodes must be listed.
         type: dict
         default: {}
-      label_datacenters_steps:
-        description:
-          - Commands that move one node's database, in order. They run on a healthy node, and may contain the
-            placeholders C({node}) and C({datacenter}).
-          - Defaults to the variable C(dsm_relabel_steps).
-        type: list
-        elements: dict
-        options:
-          name:
-            description: Name of the step.
-            type: str
-          argv:
-            description: Command as a list of arguments.
-            type: list
-            elements: str
-            required: true
-      label_datacenters_kubeconfig:
-        description:
-          - Path to the kubeconfig file on the nodes.
-          - Defaults to the variable C(dsm_kubeconfig).
-        type: str
-      label_datacenters_node_api_ca:
-        description:
-          - CA file on the nodes that is used to verify the DSM API certificates.
-          - Defaults to the variable C(dsm_node_api_ca).
-        type: str
-      label_datacenters_service_name:
-        description:
-          - Host name that clients use to reach DSM.
-          - Defaults to the variable C(dsm_service_name).
-        type: str
       label_datacenters_timeout:
         description: How long to wait for all nodes to become healthy before and after each move, in seconds or with a
           unit.
         type: raw
         default: 3600
-      label_datacenters_accept:
-        description:
-          - Refusals to override. Specify each one exactly as the refusal prints it.
-          - Defaults to the variable C(dsm_accept).
-        type: list
-        elements: str

@@ -1,13 +1,17 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: label_datacenters
+  no_log: false
+
 - name: Gather the cluster state from the members
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.witnesses
     rolespec_validate: false
   vars:
     witnesses_members: "{{ label_datacenters_nodes }}"
-    witnesses_kubeconfig: "{{ label_datacenters_kubeconfig }}"
 
 - name: Fail if no healthy member responds
   ansible.builtin.fail:
@@ -27,8 +31,7 @@
   changed_when: false
   register: __label_datacenters_checked
   vars:
-    __dsm_node_options:
-      kubeconfig: "{{ label_datacenters_kubeconfig }}"
+    __dsm_node_options: true
 
 - name: Compute the plan
   ansible.builtin.set_fact:
@@ -57,8 +60,7 @@
   delegate_to: "{{ witnesses_member }}"
   when: label_datacenters_plan.label | length > 0
   vars:
-    __dsm_node_options:
-      kubeconfig: "{{ label_datacenters_kubeconfig }}"
+    __dsm_node_options: true
 
 - name: Move the databases to their data centres, one node at a time
   ansible.builtin.include_tasks:

@@ -12,8 +12,7 @@
     accept: "{{ __label_datacenters_checked_accept }}"
   delegate_to: "{{ witnesses_member }}"
   vars:
-    __dsm_node_options:
-      kubeconfig: "{{ label_datacenters_kubeconfig }}"
+    __dsm_node_options: true
 
 - name: Move the database
   block:

@@ -10,8 +10,4 @@
   loop_control:
     loop_var: __label_datacenters_condition
   vars:
-    __dsm_node_options:
-      kubeconfig: "{{ label_datacenters_kubeconfig }}"
-      api_address: "{{ witnesses_address }}"
-      ca_path: "{{ label_datacenters_node_api_ca }}"
-      api_host: "{{ label_datacenters_service_name }}"
+    __dsm_node_options: {api_address: "{{ witnesses_address }}"}

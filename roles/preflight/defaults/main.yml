@@ -9,9 +9,7 @@ preflight_groups: []
 preflight_host: ''
 preflight_dsm_minimum: '3.15'
 preflight_dsm_version: ''
-preflight_confirm: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | string | trim }}"
 preflight_confirm_required: false
-preflight_host_name: "{{ 'dsm_node_name' | kmsops.fortanix_dsm._setting | default(inventory_hostname, true) | string }}"
 preflight_allowed_hosts: []
 preflight_config_path: ''
 preflight_config_remedy: >-

@@ -16,7 +16,6 @@ argument_specs:
         ansible.builtin.include_role:
           name: kmsops.fortanix_dsm.preflight
         vars:
-          preflight_confirm: "{{ dsm_confirm }}"
           preflight_confirm_required: true
     options:
       preflight_python:
@@ -45,20 +44,10 @@ argument_specs:
         description: The cluster's DSM version. Not checked when empty.
         type: str
         default: ''
-      preflight_confirm:
-        description:
-          - Host that may be wiped in this run.
-          - Defaults to the variable C(dsm_confirm).
-        type: str
       preflight_confirm_required:
         description: Whether a confirmation is required.
         type: bool
         default: false
-      preflight_host_name:
-        description:
-          - Kubernetes node name.
-          - Defaults to the variable C(dsm_node_name).
-        type: str
       preflight_allowed_hosts:
         description: Inventory hosts on which this action is allowed. Not checked when empty.
         type: list

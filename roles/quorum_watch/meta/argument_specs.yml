@@ -7,6 +7,16 @@ argument_specs:
     description:
       - Installs a systemd timer that checks every node's health and reports changes in the cluster's state. The watcher
         never modifies a cluster or starts a recovery.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_service_name): The host name that clients use to reach DSM.'
+      - 'C(dsm_api_ca): The CA file on the controller that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_watch_references): Hosts that do not depend on DSM, as C(address:port).'
+      - 'C(dsm_watch_notify_argv): The command that C(quorum_watch) uses to send notifications.'
+      - 'C(dsm_watch_notify_on): The notifications to send with C(dsm_watch_notify_argv): C(lost) (writes are failing), C(regained) (writes are working
+        again), C(changed) (any change, including C(lost) and C(regained)), C(heartbeat) (once a day if nothing changes) and C(test) (once after the
+        settings change).'
+      - 'C(dsm_watch_metrics): The OpenMetrics file (C(*.prom)) that C(quorum_watch) writes.'
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -21,8 +31,8 @@ argument_specs:
                 - {name: fra-dsm1, address: 192.0.2.11}
                 - {name: ams-dsm1, address: 192.0.2.75}
                 - {name: par-dsm1, address: 192.0.2.139}
-              quorum_watch_references: ["203.0.113.1:22"]
-              quorum_watch_notify_argv: [mail, -s, "{message}", oncall@example.com]
+              dsm_watch_references: ["203.0.113.1:22"]
+              dsm_watch_notify_argv: [mail, -s, "{message}", oncall@example.com]
     options:
       quorum_watch_state:
         description: Whether the timer should be installed or removed.
@@ -42,37 +52,6 @@ argument_specs:
         type: list
         elements: dict
         default: []
-      quorum_watch_host:
-        description:
-          - Host name that clients use to reach DSM.
-          - Defaults to the variable C(dsm_service_name).
-        type: str
-      quorum_watch_ca:
-        description:
-          - CA file on the controller that is used to verify the DSM API certificates.
-          - Defaults to the variable C(dsm_api_ca).
-        type: str
-      quorum_watch_references:
-        description:
-          - Hosts that do not depend on DSM, as C(address:port). The watcher uses them to detect that its own host is
-            offline.
-          - Defaults to the variable C(dsm_watch_references).
-        type: list
-        elements: str
-      quorum_watch_notify_argv:
-        description:
-          - Command that C(quorum_watch) runs to deliver its reports.
-          - Defaults to the variable C(dsm_watch_notify_argv).
-        type: list
-        elements: str
-      quorum_watch_notify_on:
-        description:
-          - Reports to send to the notification command. The choices are C(lost) (writes are failing), C(regained)
-            (writes are working again), C(changed) (any change, including those two), C(heartbeat) (once a day if
-            nothing has changed) and C(test) (once after the settings change).
-          - Defaults to the variable C(dsm_watch_notify_on).
-        type: list
-        elements: str
       quorum_watch_interval:
         description:
           - Interval between checks, in seconds or with a unit. A change is reported after two checks return the same
@@ -90,11 +69,6 @@ argument_specs:
         description: How long to wait for each node to respond, in seconds or with a unit.
         type: raw
         default: 10
-      quorum_watch_metrics:
-        description:
-          - OpenMetrics file (C(*.prom)) that C(quorum_watch) writes.
-          - Defaults to the variable C(dsm_watch_metrics).
-        type: str
       quorum_watch_directory:
         description: Installation directory on the host.
         type: str

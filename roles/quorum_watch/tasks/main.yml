@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: quorum_watch
+  no_log: false
+
 - name: Fail if there are no nodes to watch
   ansible.builtin.fail:
     msg: "There are no nodes to watch. Fix: add the cluster members to the group dsm_nodes and set dsm_address for each."

@@ -25,12 +25,12 @@
 
 - name: Copy the CA file for the DSM API
   ansible.builtin.copy:
-    src: "{{ quorum_watch_ca }}"
+    src: "{{ __quorum_watch_ca }}"
     dest: "{{ quorum_watch_directory }}/ca.pem"
     owner: root
     group: root
     mode: "0644"
-  when: quorum_watch_ca | length > 0
+  when: __quorum_watch_ca | length > 0
 
 # The notification command may contain a token.
 - name: Write the quorum watcher's configuration

@@ -1,6 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+__quorum_watch_ca: >-
+  {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
+__quorum_watch_references: "{{ 'dsm_watch_references' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
+__quorum_watch_notify_on: "{{ 'dsm_watch_notify_on' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list(' ,\n') }}"
+__quorum_watch_metrics: "{{ 'dsm_watch_metrics' | kmsops.fortanix_dsm._setting }}"
+
 # Use the same interpreter as Ansible, because /usr/bin/python3 is too old on RHEL 8.
 __quorum_watch_python: >-
   {{ (ansible_facts | default({})).discovered_interpreter_python | default(__quorum_watch_given if __quorum_watch_given.startswith('/')
@@ -23,11 +30,10 @@ __quorum_watch_files:
   - _base/parsers/pem.py
   - _base/process/site_commands.py
   - _base/reasons.py
-__quorum_watch_references: "{{ [quorum_watch_references] | select | flatten(levels=1) }}"
 __quorum_watch_reasons: >-
   {{ __quorum_watch_references | kmsops.fortanix_dsm._check_watcher_options(
-       quorum_watch_metrics, quorum_watch_ca,
-       [quorum_watch_notify_on] | select | flatten(levels=1))
+       __quorum_watch_metrics, __quorum_watch_ca,
+       [__quorum_watch_notify_on] | select | flatten(levels=1))
      + __quorum_watch_durations | kmsops.fortanix_dsm._check_durations }}
 __quorum_watch_durations:
   quorum_watch_heartbeat: "{{ quorum_watch_heartbeat }}"
@@ -36,12 +42,12 @@ __quorum_watch_durations:
 __quorum_watch_config:
   endpoints: "{{ quorum_watch_endpoints }}"
   replaced: "{{ quorum_watch_replaced }}"
-  host: "{{ quorum_watch_host }}"
-  ca_path: "{{ (quorum_watch_ca | length > 0) | ternary(quorum_watch_directory ~ '/ca.pem', '') }}"
+  host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting }}"
+  ca_path: "{{ (__quorum_watch_ca | length > 0) | ternary(quorum_watch_directory ~ '/ca.pem', '') }}"
   references: "{{ __quorum_watch_references }}"
-  notify_argv: "{{ quorum_watch_notify_argv }}"
-  notify_on: "{{ quorum_watch_notify_on }}"
+  notify_argv: "{{ 'dsm_watch_notify_argv' | kmsops.fortanix_dsm._setting }}"
+  notify_on: "{{ __quorum_watch_notify_on }}"
   heartbeat: "{{ 'quorum_watch_heartbeat' | kmsops.fortanix_dsm._seconds(whole=true) }}"
   timeout: "{{ 'quorum_watch_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
-  metrics: "{{ quorum_watch_metrics or '' }}"
+  metrics: "{{ __quorum_watch_metrics or '' }}"
   memory: /var/lib/kmsops-quorum-watch/memory.json

@@ -8,6 +8,30 @@ argument_specs:
       - Compares the stored backups, event log and rehearsal records with the state of production and the DR nodes.
         Unreachable hosts are assessed from the event log. The role makes no changes.
       - Run the P(kmsops.fortanix_dsm.node_state#role) role on the DR nodes and spare nodes first.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_service_name): The host name that clients use to reach DSM.'
+      - 'C(dsm_api_key): The API key of the DSM app that owns the canary keys.'
+      - 'C(dsm_api_host): The host that sends DSM API requests.'
+      - 'C(dsm_second_store_group): The inventory group that contains the second backup store.'
+      - 'C(dsm_appliance): The ways in which your appliances differ from the collection''s assumptions.'
+      - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
+      - 'C(dsm_api_ca): The CA file on the controller that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_canary_name): The name of the canary keys.'
+      - 'C(dsm_master_key_rotated_at): The time of the last cluster master key rotation, in UTC.'
+      - 'C(dsm_backup_schedule): The cron schedule for backups, in UTC.'
+      - 'C(dsm_backup_grace): How long after its scheduled time a backup may take to reach the store.'
+      - 'C(dsm_required_parts): The parts that a backup must include in addition to its data, such as C(config).'
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
+      - 'C(dsm_store_python): A Python interpreter on the backup store that has paramiko installed.'
+      - 'C(dsm_target_data_loss): The recovery point objective (RPO).'
+      - 'C(dsm_target_recovery_time): The recovery time objective (RTO).'
+      - 'C(dsm_fail_when): The least severe verdict that makes C(report_readiness) fail: C(at_risk), C(not_ready) or C(never).'
+      - 'C(dsm_attested): Your answers to the questions that C(report_readiness) asks.'
+      - 'C(dsm_readiness_metrics): The OpenMetrics file (C(*.prom)) that C(report_readiness) writes on the backup store.'
+      - 'C(dsm_readiness_output): The JSON file that C(report_readiness) writes on the backup store.'
+      - 'C(dsm_recovery_kit_days): The maximum age of the recovery kit, in days.'
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -49,86 +73,8 @@ argument_specs:
           - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
-      readiness_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
       readiness_second_store:
         description:
           - Inventory name of the second backup store, which is queried if the first store does not answer.
         type: str
         default: ''
-      readiness_cluster_id:
-        description:
-          - The cluster's ID in the backup store.
-          - Defaults to the variable C(dsm_cluster_id).
-        type: str
-      readiness_name:
-        description:
-          - Host name that clients use to reach DSM.
-          - Defaults to the variable C(dsm_service_name).
-        type: str
-      readiness_kubeconfig:
-        description:
-          - Path to the kubeconfig file on the nodes.
-          - Defaults to the variable C(dsm_kubeconfig).
-        type: str
-      readiness_cron_schedule:
-        description:
-          - Backup schedule in cron format and UTC.
-          - Defaults to the variable C(dsm_backup_schedule).
-        type: str
-      readiness_grace:
-        description:
-          - Time allowed for a scheduled backup to reach the backup store, in seconds or with a unit.
-          - Defaults to the variable C(dsm_backup_grace).
-        type: raw
-      readiness_require:
-        description:
-          - Parts that a backup must include in addition to its data, for example C(config).
-          - Defaults to the variable C(dsm_required_parts).
-        type: list
-        elements: str
-      readiness_target_data_loss:
-        description:
-          - Recovery point objective (RPO), in seconds or with a unit.
-          - Defaults to the variable C(dsm_target_data_loss).
-        type: raw
-      readiness_target_recovery_time:
-        description:
-          - Recovery time objective (RTO), in seconds or with a unit.
-          - Defaults to the variable C(dsm_target_recovery_time).
-        type: raw
-      readiness_attested:
-        description:
-          - Your answers to the questions that C(report_readiness) asks. Each answer has C(code), C(subject), C(by) and
-            C(at) (in UTC).
-          - Defaults to the variable C(dsm_attested).
-        type: list
-        elements: dict
-      readiness_rotated_at:
-        description:
-          - Time when the cluster master key was last rotated, in UTC.
-          - Defaults to the variable C(dsm_master_key_rotated_at).
-        type: str
-      readiness_recovery_kit_days:
-        description:
-          - Maximum age of the recovery kit, in days. C(0) disables the recovery kit check.
-          - Defaults to the variable C(dsm_recovery_kit_days).
-        type: str
-      readiness_fail_when:
-        description:
-          - Least severe status at which C(report_readiness) fails (C(not_ready), C(at_risk) or C(never)).
-          - Defaults to the variable C(dsm_fail_when).
-        type: str
-      readiness_metrics:
-        description:
-          - OpenMetrics file (C(*.prom)) that C(report_readiness) writes on the backup store.
-          - Defaults to the variable C(dsm_readiness_metrics).
-        type: str
-      readiness_output:
-        description:
-          - JSON file that C(report_readiness) writes on the backup store.
-          - Defaults to the variable C(dsm_readiness_output).
-        type: str

@@ -1,13 +1,17 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: readiness
+  no_log: false
+
 - name: Gather the cluster state from the production members
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.witnesses
     rolespec_validate: false
   vars:
     witnesses_members: "{{ readiness_members }}"
-    witnesses_kubeconfig: "{{ readiness_kubeconfig }}"
 
 # A restored cluster has production's apps, so an API key rejected here cannot verify a restore either. The planner receives the
 # result.
@@ -57,8 +61,7 @@
   any_errors_fatal: false
   register: __readiness_store_state
   vars:
-    __dsm_node_options:
-      kubeconfig: "{{ readiness_kubeconfig }}"
+    __dsm_node_options: true
     __dsm_skip_if_silent: true
     __dsm_reuse_seconds: 60
 
@@ -118,26 +121,26 @@
 
 - name: Compare backups, event log and rehearsals with the state of the nodes
   kmsops.fortanix_dsm.report_readiness: &report
-    store: "{{ readiness_store_path }}"
-    cluster_id: "{{ readiness_cluster_id | default(omit, true) }}"
-    name: "{{ readiness_name }}"
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting }}"
+    cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting | string | default(omit, true) }}"
+    name: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting }}"
     production: "{{ witnesses_cluster }}"
     silence: "{{ witnesses_problems | map(attribute='message') | join('; ') }}"
     standby: "{{ __readiness_standby }}"
     surroundings: "{{ __readiness_surroundings }}"
-    require: "{{ readiness_require }}"
-    attested: "{{ readiness_attested }}"
-    rotated_at: "{{ readiness_rotated_at }}"
-    cron_schedule: "{{ readiness_cron_schedule }}"
-    grace: "{{ readiness_grace }}"
+    require: "{{ 'dsm_required_parts' | kmsops.fortanix_dsm._setting }}"
+    attested: "{{ 'dsm_attested' | kmsops.fortanix_dsm._setting }}"
+    rotated_at: "{{ 'dsm_master_key_rotated_at' | kmsops.fortanix_dsm._setting | string }}"
+    cron_schedule: "{{ 'dsm_backup_schedule' | kmsops.fortanix_dsm._setting }}"
+    grace: "{{ 'dsm_backup_grace' | kmsops.fortanix_dsm._setting }}"
     target_data_loss: >-
-      {{ 'readiness_target_data_loss' | kmsops.fortanix_dsm._seconds(whole=true) or inventory_hostname | kmsops.fortanix_dsm._derive_rpo_target }}
-    target_recovery_time: "{{ 'readiness_target_recovery_time' | kmsops.fortanix_dsm._seconds(whole=true) | default(omit, true) }}"
-    recovery_kit_days: "{{ (readiness_recovery_kit_days | string | length > 0) | ternary(readiness_recovery_kit_days, omit) }}"
+      {{ 'dsm_target_data_loss' | kmsops.fortanix_dsm._seconds(whole=true) or inventory_hostname | kmsops.fortanix_dsm._derive_rpo_target }}
+    target_recovery_time: "{{ 'dsm_target_recovery_time' | kmsops.fortanix_dsm._seconds(whole=true) | default(omit, true) }}"
+    recovery_kit_days: "{{ (__readiness_recovery_kit_days | string | length > 0) | ternary(__readiness_recovery_kit_days, omit) }}"
     controller_time: "{{ now().timestamp() }}"
-    fail_when: "{{ readiness_fail_when }}"
-    metrics: "{{ readiness_metrics | default(omit, true) }}"
-    output: "{{ readiness_output | default(omit, true) }}"
+    fail_when: "{{ 'dsm_fail_when' | kmsops.fortanix_dsm._setting }}"
+    metrics: "{{ __readiness_metrics | default(omit, true) }}"
+    output: "{{ __readiness_output | default(omit, true) }}"
     brief: "{{ __readiness_is_brief | default(false) }}"
   delegate_to: "{{ readiness_store }}"
   failed_when: false

@@ -1,6 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+__readiness_recovery_kit_days: "{{ 'dsm_recovery_kit_days' | kmsops.fortanix_dsm._setting_or_default }}"
+__readiness_metrics: "{{ 'dsm_readiness_metrics' | kmsops.fortanix_dsm._setting }}"
+__readiness_output: "{{ 'dsm_readiness_output' | kmsops.fortanix_dsm._setting }}"
+
 __readiness_members: "{{ [readiness_members] | select | flatten(levels=1) }}"
 __readiness_dr_nodes: "{{ [readiness_dr_nodes] | select | flatten(levels=1) }}"
 __readiness_spare_nodes: "{{ [readiness_spare_nodes] | select | flatten(levels=1) }}"

@@ -9,6 +9,14 @@ argument_specs:
         node, its pods and its database to become healthy. If any nodes are still missing, the role fails and lists each
         node with the reason. It never removes a node.
       - The play must include the nodes and the backup store.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_service_name): The host name that clients use to reach DSM.'
+      - 'C(dsm_node_name): The node''s name in Kubernetes.'
+      - 'C(dsm_api_host): The host that sends DSM API requests.'
+      - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
+      - 'C(dsm_api_ca): The CA file on the controller that is used to verify the DSM API''s certificates.'
+      - 'C(dsm_rejoin_timeout): How long C(recover_nodes) waits for all nodes to rejoin.'
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -31,31 +39,6 @@ argument_specs:
         description: Inventory name of the backup store, from which unreachable nodes are also probed.
         type: str
         default: ''
-      recover_nodes_api_host:
-        description:
-          - Host that sends requests to the DSM API.
-          - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
-        type: str
-      recover_nodes_api_ca:
-        description:
-          - CA file on the controller that is used to verify the DSM API certificates.
-          - Defaults to the variable C(dsm_api_ca).
-        type: str
-      recover_nodes_service_name:
-        description:
-          - Host name that clients use to reach DSM.
-          - Defaults to the variable C(dsm_service_name).
-        type: str
-      recover_nodes_kubeconfig:
-        description:
-          - Path to the kubeconfig file on the nodes.
-          - Defaults to the variable C(dsm_kubeconfig).
-        type: str
-      recover_nodes_timeout:
-        description:
-          - How long C(recover_nodes) waits for all nodes to rejoin, in seconds or with a unit.
-          - Defaults to the variable C(dsm_rejoin_timeout).
-        type: raw
       recover_nodes_pod_timeout:
         description: How long to wait for a reachable node's pods and database, in seconds or with a unit.
         type: raw

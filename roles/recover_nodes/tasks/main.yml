@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: recover_nodes
+  no_log: false
+
 - name: Show the state of the cluster
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.cluster_status
@@ -11,7 +16,7 @@
 
 - name: Compute the deadline
   ansible.builtin.set_fact:
-    __recover_nodes_deadline: "{{ now(utc=true).timestamp() + 'recover_nodes_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
+    __recover_nodes_deadline: "{{ now(utc=true).timestamp() + 'dsm_rejoin_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
   run_once: true
 
 # Nodes rejoin by themselves when they start. Nothing is removed or restarted here. Without the second condition, Ansible
@@ -19,9 +24,9 @@
 - name: Wait until all nodes have rejoined
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __recover_nodes_endpoints }}"
-    ca_path: "{{ recover_nodes_api_ca | default(omit, true) }}"
-  delegate_to: "{{ recover_nodes_api_host }}"
-  become: "{{ recover_nodes_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+    ca_path: "{{ __recover_nodes_api_ca | default(omit, true) }}"
+  delegate_to: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
+  become: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
   vars: {__dsm_node_options: true, ansible_become: null}
   run_once: true
   failed_when: false
@@ -32,7 +37,7 @@
   until: >-
     __recover_nodes_health.summary.state | default('') == 'full'
     or now(utc=true).timestamp() + 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds(whole=true) > __recover_nodes_deadline | float
-  retries: "{{ 'recover_nodes_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds(whole=true) + 2 }}"
+  retries: "{{ 'dsm_rejoin_timeout' | kmsops.fortanix_dsm._seconds(whole=true) // 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds(whole=true) + 2 }}"
   delay: "{{ 'recover_nodes_interval' | kmsops.fortanix_dsm._seconds }}"
 
 - name: Show the state of the cluster after the wait
@@ -61,8 +66,7 @@
     loop_var: __recover_nodes_node
   register: __recover_nodes_waits
   vars:
-    __dsm_node_options:
-      kubeconfig: "{{ recover_nodes_kubeconfig }}"
+    __dsm_node_options: true
 
 - name: Find missing nodes
   ansible.builtin.set_fact:

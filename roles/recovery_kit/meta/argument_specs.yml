@@ -8,6 +8,18 @@ argument_specs:
       - Builds a single archive that contains this collection, Ansible, the inventory and the runbook, and stores it
         with the backups. The kit lets you run the playbooks on any host without AWX, Git, DNS or a package index.
       - Run the C(look) entry point on all hosts first to collect their SSH host keys.
+      # `make pages` writes the rest of the description from the table of settings.
+      - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_service_name): The host name that clients use to reach DSM.'
+      - 'C(dsm_control_host): The host that isolates nodes, redirects clients, sends DSM API requests and stores the files that playbooks write.'
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
+      - 'C(dsm_recovery_kit_password_file): A file on the controller that contains the Ansible Vault password for encrypting the recovery kit''s secrets.'
+      - 'C(dsm_recovery_kit_holders): The people who know the vault passwords, and the places where the passwords are kept.'
+      - 'C(dsm_recovery_kit_directory): A directory on C(dsm_control_host) to which the recovery kit is also copied.'
+      - 'C(dsm_recovery_kit_pythons): The Python versions that the recovery kit must support.'
+      - 'C(dsm_recovery_kit_machines): The processor architectures that the recovery kit must support, such as C(x86_64) and C(aarch64).'
+      - 'C(dsm_recovery_kit_wheelhouse): A directory of Python wheels for the recovery kit, for a controller that cannot reach a package index.'
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
@@ -30,7 +42,7 @@ argument_specs:
               name: kmsops.fortanix_dsm.recovery_kit
             vars:
               recovery_kit_dr_nodes: "{{ groups.my_dr_nodes }}"
-              recovery_kit_password_file: kit-password
+              dsm_recovery_kit_password_file: kit-password
     options:
       recovery_kit_production:
         description:
@@ -67,65 +79,10 @@ argument_specs:
           - Inventory name of the backup store that holds the kit.
           - Defaults to the host that the role runs on.
         type: str
-      recovery_kit_store_path:
-        description:
-          - Root directory of the backup store.
-          - Defaults to the variable C(dsm_store_path).
-        type: str
-      recovery_kit_cluster_id:
-        description:
-          - The cluster's ID in the backup store.
-          - Defaults to the variable C(dsm_cluster_id).
-        type: str
-      recovery_kit_name:
-        description:
-          - Host name that clients use to reach DSM.
-          - Defaults to the variable C(dsm_service_name).
-        type: str
       recovery_kit_keep:
         description: Number of most recent kits to keep.
         type: int
         default: 3
-      recovery_kit_control_host:
-        description:
-          - Host that isolates nodes, redirects clients, sends requests to the DSM API and holds the files that
-            playbooks write.
-          - Defaults to the variable C(dsm_control_host).
-        type: str
-      recovery_kit_directory:
-        description:
-          - Directory on C(dsm_control_host) to which the recovery kit is also copied.
-          - Defaults to the variable C(dsm_recovery_kit_directory).
-        type: str
-      recovery_kit_password_file:
-        description:
-          - File on the controller that contains the Ansible Vault password for encrypting secrets in the recovery kit.
-          - Defaults to the variable C(dsm_recovery_kit_password_file).
-        type: str
-      recovery_kit_holders:
-        description:
-          - A note of who knows the vault passwords and where the passwords are kept.
-          - Defaults to the variable C(dsm_recovery_kit_holders).
-        type: list
-        elements: str
-      recovery_kit_pythons:
-        description:
-          - Python versions that the recovery kit must support.
-          - Defaults to the variable C(dsm_recovery_kit_pythons).
-        type: list
-        elements: str
-      recovery_kit_machines:
-        description:
-          - Processor architectures that the recovery kit must support, for example C(x86_64) and C(aarch64).
-          - Defaults to the variable C(dsm_recovery_kit_machines).
-        type: list
-        elements: str
-      recovery_kit_wheelhouse:
-        description:
-          - Directory that contains the Python wheels for the recovery kit. Use this option if the controller cannot
-            reach a package index.
-          - Defaults to the variable C(dsm_recovery_kit_wheelhouse).
-        type: str
   look:
     short_description: Collect a host's connection details
     description:

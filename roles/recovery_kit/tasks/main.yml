@@ -1,10 +1,15 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: recovery_kit
+  no_log: false
+
 - name: Find the cluster in the store
   kmsops.fortanix_dsm.ledger:
-    store: "{{ recovery_kit_store_path }}"
-    cluster_id: "{{ (recovery_kit_cluster_id | length > 0) | ternary(recovery_kit_cluster_id, omit) }}"
+    store: "{{ __recovery_kit_store_path }}"
+    cluster_id: "{{ (__recovery_kit_cluster_id | length > 0) | ternary(__recovery_kit_cluster_id, omit) }}"
     events: false
   delegate_to: "{{ recovery_kit_store }}"
   register: __recovery_kit_log
@@ -12,7 +17,7 @@
 - name: Fail if the store has no cluster yet
   ansible.builtin.fail:
     msg: >-
-      STORE_EMPTY: the store {{ recovery_kit_store_path }} has no backups for a kit to restore. Fix: prepare a DR node, which ships the first backup:
+      STORE_EMPTY: the store {{ __recovery_kit_store_path }} has no backups for a kit to restore. Fix: prepare a DR node, which ships the first backup:
       ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST
   no_log: false
   when: not __recovery_kit_log.known
@@ -46,7 +51,7 @@
       delegate_to: localhost
       become: false
       vars: {ansible_become: null}
-      register: __recovery_kit_directory
+      register: __recovery_kit_workspace
 
     # In check mode, the program collects everything but writes nothing.
     - name: Package the collection, Ansible, the inventory and the runbook
@@ -89,13 +94,13 @@
       ansible.builtin.include_tasks:
         file: keep.yml
         apply:
-          become: "{{ recovery_kit_control_host | kmsops.fortanix_dsm._become(hostvars) }}"
+          become: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
           vars: {ansible_become: null}
       vars:
-        __recovery_kit_place: "{{ recovery_kit_directory }}"
-        __recovery_kit_host: "{{ recovery_kit_control_host }}"
+        __recovery_kit_place: "{{ __recovery_kit_directory }}"
+        __recovery_kit_host: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting }}"
       when:
-        - recovery_kit_directory | length > 0
+        - __recovery_kit_directory | length > 0
         - not ansible_check_mode
 
     - name: Show details of the site files
@@ -114,9 +119,9 @@
   always:
     - name: Delete the temporary directory on the controller
       ansible.builtin.file:
-        path: "{{ __recovery_kit_directory.path }}"
+        path: "{{ __recovery_kit_workspace.path }}"
         state: absent
       delegate_to: localhost
       become: false
       vars: {ansible_become: null}
-      when: __recovery_kit_directory.path is defined
+      when: __recovery_kit_workspace.path is defined

@@ -1,6 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+__recovery_kit_store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting }}"
+__recovery_kit_cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting | string }}"
+__recovery_kit_directory: "{{ 'dsm_recovery_kit_directory' | kmsops.fortanix_dsm._setting }}"
+__recovery_kit_password_file: >-
+  {{ 'dsm_recovery_kit_password_file' | kmsops.fortanix_dsm._setting
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
+__recovery_kit_wheelhouse: >-
+  {{ 'dsm_recovery_kit_wheelhouse' | kmsops.fortanix_dsm._setting
+     | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
+
 __recovery_kit_used_as:
   production: "{{ recovery_kit_production }}"
   dr_node: "{{ recovery_kit_dr_nodes }}"
@@ -8,16 +18,16 @@ __recovery_kit_used_as:
   delivery_host: "{{ recovery_kit_sources }}"
   store: "{{ recovery_kit_stores }}"
 __recovery_kit_directories: >-
-  {{ [recovery_kit_store_path ~ '/' ~ __recovery_kit_log.cluster_id ~ '/recovery-kits', recovery_kit_directory] | select | list }}
+  {{ [__recovery_kit_store_path ~ '/' ~ __recovery_kit_log.cluster_id ~ '/recovery-kits', __recovery_kit_directory] | select | list }}
 __recovery_kit_site: >-
   {{ hostvars | kmsops.fortanix_dsm._encode_site_data(
-       __recovery_kit_used_as, ansible_inventory_sources | default([], true), recovery_kit_name) }}
+       __recovery_kit_used_as, ansible_inventory_sources | default([], true), 'dsm_service_name' | kmsops.fortanix_dsm._setting) }}
 __recovery_kit_programs: "{{ (__recovery_kit_site | b64decode | from_json).programs }}"
 __recovery_kit_wish:
   check: "{{ ansible_check_mode }}"
   places: >-
-    {{ [recovery_kit_store, recovery_kit_control_host] | zip(__recovery_kit_directories) | map('join', ':') | list }}
-  directory: "{{ __recovery_kit_directory.path | default('') }}"
+    {{ [recovery_kit_store, 'dsm_control_host' | kmsops.fortanix_dsm._setting] | zip(__recovery_kit_directories) | map('join', ':') | list }}
+  directory: "{{ __recovery_kit_workspace.path | default('') }}"
   site: "{{ __recovery_kit_site }}"
   vault_passwords: "{{ hostvars | kmsops.fortanix_dsm._read_vault_passwords }}"
   missing_programs: >-
@@ -39,11 +49,11 @@ __recovery_kit_wish:
   package_requirements:
     - "{{ role_path }}/files/dnspython.txt"
     - "{{ role_path }}/../backup_store/files/buckets.txt"
-  password_file: "{{ recovery_kit_password_file }}"
-  holders: "{{ [recovery_kit_holders] | select | flatten(levels=1) }}"
-  pythons: "{{ [recovery_kit_pythons] | select | flatten(levels=1) }}"
-  machines: "{{ [recovery_kit_machines] | select | flatten(levels=1) }}"
-  wheelhouse: "{{ recovery_kit_wheelhouse }}"
+  password_file: "{{ __recovery_kit_password_file }}"
+  holders: "{{ ['dsm_recovery_kit_holders' | kmsops.fortanix_dsm._setting] | select | flatten(levels=1) }}"
+  pythons: "{{ ['dsm_recovery_kit_pythons' | kmsops.fortanix_dsm._setting] | select | flatten(levels=1) }}"
+  machines: "{{ ['dsm_recovery_kit_machines' | kmsops.fortanix_dsm._setting] | select | flatten(levels=1) }}"
+  wheelhouse: "{{ __recovery_kit_wheelhouse }}"
 # The checksum is deleted before its archive, so that an interrupted run leaves no checksum without an archive.
 # The new kit is always kept, even if older kits have later timestamps.
 __recovery_kit_obsolete: >-

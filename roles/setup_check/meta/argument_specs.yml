@@ -47,9 +47,3 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     options:
       setup_check_groups: *groups
-      setup_check_accept:
-        description:
-          - Refusals to override. Specify each one exactly as the refusal prints it.
-          - Defaults to the variable C(dsm_accept).
-        type: list
-        elements: str

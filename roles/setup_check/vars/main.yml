@@ -1,6 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+__setup_check_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
+
 # Variables that cannot be evaluated are omitted here. The report lists them.
 __setup_check_known: "{{ hostvars[inventory_hostname] | kmsops.fortanix_dsm._read_host_setup(setup_check_groups) }}"
 __setup_check_is_node: "{{ __setup_check_known.kinds | intersect(['dsm_nodes', 'dsm_dr_nodes', 'dsm_spare_nodes']) | length > 0 }}"
@@ -29,4 +31,4 @@ __setup_check_members: >-
      | selectattr('__setup_check_cluster.membership', 'equalto', 'member') | list | kmsops.fortanix_dsm._from_host }}
 __setup_check_report: >-
   {{ hostvars | kmsops.fortanix_dsm._build_setup_report(
-       groups, setup_check_groups, [setup_check_accept] | select | flatten(levels=1), ansible_inventory_sources | default([], true)) }}
+       groups, setup_check_groups, [__setup_check_accept] | select | flatten(levels=1), ansible_inventory_sources | default([], true)) }}

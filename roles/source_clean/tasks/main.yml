@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: source_clean
+  no_log: false
+
 - name: Stop if a retention setting cannot be read
   kmsops.fortanix_dsm.refuse:
     reasons: >-
@@ -16,8 +21,8 @@
 
 - name: List the backups in the store
   kmsops.fortanix_dsm.backup_info:
-    store: "{{ source_clean_store_path }}"
-    cluster_id: "{{ (source_clean_cluster_id | length > 0) | ternary(source_clean_cluster_id, omit) }}"
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(source_clean_store) }}"
+    cluster_id: "{{ (__source_clean_cluster_id | length > 0) | ternary(__source_clean_cluster_id, omit) }}"
   delegate_to: "{{ source_clean_store }}"
   register: __source_clean_held
 
@@ -26,8 +31,8 @@
     backups: "{{ __source_clean_held.backups }}"
     host: "{{ __source_clean_place.host }}"
     root: "{{ __source_clean_place.root }}"
-    older_than: "{{ source_clean_older_than }}"
-    keep: "{{ source_clean_keep }}"
+    older_than: "{{ 'dsm_source_clean_older_than' | kmsops.fortanix_dsm._setting }}"
+    keep: "{{ __source_clean_keep }}"
   delegate_to: "{{ __source_clean_place.name }}"
   check_mode: true
   changed_when: ansible_check_mode and __source_clean_planned is changed
@@ -53,22 +58,20 @@
         name: kmsops.fortanix_dsm.backup_verify
       vars:
         backup_verify_store: "{{ source_clean_store }}"
-        backup_verify_store_path: "{{ source_clean_store_path }}"
-        backup_verify_cluster_id: "{{ source_clean_cluster_id }}"
+        __backup_verify_cluster_id: "{{ __source_clean_cluster_id }}"
         backup_verify_ids: "{{ __source_clean_going }}"
-        backup_verify_run_id: "{{ source_clean_run_id }}"
         # The inventory's settings for routine verification do not apply here. They could override a failure, or fail for reasons
         # unrelated to these backups.
         backup_verify_newest: false
-        backup_verify_slice: ''
-        backup_verify_cron_schedule: ''
-        backup_verify_max_age: 0
-        backup_verify_max_lag: 0
-        backup_verify_min_ratio: 0
-        backup_verify_provenance: ''
-        backup_verify_require: []
+        __backup_verify_slice: ''
+        __backup_verify_cron_schedule: ''
+        __backup_verify_max_age: 0
+        __backup_verify_max_lag: 0
+        __backup_verify_min_ratio: 0
+        __backup_verify_provenance: ''
+        __backup_verify_require: []
         backup_verify_report_only: false
-        backup_verify_accept: []
+        __backup_verify_accept: []
 
     - name: Fail if a stored copy was not fully verified
       ansible.builtin.fail:
@@ -83,8 +86,8 @@
         backups: "{{ __source_clean_held.backups }}"
         host: "{{ __source_clean_place.host }}"
         root: "{{ __source_clean_place.root }}"
-        older_than: "{{ source_clean_older_than }}"
-        keep: "{{ source_clean_keep }}"
+        older_than: "{{ 'dsm_source_clean_older_than' | kmsops.fortanix_dsm._setting }}"
+        keep: "{{ __source_clean_keep }}"
         only: "{{ __source_clean_proved }}"
       delegate_to: "{{ __source_clean_place.name }}"
       loop: "{{ __source_clean_planning.places }}"

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+__source_clean_cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting(source_clean_store) | string }}"
+__source_clean_keep: "{{ 'dsm_source_clean_keep' | kmsops.fortanix_dsm._setting }}"
+
 __source_clean_planning: >-
   {{ source_clean_sources | kmsops.fortanix_dsm._build_cleanup_summary(
        source_clean_store, __source_clean_planned.results | default([])) }}
@@ -12,7 +15,7 @@ __source_clean_unmanaged: >-
   {{ source_clean_sources | selectattr('address', 'defined') | rejectattr('name', 'defined') | map(attribute='address') | list
      + source_clean_sources | selectattr('name', 'defined') | rejectattr('name', 'in', groups['all']) | map(attribute='name')
        | list }}
-__source_clean_older_than: "{{ 'source_clean_older_than' | kmsops.fortanix_dsm._seconds }}"
+__source_clean_older_than: "{{ 'dsm_source_clean_older_than' | kmsops.fortanix_dsm._seconds }}"
 __source_clean_checks:
   - refuse: "{{ __source_clean_older_than | int < 3600 }}"
     code: CLEAN_NOT_ALLOWED
@@ -21,9 +24,9 @@ __source_clean_checks:
       'backups younger than an hour cannot be deleted (the configured minimum age is ' ~ __source_clean_older_than ~ ' seconds)') }}
     remedy: >-
       set dsm_source_clean_older_than to at least 1h, for example 7d, if only the store should keep older backups
-  - refuse: "{{ 'source_clean_keep' | kmsops.fortanix_dsm._option < 1 }}"
+  - refuse: "{{ 'dsm_source_clean_keep' | kmsops.fortanix_dsm._setting < 1 }}"
     code: KEEP_NOTHING
-    message: "dsm_source_clean_keep is {{ source_clean_keep }}, so all backups could be deleted"
+    message: "dsm_source_clean_keep is {{ __source_clean_keep }}, so all backups could be deleted"
     remedy: set dsm_source_clean_keep to at least 1 (2 is recommended)
   - refuse: "{{ source_clean_sources | length == 0 }}"
     code: SOURCE_MISSING

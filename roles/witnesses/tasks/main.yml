@@ -14,10 +14,7 @@
   any_errors_fatal: false
   failed_when: false
   vars:
-    __dsm_node_options:
-      kubeconfig: "{{ witnesses_kubeconfig }}"
-      ca_path: "{{ witnesses_node_api_ca }}"
-      api_host: "{{ witnesses_service_name }}"
+    __dsm_node_options: true
     __dsm_skip_if_silent: true
     ansible_ssh_timeout: "{{ 'witnesses_connect_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
     __dsm_reuse_seconds: 60
@@ -26,16 +23,16 @@
 
 - name: Read the store's event log
   kmsops.fortanix_dsm.ledger:
-    store: "{{ witnesses_store_path }}"
-    cluster_id: "{{ (witnesses_cluster_id | length > 0) | ternary(witnesses_cluster_id, omit) }}"
-    fingerprint: "{{ (witnesses_cluster_id | length == 0) | ternary(__witnesses_summary.cluster.fingerprint | default(omit), omit) }}"
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(witnesses_store) }}"
+    cluster_id: "{{ (__witnesses_cluster_id | length > 0) | ternary(__witnesses_cluster_id, omit) }}"
+    fingerprint: "{{ (__witnesses_cluster_id | length == 0) | ternary(__witnesses_summary.cluster.fingerprint | default(omit), omit) }}"
     state: read
     events: false
     brief: true
   delegate_to: "{{ witnesses_store | default(inventory_hostname, true) }}"
   when:
     - witnesses_store | length > 0
-    - witnesses_cluster_id | length > 0 or __witnesses_summary.cluster.fingerprint is defined
+    - __witnesses_cluster_id | length > 0 or __witnesses_summary.cluster.fingerprint is defined
   # In check mode the store may not exist yet, because the real run would have created it before.
   failed_when:
     - __witnesses_read is failed

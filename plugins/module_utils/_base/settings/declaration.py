@@ -35,13 +35,13 @@ class DerivedDefault(t.NamedTuple):
 class VariableScope(enum.Enum):
     """Where a task looks for another host's value, in addition to that host's variables."""
 
-    #: In the role's option, which takes precedence.
+    #: In the variables of the play and the role call, which take precedence.
     ANY_HOST = enum.auto()
-    #: Nowhere. The value describes a single host, and a role option applies only to the host that runs the role.
+    #: Nowhere. The value describes a single host, so a playbook's value applies only to the host that runs the task.
     ONE_HOST = enum.auto()
-    #: In the role's option and, as a last resort, in the variables of the task's own host.
+    #: As for ANY_HOST and, as a last resort, in the variables of the task's own host.
     SITE = enum.auto()
-    #: As for SITE, but the store's inventory variables take precedence over play variables, even on the store.
+    #: As for SITE. The value describes the backup store, so checks read it from that host.
     STORE = enum.auto()
     #: On all nodes, stores and delivery hosts. The shortest duration applies to the whole site.
     STRICTEST = enum.auto()

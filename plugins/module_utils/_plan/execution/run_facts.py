@@ -41,8 +41,7 @@ class RunSettings(t.NamedTuple):
     fence_attested: Result = {}
     production: t.Sequence[Result] = ()  # the production endpoints listed by the operator
     api_port: int = 0
-    at_home: bool = False  # the goal's hosts are at the home site
-    home_commands: bool = False  # dsm_home_service_steps is used to redirect clients to them
+    at_home: bool = False  # the goal's hosts are at the home site, so dsm_home_service_steps redirects clients
     has_api_key: bool = False
     restore_needs_secrets: bool = False
     check_mode: bool = False
@@ -153,7 +152,7 @@ class ObservedRun:
 
     def _requested_backup(self) -> str:
         """Return the dsm_backup_id value that a failover requests, or "" for the newest backup."""
-        if not self.goal.traits.is_failover or not self.goal.choice.is_recorded:
+        if not self.goal.traits.is_failover:
             return ""
         if named := self.site.find_backup_with(self.goal.choice.content):
             return named.name

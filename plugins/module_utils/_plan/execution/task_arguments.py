@@ -11,7 +11,7 @@ import typing as t
 from ..._base.settings.appliance import ASSUMED
 from ..client_gate import list_newer_backups
 from ..facts import last_copies, move_record
-from ..facts.backup_requests import NEWEST, index_backup_digests
+from ..facts.backup_requests import index_backup_digests
 from ..facts.client_facts import is_seen_to_serve, never_had_clients
 from ..facts.goal_facts import find_move_sides, is_said_not_to_decrypt
 from ..facts.member_serials import list_member_serials
@@ -370,8 +370,6 @@ def _build_choice_note(run: ObservedRun, step: Step, cluster: Cluster) -> Data:
             "newest_known": journal.get("newest_known"),
         }
     newer = list_newer_backups(cluster._replace(restored=backup.content), run.site)
-    if not choice.is_recorded:
-        choice = NEWEST
     return {
         "chosen": bool(choice.before_time) or choice.content == backup.content,
         "before": choice.before_time,
@@ -438,7 +436,7 @@ def _build_approval_arguments(run: ObservedRun, step: Step) -> Data:
     is_just_recorded = has_accepted and fenced and run.log.generation(fenced["data"]["fingerprint"]).get("fenced")
     return {
         "declares": declares,
-        "home_commands": run.given.home_commands,
+        "home_commands": run.given.at_home,
         "store_responds": run.site.store is not None,
         "fenced": {} if is_just_recorded else fenced,
         "accepted": _build_approval_event(run, step, cluster, run.given.accepted_by or run.given.attested_by, declares),
@@ -480,7 +478,7 @@ def _build_first_backup_arguments(run: ObservedRun, _step: Step) -> Data:
 
 
 def _build_announcement_arguments(run: ObservedRun, step: Step) -> Data:
-    return {"home_commands": run.given.home_commands, "for_tasks": node_lists.build_redirection_nodes(run, step)}
+    return {"home_commands": run.given.at_home, "for_tasks": node_lists.build_redirection_nodes(run, step)}
 
 
 def _build_approval_event(run: ObservedRun, step: Step, cluster: Cluster, by: str, is_declared: bool) -> Data:

@@ -29,8 +29,6 @@ class BackupChoice(t.NamedTuple):
     before_time: str = ""  # the last good time that the operator specified, in UTC
     content: str = ""  # the checksum of the backup chosen by ID, or that ID if it is not in the store
     tried: frozenset[int] = frozenset()  # backups that this run has tried, or knows to have failed
-    #: False for a role option in the inventory, which later runs must not present as the decision of an operator
-    is_recorded: bool = True
 
     @property
     def is_given(self) -> bool:

@@ -18,7 +18,7 @@ from ..messages.backup_wording import explain_backup_obstacle
 from ..observe.host_reports import NodeReport, ReportedMember, Result, read_first_address, read_listed_members
 from ..rules.setup_rules import describe_enabling_backups
 from ..site import RECOVERY, Cluster, InventoryHost, Site
-from .inventory_choices import InventoryChoice
+from .inventory_choices import InventoryChoice, RemovedOption
 from .missing_backups import find_backup_obstacle
 from .site_facts import lacks_last_backup
 
@@ -41,6 +41,7 @@ class InventoryFacts(t.NamedTuple):
     redirections: t.Sequence[str] = ()  # checksums of dsm_open_service_steps, which may differ between hosts
     unreadable: t.Mapping[str, Reason] = {}  # invalid failover or readiness settings, keyed by name
     choices: t.Sequence[InventoryChoice] = ()  # decisions that were left in the inventory
+    removed_options: t.Sequence[RemovedOption] = ()
 
 
 class ProductionSurroundings:
@@ -114,6 +115,7 @@ class ProductionSurroundings:
             for cluster in self._site.clusters.values()
             if cluster.has_quorum and lacks_last_backup(cluster, self._site)
         ]
+        lines_without_effect: list[InventoryChoice | RemovedOption] = [*inventory.choices, *inventory.removed_options]
         return {
             "members": list(members),
             "listed": list(inventory.nodes),
@@ -131,9 +133,7 @@ class ProductionSurroundings:
             "recovery_pulls": list(inventory.recovery_pulls),
             "redirections": list(inventory.redirections),
             "unreadable": {name: reason.as_dict() for name, reason in inventory.unreadable.items()},
-            "inventory_choices": [
-                {**choice.as_reason().as_dict(), "name": choice.name} for choice in inventory.choices
-            ],
+            "inventory_choices": [{**line.as_reason().as_dict(), "name": line.name} for line in lines_without_effect],
             "unsaved": sorted(name for cluster in former for name in cluster.up),
         }
 

@@ -8,8 +8,7 @@
     backup_ship_members: "{{ carry_out_plan.production.hosts }}"
     backup_ship_store: "{{ __carry_out_store }}"
     backup_ship_sources: "{{ __carry_out_sources }}"
-    backup_ship_now: true
+    __backup_ship_now: true
     backup_ship_wait: "{{ carry_out_backup_wait }}"
-    backup_ship_run_id: "{{ carry_out_run_id }}"
     backup_ship_golden_for: "{{ (carry_out_goal.goal == 'prepare') | ternary(carry_out_plan.host.node, '') }}"
     __backup_ship_around: "{{ carry_out_plan.around }}"

@@ -5,9 +5,9 @@
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.backup_config
   vars:
-    backup_config_backup: "{{ __carry_out_recovery_backup }}"
-    backup_config_audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting }}"
-    backup_config_accept: "{{ __carry_out_accept_in_step }}"
+    __backup_config_backup: "{{ __carry_out_recovery_backup }}"
+    __backup_config_audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting }}"
+    __backup_config_accept: "{{ __carry_out_accept_in_step }}"
 
 - name: Set the same backup destination in config.yaml on the other members
   kmsops.fortanix_dsm.backup_config:
@@ -40,11 +40,10 @@
         backup_ship_members: ["{{ inventory_hostname }}"]
         backup_ship_store: "{{ __carry_out_store }}"
         backup_ship_sources: "{{ __carry_out_recovery_sources }}"
-        backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-        backup_ship_now: true
+        __backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
+        __backup_ship_now: true
         # A backup without a new canary value is better than none.
-        backup_ship_api_key: "{{ __carry_out_step.writes_canary | ternary(__carry_out_api_key, '') }}"
-        backup_ship_run_id: "{{ carry_out_run_id }}"
+        __backup_ship_api_key: "{{ __carry_out_step.writes_canary | ternary(__carry_out_api_key, '') }}"
         __backup_ship_around: "{{ carry_out_plan.around }}"
 
     - name: Remember that the first backup is stored

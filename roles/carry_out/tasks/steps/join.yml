@@ -10,7 +10,7 @@
     join_node_member: "{{ __carry_out_step.member }}"
     join_node_peer: "{{ __carry_out_step.peer }}"
     join_node_members: "{{ __carry_out_step.nodes }}"
-    join_node_name: "{{ __carry_out_step.node }}"
+    __join_node_name: "{{ __carry_out_step.node }}"
     join_node_datacenter: "{{ __carry_out_step.datacenter }}"
     join_node_version: "{{ __carry_out_step.version }}"
     join_node_down: "{{ __carry_out_step.down }}"

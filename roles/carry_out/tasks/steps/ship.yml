@@ -8,5 +8,5 @@
     backup_ship_members: "{{ carry_out_plan.production.hosts }}"
     backup_ship_store: "{{ __carry_out_store }}"
     backup_ship_sources: "{{ __carry_out_sources }}"
-    backup_ship_now: false
+    __backup_ship_now: false
     __backup_ship_around: "{{ carry_out_plan.around }}"

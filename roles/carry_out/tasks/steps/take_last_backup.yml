@@ -9,8 +9,8 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_config
       vars:
-        backup_config_backup: "{{ __carry_out_recovery_backup }}"
-        backup_config_audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting }}"
+        __backup_config_backup: "{{ __carry_out_recovery_backup }}"
+        __backup_config_audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting }}"
       when: __carry_out_step.needs_destination
 
     - name: Take, ship and verify a backup of the cluster
@@ -20,11 +20,10 @@
         backup_ship_members: "{{ __carry_out_step.others }}"
         backup_ship_store: "{{ __carry_out_store }}"
         backup_ship_sources: "{{ __carry_out_its_sources | default(__carry_out_sources, true) }}"
-        backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-        backup_ship_now: true
+        __backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
+        __backup_ship_now: true
         backup_ship_wait: "{{ carry_out_backup_wait }}"
-        backup_ship_run_id: "{{ carry_out_run_id }}"
-        backup_ship_api_key: ''
+        __backup_ship_api_key: ''
         __backup_ship_before_failover: "{{ __carry_out_traits.is_failover }}"
         __backup_ship_around: "{{ carry_out_plan.around }}"
 

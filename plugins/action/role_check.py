@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Implements the ``role_check`` module, which is the first task of a role."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import parse_accepted_codes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.modules import role_check, show
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import removed_options
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
+
+_COLLECTION = "kmsops.fortanix_dsm."
+
+
+class ActionModule(ActionBase):
+    TRANSFERS_FILES = False
+    _VALID_ARGS = frozenset(role_check.ARGUMENT_SPEC)
+    _requires_connection = False
+    _supports_check_mode = True
+
+    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        result: dict[str, t.Any] = {**super().run(tmp, task_vars), "changed": False}
+        known = task_vars or {}
+        settings = Settings(known, self._templar.template)
+        accepted = parse_accepted_codes(settings.read_for_play(["dsm_accept"]).get("dsm_accept"))
+        is_nested = any(str(name).startswith(_COLLECTION) for name in known.get("ansible_parent_role_names") or ())
+        only_warns = is_nested or bool(self._task.args.get("only_warn"))
+        findings = removed_options.check_role_options(self._task.args["role"], known, only_warns, accepted)
+
+        if findings.refusals:
+            reasons = [{**reason.as_dict(), "token": reason.token} for reason in findings.refusals]
+            return {**result, "failed": True, **reason_wording.build_refusal_result(reasons, accepted)}
+        if not findings.warnings:
+            return result
+        shown = show.build_message_result({"warning": list(map(reason_wording.format_reason, findings.warnings))})
+        # That callback prints the result itself.
+        if not stdout_owner.is_steps_callback_active():
+            stdout_owner.print_message(shown["msg"])
+        return {**result, **shown}

@@ -1,0 +1,65 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: role_check
+short_description: (Private) Check how a role is called
+version_added: 0.8.0
+description:
+  - Fails if a role is given an option that a variable has replaced. Roles that must not stop print a warning instead.
+  - Always runs on the controller.
+options:
+  role:
+    description: The name of the role, without the name of the collection.
+    type: str
+    required: true
+  only_warn:
+    description: Whether the role continues in any case.
+    type: bool
+    default: false
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes
+  - kmsops.fortanix_dsm.attributes.store_group
+attributes:
+  diff_mode:
+    support: N/A
+    details: This module makes no changes.
+"""
+
+EXAMPLES = r"""
+- name: Check how the role is called
+  kmsops.fortanix_dsm.role_check:
+    role: backup_prune
+"""
+
+RETURN = r"""
+msg:
+  description: The reasons for the refusal, or the warnings.
+  returned: if there are any
+  type: str
+"""
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    run_module,
+)
+
+ARGUMENT_SPEC = {"role": {"type": "str", "required": True}, "only_warn": {"type": "bool", "default": False}}
+
+
+def build_empty_outcome(_context: ModuleContext) -> ModuleOutcome:
+    """Return no findings. Only this module's action plugin can see how a role is called."""
+    return ModuleOutcome(False)
+
+
+def main() -> None:
+    run_module(ARGUMENT_SPEC, build_empty_outcome)
+
+
+if __name__ == "__main__":
+    main()
