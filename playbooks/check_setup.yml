@@ -3,6 +3,9 @@
 ---
 - name: Select the hosts
   ansible.builtin.import_playbook: private/select_hosts.yml
+  vars:
+    # The report lists mistyped names together with all other problems.
+    __dsm_tolerates_typos: true
 
 - name: Begin the job, if this is one in AWX
   hosts: localhost:all

@@ -7,6 +7,7 @@
     dsm_if_outdated: refuse
     dsm_needed_groups: "{{ [__dsm_backup_sources_group, __dsm_store_group] }}"
     dsm_runs_on: "{{ [__dsm_store_group] }}"
+    __dsm_deletes_backups: true
 
 - name: Delete shipped backups from the delivery hosts
   hosts: "{{ __dsm_store_group }}"

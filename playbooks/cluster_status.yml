@@ -9,6 +9,7 @@
     dsm_runs_on: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_spare_nodes_group] }}"
     __dsm_tells_production: true
     __dsm_answers_first: true
+    __dsm_tolerates_typos: true
 
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml

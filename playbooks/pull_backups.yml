@@ -7,6 +7,7 @@
   vars:
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
     dsm_runs_on: "{{ [__dsm_store_group] }}"
+    __dsm_tolerates_typos: true
 
 - name: Pull new backups without querying the members
   hosts: "{{ __dsm_store_group }}"

@@ -9,6 +9,8 @@
     # Fetch the backup list together with the event log, so that the log is read only once.
     __dsm_needs_backups: true
     dsm_runs_on: "{{ [__dsm_store_group] }}"
+    # A typo must not stop shipping. The run fails at its end instead.
+    __dsm_tolerates_typos: true
 
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
@@ -75,3 +77,6 @@
             name: kmsops.fortanix_dsm.carry_out
             tasks_from: find_next_step.yml
             rolespec_validate: false
+
+    - name: Fail if an option was ignored, now that the backups are safe
+      ansible.builtin.import_tasks: private/tasks/check_option_names.yml

@@ -38,3 +38,6 @@
           code: HOST_NOT_IN_LIMIT
           message: this playbook runs on localhost, which --limit excludes, so nothing would be done
           remedy: omit --limit, or add localhost to it
+
+    - name: Check the names of the -e options
+      ansible.builtin.import_tasks: tasks/check_option_names.yml

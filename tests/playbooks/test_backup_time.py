@@ -102,9 +102,22 @@ def test_the_old_site_is_shipped_when_it_answers_and_may_be_silent(replaced: Gui
 
 
 def test_a_mistyped_name_does_not_restore_the_newest_backup(prepared: GuideSite) -> None:
-    played = prepared.play("fail_over", dsm_confirm="dr1", dsm_backupid=before_now(prepared))
-    assert "VARIABLE_UNKNOWN" in played.codes, played.output
-    assert not prepared.cluster_on("dr1")
+    wanted = before_now(prepared)
+    played = prepared.play("fail_over", dsm_confirm="dr1", before=wanted.partition(":")[2])
+    assert "VARIABLE_UNKNOWN" in played.codes and not played.calls, played.output
+    assert f"fail_over -e dsm_confirm=dr1 -e dsm_backup_id={wanted}" in played.field("Error")
+    override = "VARIABLE_UNKNOWN:before"
+    assert f"fail_over -e dsm_confirm=dr1 -e dsm_accept={override}" in played.field("Next")
+    planned = prepared.play("fail_over", "--check", dsm_confirm="dr1", before=wanted, dsm_accept=override)
+    assert planned.code == 0 and "VARIABLE_UNKNOWN" not in planned.summary, planned.output
+
+
+def test_a_mistyped_name_fails_a_shipment_but_does_not_stop_it(prepared: GuideSite) -> None:
+    wait_until_minute(prepared, 15)
+    prepared.deliver_scheduled("new")
+    played = prepared.play("ship_backups", dsm_bandwith_limit="10M")
+    assert played.code != 0 and "VARIABLE_UNKNOWN" in played.codes, played.output
+    assert id_of(prepared, "scheduled new")
 
 
 def test_a_backup_that_may_be_good_is_named(prepared: GuideSite) -> None:

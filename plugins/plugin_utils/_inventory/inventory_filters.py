@@ -20,7 +20,6 @@ from ...module_utils._base.settings.variables import BY_NAME
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._ship import recovery_places
 from .._settings import derived_variables, host_variables, value_checks, value_origins
-from .._settings.retention_mistakes import STRAY_WORDS
 from .._status.production_hosts import find_production_hosts
 from .._status.second_cluster import find_second_cluster
 from . import connection_variables, discovery, inventory_file, safe_settings
@@ -389,14 +388,8 @@ def _check_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterabl
     nodes = [str(host_names["dsm_node_name"]) for host_names in named.values() if host_names.get("dsm_node_name")]
     first = next(iter(hosts.values()), {})
     said = _select_readable(first, value_checks.TYPED)
-    mistyped = [] if said.get("dsm_backup_id") else value_checks.list_backup_id_typos(first)
     unreadable = {host: _find_unreadable_names(known) for host, known in hosts.items()}
     wrong = [reason for reason in setup_check.check_variables(named, unreadable) if reason.hard]
-    wrong += value_checks.check_backup_id_typos(_select_readable(first, mistyped))
-    wrong += value_checks.check_stray_backup_request(_select_readable(first, [STRAY_WORDS]).get(STRAY_WORDS))
-    if not said.get("dsm_disaster_at"):
-        similar = _select_readable(first, value_checks.list_disaster_time_typos(first))
-        wrong += value_checks.check_disaster_time_typos(similar)
     return wrong + value_checks.check_run_variables(said, [*names, *nodes])
 
 

@@ -13,17 +13,12 @@ import typing as t
 from ...module_utils._api import canary_rules, watch_rules
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
-from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import appliance, unquoted_arguments, variables
 from ...module_utils._base.settings.declaration import Check, OneOf, Variable
 from ...module_utils._lifecycle import backup_config_rules
 from ...module_utils._lifecycle.firewall import firewall_policy
-from ...module_utils._plan.facts.backup_requests import (
-    TIME_FORM,
-    asks_for_older_backup,
-    check_backup_request,
-    parse_zoned_time,
-)
+from ...module_utils._plan.facts.backup_requests import TIME_FORM, check_backup_request
 from ...module_utils._store.retention import retention_history
 from . import bandwidth, entry_checks, scenarios, typed_values
 
@@ -100,70 +95,6 @@ def _check_zoned_time(name: str, value: t.Any) -> list[Reason]:
         remedy = f"write the time in UTC, ending in Z: {TIME_FORM}"
         return [Reason("TIME_INVALID", f"{name} is {value}, which is not a time with a time zone", remedy)]
     return []
-
-
-#: Suffixes of names that an operator might guess instead of dsm_backup_id
-_NAMES_A_CHOICE = re.compile(r"_(before|until|(restore|recovery|backup)_(id|point|time|to))$")
-
-
-def list_backup_id_typos(given: t.Iterable[t.Any]) -> list[str]:
-    """Return the undeclared variable names that resemble ``dsm_backup_id``."""
-    typos = []
-    for name in _list_unknown_names(given, ("dsm",)):
-        if _is_similar(name, "dsm_backup_id") or _NAMES_A_CHOICE.search(name.lower()):
-            typos.append(name)
-    return typos
-
-
-def check_stray_backup_request(stray_words: object) -> list[Reason]:
-    """Find a request for an older backup among the words of ``-e`` that Ansible could not assign to a variable."""
-    words = re.split(r"\s+|(?<=backup_id):", str(stray_words or ""))
-    if not any(map(asks_for_older_backup, words)):
-        return []
-    return Reasons.of(
-        "BACKUP_ID_INVALID",
-        "an -e option specifies a backup, but does not assign it to a variable, so the newest backup would be restored",
-        f"write the option with an equals sign and without spaces: -e dsm_backup_id=before:{TIME_FORM}",
-    )
-
-
-def _list_unknown_names(given: t.Iterable[t.Any], prefixes: tuple[str, ...]) -> list[str]:
-    """Return the undeclared names that start with one of the prefixes, in any letter case."""
-    with_prefix = [name for name in map(str, given) if name.lower().startswith(prefixes)]
-    return [name for name in with_prefix if name not in variables.BY_NAME]
-
-
-def _is_similar(name: str, declared: str) -> bool:
-    return bool(difflib.get_close_matches(name.lower(), [declared], 1, 0.8))
-
-
-def check_backup_id_typos(similar: Known) -> list[Reason]:
-    """Find a request for an older backup under a mistyped name. A failover would ignore it and restore the newest.
-
-    :param similar: the values of :func:`list_backup_id_typos`
-    """
-    found = Reasons()
-    for name, value in similar.items():
-        if isinstance(value, str) and (asks_for_older_backup(value) or parse_zoned_time(value)):
-            found.add(
-                "VARIABLE_UNKNOWN", f"{name} specifies a backup, but no playbook reads it", "rename it to dsm_backup_id"
-            )
-    return found
-
-
-def list_disaster_time_typos(given: t.Iterable[t.Any]) -> list[str]:
-    """Return the undeclared variable names that resemble ``dsm_disaster_at``."""
-    unknown = _list_unknown_names(given, ("dsm", "disaster"))
-    return [name for name in unknown if _is_similar(name, "dsm_disaster_at")]
-
-
-def check_disaster_time_typos(similar: Known) -> list[Reason]:
-    """Find a disaster time under a mistyped name. A failover would ignore it, and measure the data loss up to now."""
-    with_a_time = [name for name, value in similar.items() if parse_zoned_time(str(value))]
-    return [
-        Reason("VARIABLE_UNKNOWN", f"{name} specifies a time, but no playbook reads it", "rename it to dsm_disaster_at")
-        for name in with_a_time
-    ]
 
 
 def check_variable_name(name: str) -> list[Reason]:

@@ -38,6 +38,11 @@ def is_typed(hostvars: t.Any, name: str) -> bool:
     return isinstance(hostvars, HostVars) and name in hostvars._variable_manager.extra_vars
 
 
+def list_typed_names(hostvars: t.Any) -> list[str]:
+    """Return the names of all variables that were given with ``-e``."""
+    return [str(name) for name in hostvars._variable_manager.extra_vars]
+
+
 def is_inventory_value(hostvars: t.Any, host: str, name: str) -> bool:
     """Return whether ``hostvars[host][name]`` comes from the inventory."""
     if not isinstance(hostvars, HostVars) or is_typed(hostvars, name):

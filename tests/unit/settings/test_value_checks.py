@@ -127,49 +127,6 @@ def test_one_data_centre_in_two_spellings() -> None:
     assert [one.code for one in found] == ["NAME_SPELLING"]
 
 
-@pytest.mark.parametrize(
-    ("words", "is_refused"),
-    [
-        ("dsm_backup_id:before:2026-11-22T12:00:00Z", True),
-        ("dsm_backup_id: 00000007-20261122T005300Z", True),
-        ("before:2026-11-22T12:00:00Z", True),
-        ("Lovelace", False),
-        (None, False),
-    ],
-)
-def test_a_request_that_is_not_assigned_to_a_variable_is_not_ignored(words: str | None, is_refused: bool) -> None:
-    assert bool(value_checks.check_stray_backup_request(words)) is is_refused
-
-
-@pytest.mark.parametrize(
-    ("given", "is_refused"),
-    [
-        ({"dsm_backupid": "before:2026-11-22T12:00:00Z"}, True),
-        ({"DSM_backup-id": "00000007-20261122T005300Z"}, True),
-        ({"backup_id": "00000007-20261122T005300Z"}, False),
-        ({"dsm_backup_dir": "/srv/backups"}, False),
-        ({"last_good_backup": "00000007-20261122T005300Z"}, False),
-    ],
-)
-def test_a_mistyped_request_for_an_older_backup_is_not_ignored(given: dict[str, str], is_refused: bool) -> None:
-    similar = {name: given[name] for name in value_checks.list_backup_id_typos(given)}
-    assert bool(value_checks.check_backup_id_typos(similar)) is is_refused
-
-
-@pytest.mark.parametrize("name", ["dsm_backup_before", "dsm_before", "dsm_restore_point"])
-def test_a_time_under_a_guessed_name_is_refused(name: str) -> None:
-    assert value_checks.list_backup_id_typos([name, "dsm_installed_at"]) == [name]
-    (reason,) = value_checks.check_backup_id_typos({name: "2026-12-31T17:41:16Z"})
-    assert reason.remedy == "rename it to dsm_backup_id"
-
-
-@pytest.mark.parametrize("name", ["dsm_disaster_time", "dsm_disater_at", "disaster_at"])
-def test_the_time_of_a_disaster_is_not_lost_to_a_typo(name: str) -> None:
-    assert value_checks.list_disaster_time_typos([name, "dsm_installed_at", "dsm_disaster_at"]) == [name]
-    (reason,) = value_checks.check_disaster_time_typos({name: "2026-12-31T17:41:16Z", "dsm_disaster_site": "oor"})
-    assert name in reason.message and reason.remedy == "rename it to dsm_disaster_at"
-
-
 @pytest.mark.parametrize("url", ["https://monitor.example.com/pl4nted?a=b&c=\n", " HTTP://[::1]:3001/pl4nted"])
 def test_a_heartbeat_url_may_be_surrounded_by_white_space(url: str) -> None:
     assert value_checks.check_variable_value("dsm_heartbeat_url", url) == []
