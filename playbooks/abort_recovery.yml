@@ -26,7 +26,3 @@
     - name: Wipe the restored cluster and return its nodes to standby
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.abort_recovery
-      vars:
-        abort_recovery_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
-        abort_recovery_hosts: "{{ __dsm_standby }}"
-        abort_recovery_store: "{{ __dsm_store }}"

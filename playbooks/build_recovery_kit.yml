@@ -35,9 +35,3 @@
     - name: Build the recovery kit
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.recovery_kit
-      vars:
-        recovery_kit_production: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
-        recovery_kit_dr_nodes: "{{ __dsm_dr_nodes }}"
-        recovery_kit_spare_nodes: "{{ __dsm_spare_nodes }}"
-        recovery_kit_sources: "{{ groups[__dsm_backup_sources_group] | default([]) }}"
-        recovery_kit_stores: "{{ groups[__dsm_store_group] + groups[__dsm_second_store_group] | default([]) }}"

@@ -28,10 +28,6 @@
   any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
-  vars:
-    __dsm_compared: >-
-      {{ __dsm_event_log | kmsops.fortanix_dsm._find_current_production(
-           groups, hostvars, __dsm_node_groups, dsm_if_outdated, __dsm_health | default({}), __dsm_identities | default({})) }}
   tasks:
     - name: Show the API status before waiting for unreachable hosts
       ansible.builtin.include_tasks: private/tasks/show_first_answer.yml
@@ -39,4 +35,7 @@
       run_once: true
 
     - name: Compare the store's event log with the inventory
-      ansible.builtin.import_tasks: private/tasks/find_production.yml
+      ansible.builtin.import_role:
+        name: kmsops.fortanix_dsm.site_check
+        tasks_from: find_production.yml
+        rolespec_validate: false

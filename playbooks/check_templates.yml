@@ -18,5 +18,3 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.discover
         tasks_from: check_templates.yml
-      vars:
-        discover_production_hosts: "{{ __dsm_nodes }}"

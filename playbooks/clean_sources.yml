@@ -16,12 +16,6 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
-    - name: Stop if a mistake in the settings would delete too many backups
-      ansible.builtin.import_tasks: private/tasks/check_retention_settings.yml
-
     - name: Verify the stored copies and delete the originals
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.source_clean
-      vars:
-        # Shipping may have read a directory on the store as a local source, without an address.
-        source_clean_sources: "{{ (__dsm_deliveries + __dsm_known_sources | kmsops.fortanix_dsm._select_sources_in_use) | unique }}"

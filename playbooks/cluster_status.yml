@@ -82,9 +82,8 @@
         readiness_members: >-
           {{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host
              if readiness_dr_nodes | length > 0 or __dsm_production_works else [] }}
-        # Nodes wiped by a move count as DR nodes even before the inventory is updated.
-        readiness_dr_nodes: "{{ hostvars.localhost.__dsm_production.groups[__dsm_dr_nodes_group] | default(__dsm_dr_nodes) | kmsops.fortanix_dsm._from_host }}"
-        readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
+        readiness_former_nodes: []
+        readiness_second_store: ''
         __readiness_metrics: ''
         __readiness_output: ''
         __readiness_is_brief: true
@@ -113,7 +112,6 @@
         rolespec_validate: false
       vars:
         cluster_status_nodes: "{{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host }}"
-        cluster_status_store: "{{ __dsm_store }}"
         __dsm_site_work: "{{ hostvars.localhost.__dsm_advice.work | kmsops.fortanix_dsm._from_host }}"
         __cluster_status_readiness: >-
           {{ (hostvars[__dsm_store].readiness_found.report.facts | default([]) if __dsm_store else []) | kmsops.fortanix_dsm._from_host }}

@@ -23,10 +23,6 @@
         # Validation would evaluate the commands, whose templates may use variables that exist only on DSM nodes.
         rolespec_validate: false
       vars:
-        discover_production_hosts: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
-        discover_inventory_outdated: "{{ hostvars.localhost.__dsm_production.outdated | kmsops.fortanix_dsm._from_host }}"
-        discover_new_groups: "{{ hostvars.localhost.__dsm_production.groups | default({}) | kmsops.fortanix_dsm._from_host }}"
-        discover_groups: "{{ __dsm_groups | combine({'dsm_home_nodes': __dsm_home_nodes_group}) }}"
         # AWX jobs also connect to these hosts and need their host keys.
         __discover_more_hosts: >-
           {{ groups[__dsm_second_store_group] | default([]) + groups[__dsm_watch_group] | default([])

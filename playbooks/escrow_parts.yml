@@ -18,5 +18,3 @@
     - name: Encrypt config.yaml and copy it to the store
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_parts
-      vars:
-        backup_parts_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"

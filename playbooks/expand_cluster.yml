@@ -32,9 +32,6 @@
         - name: Join the node to the restored cluster
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.expand_cluster
-          vars:
-            expand_cluster_candidates: "{{ (__dsm_spare_nodes + __dsm_dr_nodes) | unique }}"
-            expand_cluster_store: "{{ __dsm_store }}"
       rescue:
         - name: Record why the node did not join
           ansible.builtin.set_fact:

@@ -33,6 +33,7 @@
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.dr_restore
           vars:
+            # Readiness has checked these hosts, so role options in the inventory must not replace them.
             dr_restore_hosts: "{{ __dsm_dr_nodes }}"
             dr_restore_store: "{{ __dsm_store }}"
           when: not __dsm_opens

@@ -26,6 +26,3 @@
     - name: Set the data centre labels of all nodes
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.label_datacenters
-      vars:
-        label_datacenters_nodes: "{{ __dsm_nodes }}"
-        label_datacenters_labels: "{{ label_datacenters_nodes | kmsops.fortanix_dsm._read_datacenter_labels(hostvars) }}"

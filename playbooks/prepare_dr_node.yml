@@ -22,9 +22,6 @@
     - name: Set up the store and its access to the delivery hosts
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_store
-      vars:
-        backup_store_sources: "{{ __dsm_deliveries }}"
-        __backup_store_known_sources: "{{ __dsm_known_sources }}"
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
@@ -43,9 +40,3 @@
     - name: Join the node, take a golden backup, remove and wipe the node
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.dr_node
-      vars:
-        dr_node_members: "{{ __dsm_nodes }}"
-        dr_node_hosts: "{{ __dsm_dr_nodes }}"
-        dr_node_standby: "{{ __dsm_standby | length }}"
-        dr_node_store: "{{ __dsm_store }}"
-        dr_node_backup_sources: "{{ __dsm_deliveries }}"

@@ -21,7 +21,3 @@
     - name: Install or remove the quorum watcher
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.quorum_watch
-      vars:
-        quorum_watch_state: "{{ 'dsm_watch_state' | kmsops.fortanix_dsm._setting }}"
-        quorum_watch_endpoints: "{{ hostvars.localhost.__dsm_production.endpoints | kmsops.fortanix_dsm._from_host }}"
-        quorum_watch_replaced: "{{ hostvars.localhost.__dsm_production.replaced | kmsops.fortanix_dsm._from_host }}"

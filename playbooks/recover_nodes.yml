@@ -36,4 +36,3 @@
       vars:
         recover_nodes_nodes: "{{ hostvars.localhost.__dsm_advice.members | kmsops.fortanix_dsm._from_host }}"
         __dsm_site_work: "{{ hostvars.localhost.__dsm_advice.work | kmsops.fortanix_dsm._from_host }}"
-        recover_nodes_store: "{{ __dsm_store }}"

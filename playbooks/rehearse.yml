@@ -29,13 +29,6 @@
         - name: Restore on the isolated node, check the canary keys and wipe the node
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.rehearsal
-          vars:
-            rehearsal_members: "{{ __dsm_nodes }}"
-            rehearsal_hosts: "{{ __dsm_dr_nodes }}"
-            rehearsal_store: "{{ __dsm_store }}"
-            rehearsal_standby: "{{ __dsm_standby | length }}"
-            rehearsal_forbidden_paths: >-
-              {{ __dsm_deliveries | map(attribute='path') | map('regex_replace', '/[^/]*[*?\\[].*$', '') | list }}
       always:
         - name: Sign this run's events and report, even after a failure
           ansible.builtin.import_tasks: private/tasks/sign_rehearsal.yml

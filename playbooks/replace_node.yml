@@ -24,5 +24,3 @@
     - name: Remove the broken node and join the new one
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.replace_node
-      vars:
-        replace_node_nodes: "{{ __dsm_nodes }}"

@@ -25,13 +25,6 @@
     - name: Check the recovery prerequisites
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.readiness
-      vars:
-        readiness_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
-        # Nodes wiped by a move count as DR nodes even before the inventory is updated.
-        readiness_dr_nodes: "{{ hostvars.localhost.__dsm_production.groups[__dsm_dr_nodes_group] | default(__dsm_dr_nodes) | kmsops.fortanix_dsm._from_host }}"
-        readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
-        readiness_former_nodes: "{{ groups[__dsm_home_nodes_group] | default([]) + __dsm_nodes }}"
-        readiness_second_store: "{{ groups[__dsm_second_store_group] | default([]) | first | default('') }}"
 
     - name: List the outstanding work
       kmsops.fortanix_dsm.plan:

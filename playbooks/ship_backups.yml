@@ -25,9 +25,6 @@
     - name: Set up the store and its access to the delivery hosts
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_store
-      vars:
-        backup_store_sources: "{{ __dsm_known_sources | kmsops.fortanix_dsm._select_sources_in_use(__dsm_event_log.folded | default({})) }}"
-        __backup_store_known_sources: "{{ __dsm_known_sources }}"
 
     - name: Observe the store again if it has a new directory or a new Python environment
       ansible.builtin.include_role:
@@ -38,20 +35,32 @@
         __carry_out_ask: {reuse: 60}
       when: backup_store_plan | intersect(['directories', 'python']) | length > 0 and not ansible_check_mode
 
-    - name: Plan the shipment and determine the operator's next step
-      ansible.builtin.import_tasks: private/tasks/plan_shipment.yml
+    - name: Plan the shipment
+      ansible.builtin.import_role:
+        name: kmsops.fortanix_dsm.backup_ship
+        tasks_from: plan.yml
+        rolespec_validate: false
+
+    - name: Determine the operator's next step
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.carry_out
+        tasks_from: find_next_step.yml
+        rolespec_validate: false
+      vars:
+        __carry_out_looks: []
 
     - name: Ship new backups
       block:
         - name: Stop if the plan is refused, and show it in check mode
-          ansible.builtin.import_tasks: private/tasks/check_shipment_plan.yml
+          ansible.builtin.import_role:
+            name: kmsops.fortanix_dsm.backup_ship
+            tasks_from: check_plan.yml
+            rolespec_validate: false
 
         - name: Pull, store and verify new backups
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.backup_ship
           vars:
-            backup_ship_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
-            backup_ship_sources: "{{ __dsm_known_sources }}"
             __backup_ship_around: "{{ __dsm_planned.around }}"
             __backup_ship_missing: "{{ __dsm_planned.around.missing_backups }}"
             __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"
@@ -79,4 +88,7 @@
             rolespec_validate: false
 
     - name: Fail if an option was ignored, now that the backups are safe
-      ansible.builtin.import_tasks: private/tasks/check_option_names.yml
+      ansible.builtin.import_role:
+        name: kmsops.fortanix_dsm.site_check
+        tasks_from: check_option_names.yml
+        rolespec_validate: false

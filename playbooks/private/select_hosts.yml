@@ -40,4 +40,7 @@
           remedy: omit --limit, or add localhost to it
 
     - name: Check the names of the -e options
-      ansible.builtin.import_tasks: tasks/check_option_names.yml
+      ansible.builtin.import_role:
+        name: kmsops.fortanix_dsm.site_check
+        tasks_from: check_option_names.yml
+        rolespec_validate: false

@@ -3,6 +3,9 @@
 ---
 # The inventory groups, whose names are configurable, and the hosts that playbooks select from them.
 # A play's `hosts` keyword cannot see inventory variables. `anywhere` finds the values that private/select_hosts.yml has read.
+# The playbooks check the inventory once, before their first role.
+__dsm_inventory_is_checked: true
+
 __dsm_nodes_group: "{{ 'dsm_nodes_group' | kmsops.fortanix_dsm._setting }}"
 __dsm_dr_nodes_group: "{{ 'dsm_dr_nodes_group' | kmsops.fortanix_dsm._setting }}"
 __dsm_spare_nodes_group: "{{ 'dsm_spare_nodes_group' | kmsops.fortanix_dsm._setting }}"
@@ -13,16 +16,13 @@ __dsm_second_store_group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._se
 __dsm_watch_group: "{{ 'dsm_watch_group' | kmsops.fortanix_dsm._setting }}"
 __dsm_node_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_spare_nodes_group, __dsm_home_nodes_group] }}"
 
-__dsm_nodes: "{{ groups[__dsm_nodes_group] | default([]) }}"
-__dsm_dr_nodes: "{{ groups[__dsm_dr_nodes_group] | default([]) }}"
-__dsm_spare_nodes: "{{ groups[__dsm_spare_nodes_group] | default([]) }}"
-__dsm_standby: "{{ (__dsm_dr_nodes + __dsm_spare_nodes) | unique }}"
-__dsm_store: "{{ groups[__dsm_store_group] | default([]) | first | default('') }}"
-__dsm_deliveries: "{{ groups[__dsm_backup_sources_group] | default([]) | kmsops.fortanix_dsm._list_backup_sources(hostvars) }}"
-__dsm_known_sources: >-
-  {{ __dsm_deliveries | kmsops.fortanix_dsm._merge_sources(
-       'dsm_recovery_sources' | kmsops.fortanix_dsm._setting, 'dsm_former_sources' | kmsops.fortanix_dsm._setting, __dsm_store,
-       is_outdated=hostvars.localhost.__dsm_production.outdated | default(false) | kmsops.fortanix_dsm._from_host) }}
+__dsm_nodes: "{{ 'nodes' | kmsops.fortanix_dsm._site }}"
+__dsm_dr_nodes: "{{ 'dr_nodes' | kmsops.fortanix_dsm._site }}"
+__dsm_spare_nodes: "{{ 'spare_nodes' | kmsops.fortanix_dsm._site }}"
+__dsm_standby: "{{ 'standby' | kmsops.fortanix_dsm._site }}"
+__dsm_store: "{{ 'store' | kmsops.fortanix_dsm._site }}"
+__dsm_deliveries: "{{ 'deliveries' | kmsops.fortanix_dsm._site }}"
+__dsm_known_sources: "{{ 'known_sources' | kmsops.fortanix_dsm._site }}"
 __dsm_named_dr_host: "{{ 'dsm_dr_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_rehearsal_host: "{{ 'dsm_rehearsal_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_confirmed: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting(anywhere=true) }}"

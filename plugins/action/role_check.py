@@ -13,11 +13,11 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import parse_accepted_codes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import role_check, show
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import role_calls
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import removed_options
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.role_needs import ROLE_NEEDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
-
-_COLLECTION = "kmsops.fortanix_dsm."
 
 
 class ActionModule(ActionBase):
@@ -31,9 +31,13 @@ class ActionModule(ActionBase):
         known = task_vars or {}
         settings = Settings(known, self._templar.template)
         accepted = parse_accepted_codes(settings.read_for_play(["dsm_accept"]).get("dsm_accept"))
-        is_nested = any(str(name).startswith(_COLLECTION) for name in known.get("ansible_parent_role_names") or ())
+        role = self._task.args["role"]
+        is_nested = role_calls.is_nested_call(known, role)
         only_warns = is_nested or bool(self._task.args.get("only_warn"))
-        findings = removed_options.check_role_options(self._task.args["role"], known, only_warns, accepted)
+        findings = removed_options.check_role_options(role, known, only_warns, accepted)
+        if role in ROLE_NEEDS and not is_nested and not self._task.run_once:
+            serial = self._templar.template(self._task.get_play().serial)
+            findings.refusals.extend(role_calls.check_batch_size(role, known["ansible_play_hosts_all"], serial))
 
         if findings.refusals:
             reasons = [{**reason.as_dict(), "token": reason.token} for reason in findings.refusals]

@@ -11,6 +11,7 @@ short_description: (Private) Check how a role is called
 version_added: 0.8.0
 description:
   - Fails if a role is given an option that a variable has replaced. Roles that must not stop print a warning instead.
+  - Also fails if a role that must change one node at a time would run on several hosts at once.
   - Always runs on the controller.
 options:
   role:

@@ -1,11 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The examples of roles and of the modules of the vendor's plan are played as printed, in groups that are not ours."""
+"""The examples of roles and of the modules of the vendor's plan are played as printed."""
 
 from __future__ import annotations
 
 import re
-import shutil
 import subprocess
 from collections.abc import Callable
 from typing import NamedTuple
@@ -13,7 +12,7 @@ from typing import NamedTuple
 import pytest
 import yaml
 from guide_site import SCP_PASSWORD, GuideSite
-from playbook_site import NODES, ROOT, STORE, Played, Site
+from playbook_site import NODES, ROOT, Played, Site
 
 #: What the examples name -> what the simulated site has
 NAMES = {
@@ -32,7 +31,7 @@ NAMES = {
 }
 RELABEL = {"name": "move the database", "argv": ["move-database", "{node}", "{datacenter}"]}
 #: Private, and in need of systemd. The stories on the lab install the watcher.
-NOT_PLAYED = {"carry_out", "quorum_watch"}
+NOT_PLAYED = {"carry_out", "preflight", "quorum_watch", "setup_check", "site_check", "witnesses"}
 
 
 def play(site: Site, example: str, *options: str) -> Played:
@@ -114,20 +113,20 @@ def with_a_delivery(site: Site) -> None:
     site.deliver_scheduled("today")
 
 
-def with_own_restore_steps(site: GuideSite) -> None:
-    site.lose_production()
-    steps = site.setting("dsm_restore_steps")
-    site.variables.update(my_restore_steps=steps, dsm_restore_steps=None, dsm_isolation=None)
-
-
 def with_a_broken_node(site: Site) -> None:
     site.world.hosts["dc2-n1"].alive = False
-    site.groups["my_dsm_nodes"].append("spare2")
+    site.groups["dsm_nodes"].append("spare2")
+    site.groups["dsm_spare_nodes"].remove("spare2")
     site.variables["dsm_version_argv"] = ["dsm-release"]
 
 
 def with_no_inventory_written_yet(site: Site) -> None:
     site.variables["dsm_discover_directory"] = str(site.top / "new-inventory")
+
+
+def with_datacenters(site: Site) -> None:
+    site.hostvars.update({name: {"dsm_datacenter": name[:3]} for name in NODES})
+    site.variables["my_relabel_steps"] = [RELABEL]
 
 
 def with_officers(site: Site) -> None:
@@ -139,15 +138,12 @@ def with_officers(site: Site) -> None:
 
 
 def with_a_second_store(site: Site) -> None:
-    site.groups["my_second_store"] = ["dr2"]
-    site.file("dr2", STORE).mkdir(parents=True, mode=0o700)
+    site.groups["dsm_second_store"] = ["dr2"]
+    for path in (STORE, "/etc/kmsops"):
+        site.file("dr2", path).mkdir(parents=True, mode=0o700)
 
 
-def with_a_drill_and_a_key(site: Site) -> None:
-    record = site.file("store1", f"{STORE}/5d41402abc4b2a76/drills/drill-20261124T100912Z.json")
-    record.parent.mkdir(parents=True)
-    shutil.copy(ROOT / "tests/unit/report/drill.json", record)
-    site.file("store1", "/srv/reports").mkdir()
+def with_a_key(site: Site) -> None:
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", site.top / "dsm-evidence"], check=True)
     site.variables["dsm_evidence_key"] = str(site.top / "dsm-evidence")
 
@@ -184,22 +180,19 @@ EXAMPLES = {
     "cluster_status": Example("site", "health_info"),
     "discover": Example("site", "copy", with_no_inventory_written_yet),
     "dr_node": Example("site", "cluster_reset"),
-    "dr_restore": Example("prepared", "restore", with_own_restore_steps),
-    "evidence": Example("prepared", "evidence", with_a_drill_and_a_key),
+    "dr_restore": Example("prepared", "restore", Site.lose_production),
+    "evidence": Example("prepared", "evidence", with_a_key),
     "expand_cluster": Example("recovered", "cluster_join"),
     "join_node": Example("site", "cluster_join"),
-    "label_datacenters": Example("site", "datacenter_label", with_variables(my_relabel_steps=[RELABEL])),
+    "label_datacenters": Example("site", "datacenter_label", with_datacenters),
     "node_state": Example("prepared", "ledger"),
     "open_service": Example("recovered", "backup_run"),
-    "preflight": Example("site", "", with_variables(dsm_confirm="dr1")),
     "readiness": Example("prepared", "report_readiness"),
     "recover_nodes": Example("site", "cluster_wait_for"),
     "recovery_kit": Example("prepared", "copy", with_a_password_for_the_kit),
     "rehearsal": Example("prepared", "cluster_reset"),
     "replace_node": Example("site", "cluster_join", with_a_broken_node),
-    "setup_check": Example("site", "cluster_info"),
     "source_clean": Example("site", "source_clean", with_old_deliveries),
-    "witnesses": Example("prepared", "ledger"),
 }
 #: Roles whose examples begin before the first backup, and expect that role backup_store has run
 NEED_A_STORE = ("backup_ship", "dr_node", "replace_node", "source_clean")
@@ -211,13 +204,13 @@ def test_every_role_has_its_example_played() -> None:
 
 
 @pytest.mark.parametrize("role", EXAMPLES)
-def test_the_example_of_a_role_does_its_work(role: str, request: pytest.FixtureRequest) -> None:
+def test_the_example_of_a_role_does_its_work_without_arguments(role: str, request: pytest.FixtureRequest) -> None:
+    assert not re.search(rf"\b{role}_\w+:", of_role(role))
     example = EXAMPLES[role]
     site = request.getfixturevalue(example.site)
     if role in NEED_A_STORE:
         site.create_store_directories()
-    site.rename_groups(declared=False)
     example.arrange(site)
     played = play(site, of_role(role))
     assert played.code == 0 and "no hosts matched" not in played.output, played.output
-    assert not example.module or played.ran(example.module), played.output
+    assert played.ran(example.module), played.output

@@ -9,6 +9,7 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_ship
       vars:
+        backup_ship_members: []
         backup_ship_sources: "{{ 'dsm_former_sources' | kmsops.fortanix_dsm._setting | default(__dsm_deliveries, true) }}"
         __backup_ship_cluster_id: "{{ __dsm_event_log.cluster_id }}"
         __backup_ship_now: false

@@ -13,6 +13,9 @@ dsm_nodes_group`` selects one cluster. The hosts of the other clusters are then 
 from __future__ import annotations
 
 import typing as t
+from collections import ChainMap
+
+import jinja2
 
 from ...module_utils._base.names import normalise_name
 from ...module_utils._base.output.rerun_offers import build_offer
@@ -21,7 +24,7 @@ from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
 from ...module_utils._base.settings.unreadable_variables import build_unreadable_reason
 from .._settings import host_variables, value_origins
-from .._settings.setting_lookup import SELECTION
+from .._settings.setting_lookup import SELECTION, build_template_settings, reads_undefined
 
 #: Variables that must have a single value throughout a run
 _OF_RUN = variables.list_with_check(Check.SAME_ON_ALL_HOSTS)
@@ -44,7 +47,11 @@ class _Selection(t.NamedTuple):
 
 
 def read_host_selection(
-    hostvars: t.Mapping[str, Variables], groups: Groups, in_limit: t.Iterable[str], limit: str = ""
+    hostvars: t.Mapping[str, Variables],
+    groups: Groups,
+    in_limit: t.Iterable[str],
+    limit: str = "",
+    of_playbook: Variables | None = None,
 ) -> dict[str, t.Any]:
     """Return the variables that select hosts, wherever the inventory sets them, plus these keys:
 
@@ -54,9 +61,12 @@ def read_host_selection(
     - ``outside_limit``: the cluster's hosts that ``limit`` excludes
 
     :param in_limit: the hosts that ``limit`` includes. Their values take precedence.
+    :param of_playbook: the values that a play or a role call sets. Like ``-e``, they apply to every host.
     """
     # Ansible collects all variables of a host each time it is looked up.
     of_hosts = {host: value_origins.hide_inventory_decisions(hostvars, host) for host in groups["all"]}
+    if of_playbook:
+        of_hosts = {host: ChainMap(dict(of_playbook), t.cast(t.Any, known)) for host, known in of_hosts.items()}
     left = set(in_limit)
     values = _read_values(of_hosts, groups)
     found = _select_cluster(values, groups, left)
@@ -79,6 +89,16 @@ def read_host_selection(
         "cluster_limit": cluster_limit,
         "outside_limit": sorted(members - left),
     }
+
+
+@reads_undefined
+@jinja2.pass_context
+def read_role_selection(context: t.Any, play_hosts: t.Sequence[str]) -> dict[str, t.Any]:
+    """Return :func:`read_host_selection` for a role. The play's hosts and variables select the cluster."""
+    hostvars, host = context["hostvars"], context["inventory_hostname"]
+    names = [name for name in _GROUPS_OF_SITE if value_origins.is_set_by_playbook(hostvars, host, name)]
+    of_playbook = build_template_settings(context).read_for_play(names)
+    return read_host_selection(hostvars, context["groups"], play_hosts, of_playbook=of_playbook)
 
 
 def list_own_hosts(hostvars: t.Mapping[str, Variables], groups: Groups) -> list[str]:

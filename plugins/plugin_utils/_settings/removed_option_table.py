@@ -139,6 +139,7 @@ _SUFFIXES = {
         notify_argv="dsm_watch_notify_argv",
         notify_on="dsm_watch_notify_on",
         references="dsm_watch_references",
+        state="dsm_watch_state",
     ),
     "readiness": _map_suffixes(
         "attested cluster_id fail_when kubeconfig recovery_kit_days store_path target_data_loss target_recovery_time",

@@ -16,6 +16,7 @@ from ...module_utils._base.reasons import Reason
 from ...module_utils._plan.facts.inventory_choices import RemovedOption
 from . import host_variables, value_origins
 from .removed_option_table import REMOVED_OPTIONS
+from .role_needs import ROLE_NEEDS, RoleNeeds
 
 Variables = t.Mapping[str, t.Any]
 
@@ -31,13 +32,6 @@ _ALSO_READS = {
     "rehearsal": ("dr_restore",),
     "replace_node": ("join_node",),
 }
-#: An inventory line must stop neither the shipping of backups, nor the reports that point out the line.
-_NOT_STOPPED_BY_INVENTORY = (
-    *("backup_replicate", "backup_ship", "backup_store"),
-    *("cluster_status", "evidence", "node_state", "readiness"),
-)
-#: These roles delete backups, and are never urgent. Their refusal cannot be overridden.
-_DELETING = ("backup_prune", "source_clean")
 
 
 class RoleCallFindings(t.NamedTuple):
@@ -85,13 +79,15 @@ def check_role_options(
 
     :param only_warns: whether the role must continue, for example because another role is in the middle of its work
     """
+    needs = ROLE_NEEDS.get(role, RoleNeeds(""))
     findings = RoleCallFindings([], [])
     for option in find_removed_options(task_vars, (role, *_ALSO_READS.get(role, ()))):
-        reason = replace(option.as_reason(), hard=role in _DELETING, about=option.name)
+        # Deleting backups is never urgent, so it needs no override.
+        reason = replace(option.as_reason(), hard=needs.deletes_backups, about=option.name)
         is_inventory_line = value_origins.task_has_inventory_value(
             task_vars["hostvars"], task_vars["inventory_hostname"], option.name
         )
-        must_continue = only_warns or (is_inventory_line and role in _NOT_STOPPED_BY_INVENTORY)
+        must_continue = only_warns or (is_inventory_line and needs.must_continue)
         if must_continue or reason.is_accepted(accepted):
             findings.warnings.append(reason)
         else:

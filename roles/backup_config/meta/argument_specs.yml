@@ -28,7 +28,7 @@ argument_specs:
     options:
       backup_config_apply:
         description:
-          - Whether to apply the modified file to the cluster. Applying the file replaces the cluster's configuration,
-            so enable this option on only one node.
+          - Whether to apply the modified file to the cluster. Applying the file replaces the cluster's configuration, so enable this option on
+            only one node.
+          - By default, only the first host of the batch applies its file.
         type: bool
-        default: true

@@ -6,6 +6,18 @@
     role: backup_config
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: backup_config
+  when: "'backup_config' | kmsops.fortanix_dsm._is_called_directly"
+
+- name: Compare config.yaml on all nodes, unless a playbook of the collection has done so
+  ansible.builtin.include_tasks: compare.yml
+  when: "'backup_config' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Run the preflight checks
   ansible.builtin.import_tasks: check.yml
 

@@ -11,3 +11,4 @@ __backup_config_sources: "{{ groups[__backup_config_sources_group] | default([])
 __backup_config_codes: >-
   {{ [__backup_config_accept] | select | flatten(levels=1)
      + 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._list_codes_to_accept(__backup_config_sources) }}
+__backup_config_nodes: "{{ 'nodes' | kmsops.fortanix_dsm._site if inventory_hostname in 'nodes' | kmsops.fortanix_dsm._site else ansible_play_batch }}"

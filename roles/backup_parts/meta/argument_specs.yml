@@ -23,21 +23,20 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Store an encrypted copy of config.yaml with the backups
-        hosts: my_store
+        hosts: dsm_store
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.backup_parts
             vars:
-              backup_parts_members: [fra-dsm1, ams-dsm1, par-dsm1]
               dsm_escrow_recipients: [keys/first-officer.pem, keys/second-officer.pem]
     options:
       backup_parts_members:
         description:
-          - Inventory names of the cluster members. C(config.yaml) is read from the first healthy member. The list may
-            include members that are down.
+          - Inventory names of the cluster members. C(config.yaml) is read from the first healthy member. The list may include members that are
+            down.
+          - Defaults to the production nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       backup_parts_store:
         description:
           - Inventory name of the backup store.

@@ -6,6 +6,14 @@
     role: backup_parts
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: backup_parts
+  when: "'backup_parts' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Read the recipients' certificates on the controller
   ansible.builtin.set_fact:
     __backup_parts_given: "{{ lookup('ansible.builtin.file', __backup_parts_path, errors='ignore', rstrip=false) | default('', true) }}"

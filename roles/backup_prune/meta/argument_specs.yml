@@ -28,7 +28,7 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Delete backups older than 30 days, but keep seven verified copies
-        hosts: my_store
+        hosts: dsm_store
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.backup_prune

@@ -6,6 +6,31 @@
     role: backup_prune
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: backup_prune
+  when: "'backup_prune' | kmsops.fortanix_dsm._is_called_directly"
+
+- name: Stop if a mistake in the settings would delete too many backups
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ query('ansible.builtin.varnames', '^(?!__)') | kmsops.fortanix_dsm._check_retention_variables }}"
+  no_log: false
+
+# A timer's inventory contains no nodes.
+- name: Read production's DSM version, which timer jobs cannot record
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.witnesses
+    rolespec_validate: false
+  when:
+    - "'nodes' | kmsops.fortanix_dsm._site | length > 0"
+    - __dsm_event_log.folded | default({}) | kmsops.fortanix_dsm._has_unknown_releases
+  vars:
+    witnesses_members: "{{ 'nodes' | kmsops.fortanix_dsm._site }}"
+    witnesses_one_is_enough: true
+
 - name: Stop if a retention setting cannot be read
   kmsops.fortanix_dsm.refuse:
     reasons: >-
@@ -31,7 +56,7 @@
     rotated_at: "{{ __backup_prune_rotated_at }}"
     if_locked: queue
     hold_large_expiry: true
-    production: "{{ __dsm_seen_production | default({}) }}"
+    production: "{{ witnesses_cluster | default({}) }}"
     accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
     run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
   delegate_to: "{{ backup_prune_store }}"

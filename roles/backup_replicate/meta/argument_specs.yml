@@ -25,20 +25,18 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Replicate backups to a second store
-        hosts: my_second_store
+        hosts: dsm_second_store
         gather_facts: false
         roles:
+          - role: kmsops.fortanix_dsm.backup_store
           - role: kmsops.fortanix_dsm.backup_replicate
-            vars:
-              backup_replicate_other: {name: oor-store, address: 203.0.113.50, user: root, path: /srv/dsm-store}
     options:
       backup_replicate_other:
         description:
-          - The backup store to replicate from. C(name) is its display name. C(address), C(port) and C(user) specify the
-            SSH connection, and C(path) is that store's root directory. If C(address) is omitted, C(path) is a directory
-            on this host.
+          - The backup store to replicate from. C(name) is its display name. C(address), C(port) and C(user) specify the SSH connection, and C(path)
+            is that store's root directory. If C(address) is omitted, C(path) is a directory on this host.
+          - Defaults to C(dsm_other_store), or else the first backup store, according to the inventory.
         type: dict
-        required: true
       backup_replicate_store:
         description:
           - Inventory name of the backup store to replicate to.

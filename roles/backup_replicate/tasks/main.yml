@@ -6,6 +6,14 @@
     role: backup_replicate
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: backup_replicate
+  when: "'backup_replicate' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Fail if the bandwidth limit is invalid
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __backup_replicate_limit_problems }}"

@@ -14,6 +14,7 @@ argument_specs:
       - 'C(dsm_backup_now_argv): The vendor''s command for starting a backup on a cluster member.'
       - 'C(dsm_api_key): The API key of the DSM app that owns the canary keys.'
       - 'C(dsm_api_host): The host that sends DSM API requests.'
+      - 'C(dsm_nodes_group): The inventory group of production nodes.'
       - 'C(dsm_appliance): The ways in which your appliances differ from the collection''s assumptions.'
       - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
       - 'C(dsm_api_ca): The CA file on the controller that is used to verify the DSM API''s certificates.'
@@ -38,29 +39,26 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Ship backups to the store
-        hosts: my_store
+        hosts: dsm_store
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.backup_ship
-            vars:
-              backup_ship_members: [fra-dsm1, ams-dsm1, par-dsm1]
-              backup_ship_sources:
-                - {name: fra-landing, address: 192.0.2.50, user: dsmbackup, path: /home/dsmbackup/backup/*}
     options:
       backup_ship_members:
         description:
-          - Inventory names of the cluster members. The list may include members that are down, which are reported as
-            down.
+          - Inventory names of the cluster members. The list may include members that are down, which are reported as down.
+          - Defaults to the production nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       backup_ship_store:
         description:
           - Inventory name of the backup store.
           - Defaults to the host that the role runs on.
         type: str
       backup_ship_sources:
-        description: Directories to which production delivers its backups.
+        description:
+          - Directories to which production delivers its backups.
+          - Defaults to all the backup sources, according to the inventory.
         type: list
         elements: dict
         options:
@@ -105,7 +103,6 @@ argument_specs:
               trusted.
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
-        default: []
       backup_ship_wait:
         description: How long to wait for a backup to arrive after starting it, in seconds or with a unit.
         type: raw

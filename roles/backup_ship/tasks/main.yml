@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The steps, in order, with their files in this folder. This role runs them itself. The ship_backups playbook first checks with
+# The steps, in order, with their files in this folder. This role runs them itself. It first checks with
 # the planner (plugins/module_utils/_plan/goals/) for refusals. The steps in brackets do not appear in the plan.
 #
 #   step            does                                     module            file
@@ -15,6 +15,18 @@
   kmsops.fortanix_dsm.role_check:
     role: backup_ship
   no_log: false
+
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: backup_ship
+  when: "'backup_ship' | kmsops.fortanix_dsm._is_called_directly"
+
+- name: Plan the shipment, unless the caller has done so
+  ansible.builtin.include_tasks: observe_and_plan.yml
+  when: "'backup_ship' | kmsops.fortanix_dsm._is_called_directly"
 
 - name: Fail if the bandwidth limit is invalid
   kmsops.fortanix_dsm.refuse:
@@ -58,8 +70,8 @@
 - name: Fail if no cluster was specified
   ansible.builtin.fail:
     msg: >-
-      CLUSTER_UNKNOWN: backup_ship_members is empty, so no member was queried. Fix: pass backup_ship_members and backup_ship_sources to the role, or
-      run the ship_backups playbook, which takes them from the inventory groups.
+      CLUSTER_UNKNOWN: backup_ship_members is empty, so no member was queried. Fix: list the production nodes in the group
+      {{ 'dsm_nodes_group' | kmsops.fortanix_dsm._setting }}, or pass backup_ship_members to the role.
   no_log: false
   when: __backup_ship_whose.cluster.fingerprint | length == 0 and __backup_ship_members | length == 0
 

@@ -12,6 +12,9 @@ __backup_ship_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.f
 __backup_ship_run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
 __backup_ship_api_key: "{{ 'dsm_api_key' | kmsops.fortanix_dsm._setting }}"
 
+# A caller that has made its own plan passes these values.
+__backup_ship_around: "{{ __dsm_planned.around if 'backup_ship' | kmsops.fortanix_dsm._is_called_directly else {} }}"
+__backup_ship_missing: "{{ __backup_ship_around.missing_backups | default(none) if 'backup_ship' | kmsops.fortanix_dsm._is_called_directly else none }}"
 # A string is accepted in place of a list.
 __backup_ship_members: "{{ [backup_ship_members] | select | flatten(levels=1) }}"
 # The cluster as reported by a member. A playbook may instead specify a cluster whose members are unreachable.

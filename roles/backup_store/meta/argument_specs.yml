@@ -31,18 +31,16 @@ argument_specs:
       - 'C(dsm_drop_path): The chroot directory for C(dsm_drop_user).'
       - 'C(dsm_drop_state): Set to C(absent) to remove the C(dsm_drop_user) account.'
       - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
+      - 'C(dsm_replicate_state): With C(replicated), C(replicate_backups) copies missing backups and repairs damaged ones.'
     version_added: 0.1.0
     author:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Set up the store
-        hosts: my_store
+        hosts: dsm_store
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.backup_store
-            vars:
-              backup_store_sources:
-                - {name: fra-landing, address: 192.0.2.50, user: dsmbackup, path: /home/dsmbackup/backup/*}
     options:
       backup_store_system_python:
         description: Python interpreter used to create the virtual environment. Version 3.9 or later is required.
@@ -53,7 +51,9 @@ argument_specs:
         type: str
         default: /etc/kmsops
       backup_store_sources:
-        description: Directories to which production delivers its backups.
+        description:
+          - Directories to which production delivers its backups.
+          - Defaults to the backup sources that are in use, or the first store if the host is the second store, according to the inventory.
         type: list
         elements: dict
         options:
@@ -94,7 +94,6 @@ argument_specs:
               trusted.
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
-        default: []
       backup_store_authorize:
         description: Whether to add the store's public key to C(authorized_keys) on the delivery hosts, or on the other
           store.
@@ -117,9 +116,10 @@ argument_specs:
         type: str
         default: ssh
       backup_store_second:
-        description: Whether this is a second store, which replicates from the store in C(backup_store_sources).
+        description:
+          - Whether this is a second store, which replicates from the store in C(backup_store_sources).
+          - Defaults to whether the host is the second store, according to the inventory.
         type: bool
-        default: false
       backup_store_leave_timers:
         description: Whether to leave existing timers unchanged. This option is used when one backup store is repaired
           from another.

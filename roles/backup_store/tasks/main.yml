@@ -6,6 +6,14 @@
     role: backup_store
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: backup_store
+  when: "'backup_store' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Compute the plan and run the preflight checks
   ansible.builtin.import_tasks: check.yml
 

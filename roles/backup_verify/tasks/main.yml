@@ -6,6 +6,14 @@
     role: backup_verify
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: backup_verify
+  when: "'backup_verify' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Verify the stored backups
   kmsops.fortanix_dsm.backup_verify:
     store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_verify_store) }}"

@@ -21,23 +21,22 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Show the status of the cluster
-        hosts: my_dsm_nodes:my_store
+        hosts: dsm_nodes:dsm_store
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.cluster_status
-            vars:
-              cluster_status_nodes: "{{ groups.my_dsm_nodes }}"
-              cluster_status_store: oor-store
     options:
       cluster_status_nodes:
-        description: Inventory names of the cluster nodes. The list may include nodes that are down.
+        description:
+          - Inventory names of the cluster nodes. The list may include nodes that are down.
+          - Defaults to the production nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       cluster_status_store:
-        description: Inventory name of the backup store, from which unreachable nodes are checked again.
+        description:
+          - Inventory name of the backup store, from which unreachable nodes are checked again.
+          - Defaults to the backup store, according to the inventory.
         type: str
-        default: ''
       cluster_status_urgent:
         description: Urgent action to show before the next step that the role recommends, for example if a second
           cluster is also running.

@@ -6,6 +6,14 @@
     role: cluster_status
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: cluster_status
+  when: "'cluster_status' | kmsops.fortanix_dsm._is_called_directly"
+
 # A load balancer hides nodes that are down and read-only data centres, so each node is queried at its own address.
 - name: Query each node
   kmsops.fortanix_dsm.health_info:

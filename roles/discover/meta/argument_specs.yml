@@ -34,7 +34,7 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Read the cluster and write its inventory
-        hosts: my_dsm_nodes
+        hosts: dsm_nodes
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.discover
@@ -45,24 +45,27 @@ argument_specs:
           type: str
           default: https://support.fortanix.com/docs/
         discover_production_hosts:
-          description: Inventory names of the production members.
+          description:
+            - Inventory names of the production members.
+            - Defaults to the production nodes, according to the inventory.
           type: list
           elements: str
-          default: []
       discover_groups:
-        description: Maps each default group name to the group's name in the existing inventory.
+        description:
+          - Maps each default group name to the group's name in the existing inventory.
+          - Defaults to the names of the groups, according to the inventory.
         type: dict
-        default: {}
       discover_inventory_outdated:
         description:
-          - Whether the inventory still lists the production cluster that C(discover_production_hosts) replaced. If so,
-            the role either updates the inventory files or prints the required changes.
+          - Whether the inventory still lists the production cluster that C(discover_production_hosts) replaced. If so, the role either updates
+            the inventory files or prints the required changes.
+          - By default, the role finds this out from the event log.
         type: bool
-        default: false
       discover_new_groups:
-        description: Hosts that each node group should contain if the inventory is outdated, keyed by group name.
+        description:
+          - Hosts that each node group should contain if the inventory is outdated, keyed by group name.
+          - By default, the role finds this out from the event log.
         type: dict
-        default: {}
   check_templates:
     short_description: Check your commands without running them
     description:

@@ -6,6 +6,14 @@
     role: discover
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: discover
+  when: "'discover' | kmsops.fortanix_dsm._is_called_directly"
+
 # Saved here, because hostvars does not contain command line options such as --user.
 - name: Save the host's connection variables
   ansible.builtin.set_fact:

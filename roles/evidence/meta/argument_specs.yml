@@ -16,21 +16,11 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
-      - name: Write the report of a rehearsal, naming the key that will sign it
-        kmsops.fortanix_dsm.report_page:
-          src: /srv/dsm-store/5d41402abc4b2a76/drills/drill-20261124T100912Z.json
-          path: /srv/reports/drill.html
-          log:
-            signed_by: dsm-evidence
-        delegate_to: oor-store
-
-      - name: Sign the event log and the page
-        ansible.builtin.include_role:
-          name: kmsops.fortanix_dsm.evidence
-        vars:
-          evidence_store: oor-store
-          evidence_reports:
-            - /srv/reports/drill.html
+      - name: Sign the event log
+        hosts: dsm_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.evidence
     options:
       evidence_store:
         description:

@@ -7,12 +7,13 @@ argument_specs:
     description:
       - Creates a join token on a member, starts the join on this host, and sets the data centre label before the node's
         database starts. The role then waits for the node to become healthy and deletes the token.
-      - Specify both O(join_node_member) and O(join_node_peer). The role checks the joining host, but not the rest of
+      - The role checks the joining host, but not the rest of
         the site, and it does not record the join in the event log.
       # `make pages` writes the rest of the description from the table of settings.
       - The role reads the following variables. Set them in the inventory, on the play or on the role.
       - 'C(dsm_service_name): The host name that clients use to reach DSM.'
       - 'C(dsm_address): The node''s address in the cluster network.'
+      - 'C(dsm_datacenter): The host''s data centre.'
       - 'C(dsm_serial): The host''s expected serial number.'
       - 'C(dsm_node_name): The node''s name in Kubernetes.'
       - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
@@ -23,12 +24,13 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
-      - name: Join the node to the cluster
-        ansible.builtin.include_role:
-          name: kmsops.fortanix_dsm.join_node
-        vars:
-          join_node_member: fra-dsm1
-          join_node_peer: 192.0.2.11
+      - name: Join the node to production
+        hosts: oor-dsm1
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.join_node
+            vars:
+              dsm_confirm: oor-dsm1
     options:
       join_node_host: {type: str, description: "Inventory name of the joining host. If not set, the play's current host is used."}
       join_node_serving:
@@ -37,13 +39,15 @@ argument_specs:
         type: bool
         default: true
       join_node_member:
-        description: Inventory name of the member to join through.
+        description:
+          - Inventory name of the member to join through.
+          - By default, the role chooses a healthy production node, and requires C(dsm_confirm).
         type: str
-        default: ''
       join_node_peer:
-        description: Address of the member to join through.
+        description:
+          - Address of the member to join through.
+          - Defaults to the member's address.
         type: str
-        default: ''
       join_node_members:
         description:
           - Addresses and names of the cluster nodes. The role refuses a peer that is not listed. Not checked when
@@ -57,9 +61,10 @@ argument_specs:
         type: str
         default: ''
       join_node_datacenter:
-        description: The node's data centre label. If empty, no label is set.
+        description:
+          - The node's data centre label. If empty, no label is set.
+          - If the role chooses the member, this defaults to C(dsm_datacenter) in a labelled cluster.
         type: str
-        default: ''
       join_node_labels:
         description: Data centre labels to set on other nodes, keyed by node name.
         type: dict

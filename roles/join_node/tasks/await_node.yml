@@ -9,13 +9,13 @@
     # Check often, because the label must be set before the database of the node starts.
     interval: 1
     timeout: "{{ __join_node_turn }}"
-  delegate_to: "{{ join_node_member }}"
+  delegate_to: "{{ __join_node_member }}"
   register: __join_node_appeared
   failed_when:
     - __join_node_appeared is failed
     - __join_node_appeared.error_code | default('') != 'TIMED_OUT'
   vars:
-    __dsm_node_options: {api_address: "{{ join_node_peer }}"}
+    __dsm_node_options: {api_address: "{{ __join_node_peer }}"}
 
 - name: Check the progress of the join
   ansible.builtin.include_tasks: watch.yml

@@ -8,14 +8,14 @@
 # Must have the same arguments as the task in main.yml. There is no token yet.
 - name: Check that the node can join
   kmsops.fortanix_dsm.cluster_join:
-    peer: "{{ join_node_peer }}"
+    peer: "{{ __join_node_peer }}"
     members: "{{ join_node_members }}"
     node_name: "{{ __join_node_name }}"
     confirm: "{{ (join_node_confirm | length > 0) | ternary(join_node_confirm, omit) }}"
     expected_addresses: "{{ [__join_node_address] | select | list }}"
     expected_serial: "{{ __join_node_serial | default('dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host), true) | default(omit, true) }}"
     own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
-    cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
+    cluster_version: "{{ (__join_node_version | length > 0) | ternary(__join_node_version, omit) }}"
     guest: "{{ join_node_guest }}"
     accept: "{{ join_node_accept }}"
     extra_args: "{{ 'dsm_join_extra_args' | kmsops.fortanix_dsm._setting(join_node_host) }}"

@@ -6,6 +6,18 @@
     role: join_node
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: join_node
+  when: "'join_node' | kmsops.fortanix_dsm._is_called_directly"
+
+- name: Find a member to join through
+  ansible.builtin.include_tasks: find_member.yml
+  when: not (join_node_member and join_node_peer)
+
 - name: Read the node's DSM version
   ansible.builtin.import_tasks: release.yml
 
@@ -21,12 +33,12 @@
 
 - name: Join the node and delete the token
   block:
-    - name: Get a join token on {{ join_node_member }}
+    - name: Get a join token on {{ __join_node_member }}
       kmsops.fortanix_dsm.join_token:
         kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
         min_ttl: "{{ join_node_token_ttl }}"
         state: present
-      delegate_to: "{{ join_node_member }}"
+      delegate_to: "{{ __join_node_member }}"
       register: __join_node_token
       no_log: true
 
@@ -38,23 +50,23 @@
 
     - name: Set the node's data centre label
       kmsops.fortanix_dsm.datacenter_label:
-        labels: "{{ join_node_labels | combine({__join_node_name: join_node_datacenter}) }}"
+        labels: "{{ join_node_labels | combine({__join_node_name: __join_node_datacenter}) }}"
         accept: "{{ join_node_accept }}"
-      delegate_to: "{{ join_node_member }}"
-      when: join_node_datacenter | length > 0
+      delegate_to: "{{ __join_node_member }}"
+      when: __join_node_datacenter | length > 0
       vars:
         __dsm_node_options: true
 
     - name: Wait until the node reports that it has joined (at most {{ join_node_timeout | kmsops.fortanix_dsm._format_duration_setting }})
       kmsops.fortanix_dsm.cluster_join:
-        peer: "{{ join_node_peer }}"
+        peer: "{{ __join_node_peer }}"
         token: "{{ __join_node_token.token }}"
         token_expires: "{{ __join_node_token.expires | default(omit, true) }}"
         members: "{{ join_node_members }}"
         node_name: "{{ __join_node_name }}"
-        datacenter: "{{ (join_node_datacenter | length > 0) | ternary(join_node_datacenter, omit) }}"
+        datacenter: "{{ (__join_node_datacenter | length > 0) | ternary(__join_node_datacenter, omit) }}"
         own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
-        cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
+        cluster_version: "{{ (__join_node_version | length > 0) | ternary(__join_node_version, omit) }}"
         trial: "{{ (join_node_trial | length > 0) | ternary(join_node_trial, omit) }}"
         serving: "{{ join_node_serving }}"
         guest: "{{ join_node_guest }}"
@@ -75,21 +87,21 @@
         condition: "{{ __join_node_condition }}"
         node: "{{ (__join_node_condition == 'member_ready') | ternary(__join_node_name, omit) }}"
         timeout: "{{ join_node_timeout }}"
-      delegate_to: "{{ join_node_member }}"
+      delegate_to: "{{ __join_node_member }}"
       loop:
         - "{{ 'join_node_serving' | kmsops.fortanix_dsm._option | ternary('member_ready', 'ring_normal') }}"
         - "{{ (__join_node_down | length > 0) | ternary('health_quorum', 'health_all') }}"
       loop_control:
         loop_var: __join_node_condition
       vars:
-        __dsm_node_options: {api_address: "{{ join_node_peer }}"}
+        __dsm_node_options: {api_address: "{{ __join_node_peer }}"}
   always:
     - name: Delete the join token
       kmsops.fortanix_dsm.join_token:
         kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
         token: "{{ __join_node_token.token }}"
         state: absent
-      delegate_to: "{{ join_node_member }}"
+      delegate_to: "{{ __join_node_member }}"
       when:
         - __join_node_token.token is defined
         - __join_node_token.created_by_us | default(false)

@@ -3,7 +3,7 @@
 ---
 - name: Start the join on the node
   kmsops.fortanix_dsm.cluster_join:
-    peer: "{{ join_node_peer }}"
+    peer: "{{ __join_node_peer }}"
     token: "{{ __join_node_token.token }}"
     token_expires: "{{ __join_node_token.expires | default(omit, true) }}"
     members: "{{ join_node_members }}"
@@ -11,9 +11,9 @@
     confirm: "{{ (join_node_confirm | length > 0) | ternary(join_node_confirm, omit) }}"
     expected_addresses: "{{ [__join_node_address] | select | list }}"
     expected_serial: "{{ __join_node_serial | default('dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host), true) | default(omit, true) }}"
-    datacenter: "{{ (join_node_datacenter | length > 0) | ternary(join_node_datacenter, omit) }}"
+    datacenter: "{{ (__join_node_datacenter | length > 0) | ternary(__join_node_datacenter, omit) }}"
     own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
-    cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
+    cluster_version: "{{ (__join_node_version | length > 0) | ternary(__join_node_version, omit) }}"
     trial: "{{ (join_node_trial | length > 0) | ternary(join_node_trial, omit) }}"
     serving: "{{ join_node_serving }}"
     guest: "{{ join_node_guest }}"

@@ -23,24 +23,24 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Label the nodes with their data centres
-        hosts: my_dsm_nodes[0]
+        hosts: dsm_nodes[0]
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.label_datacenters
             vars:
-              label_datacenters_nodes: [fra-dsm1, ams-dsm1, par-dsm1]
-              label_datacenters_labels: {fra-dsm1: frankfurt, ams-dsm1: amsterdam, par-dsm1: paris}
               dsm_relabel_steps: "{{ my_relabel_steps }}"
     options:
       label_datacenters_nodes:
-        description: Inventory names of the cluster nodes.
+        description:
+          - Inventory names of the cluster nodes.
+          - Defaults to the production nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       label_datacenters_labels:
-        description: Each node's data centre, keyed by node name. All nodes must be listed.
+        description:
+          - Each node's data centre, keyed by node name. All nodes must be listed.
+          - Defaults to each node's C(dsm_datacenter), according to the inventory.
         type: dict
-        default: {}
       label_datacenters_timeout:
         description: How long to wait for all nodes to become healthy before and after each move, in seconds or with a
           unit.

@@ -6,6 +6,14 @@
     role: label_datacenters
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: label_datacenters
+  when: "'label_datacenters' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Gather the cluster state from the members
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.witnesses

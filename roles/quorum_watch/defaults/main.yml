@@ -1,9 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-quorum_watch_state: present
-quorum_watch_endpoints: []
-quorum_watch_replaced: []
+quorum_watch_endpoints: "{{ 'production_endpoints' | kmsops.fortanix_dsm._site }}"
+quorum_watch_replaced: "{{ 'replaced_endpoints' | kmsops.fortanix_dsm._site }}"
 quorum_watch_interval: 60
 quorum_watch_heartbeat: 86400
 quorum_watch_timeout: 10

@@ -17,41 +17,33 @@ argument_specs:
         again), C(changed) (any change, including C(lost) and C(regained)), C(heartbeat) (once a day if nothing changes) and C(test) (once after the
         settings change).'
       - 'C(dsm_watch_metrics): The OpenMetrics file (C(*.prom)) that C(quorum_watch) writes.'
+      - 'C(dsm_watch_state): Set to C(absent) to remove the quorum watcher.'
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Watch the quorum from the store
-        hosts: oor-store
+        hosts: dsm_store
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.quorum_watch
             vars:
-              quorum_watch_endpoints:
-                - {name: fra-dsm1, address: 192.0.2.11}
-                - {name: ams-dsm1, address: 192.0.2.75}
-                - {name: par-dsm1, address: 192.0.2.139}
               dsm_watch_references: ["203.0.113.1:22"]
               dsm_watch_notify_argv: [mail, -s, "{message}", oncall@example.com]
     options:
-      quorum_watch_state:
-        description: Whether the timer should be installed or removed.
-        type: str
-        choices: [present, absent]
-        default: present
       quorum_watch_endpoints:
-        description: Nodes to check. Each entry has C(name) and C(address), and also C(port) if the port is not 443.
+        description:
+          - Nodes to check. Each entry has C(name) and C(address), and also C(port) if the port is not 443.
+          - Defaults to the production nodes, according to the inventory.
         type: list
         elements: dict
-        default: []
       quorum_watch_replaced:
         description:
-          - Nodes of former production clusters, in the same format as O(quorum_watch_endpoints). Each entry also has
-            C(cluster), an identifier shared by all nodes in the same cluster. If one of these clusters accepts writes
-            again, the state becomes C(split_brain).
+          - Nodes of former production clusters, in the same format as O(quorum_watch_endpoints). Each entry also has C(cluster), an identifier
+            shared by all nodes in the same cluster. If one of these clusters accepts writes again, the state becomes C(split_brain).
+          - By default, the role finds this out from the event log.
         type: list
         elements: dict
-        default: []
       quorum_watch_interval:
         description:
           - Interval between checks, in seconds or with a unit. A change is reported after two checks return the same

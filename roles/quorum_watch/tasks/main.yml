@@ -6,12 +6,20 @@
     role: quorum_watch
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: quorum_watch
+  when: "'quorum_watch' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Fail if there are no nodes to watch
   ansible.builtin.fail:
     msg: "There are no nodes to watch. Fix: add the cluster members to the group dsm_nodes and set dsm_address for each."
   no_log: false
   when:
-    - quorum_watch_state == 'present'
+    - __quorum_watch_state == 'present'
     - quorum_watch_endpoints | length == 0
 
 - name: Fail if the quorum watcher cannot work as configured
@@ -19,21 +27,21 @@
     reasons: "{{ __quorum_watch_reasons }}"
   no_log: false
   when:
-    - quorum_watch_state == 'present'
+    - __quorum_watch_state == 'present'
     - __quorum_watch_reasons | length > 0
 
 - name: Install the quorum watcher
   ansible.builtin.include_tasks:
     file: present.yml
-  when: quorum_watch_state == 'present'
+  when: __quorum_watch_state == 'present'
 
 - name: Remove the quorum watcher
   ansible.builtin.include_tasks:
     file: absent.yml
-  when: quorum_watch_state == 'absent'
+  when: __quorum_watch_state == 'absent'
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    result: The quorum watcher is {{ (quorum_watch_state == 'present') | ternary('installed', 'not installed') }} on {{ inventory_hostname }}.
+    result: The quorum watcher is {{ (__quorum_watch_state == 'present') | ternary('installed', 'not installed') }} on {{ inventory_hostname }}.
   no_log: false
   when: not ansible_check_mode

@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+__quorum_watch_state: "{{ 'dsm_watch_state' | kmsops.fortanix_dsm._setting }}"
 __quorum_watch_ca: >-
   {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
      | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}

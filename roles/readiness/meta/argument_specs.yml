@@ -37,37 +37,35 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Report whether production could be recovered now
-        ansible.builtin.include_role:
-          name: kmsops.fortanix_dsm.readiness
-        vars:
-          readiness_members: [fra-dsm1, ams-dsm1, par-dsm1]
-          readiness_dr_nodes: [oor-dsm1]
-          readiness_store: oor-store
+        hosts: dsm_store
+        gather_facts: false
+        roles:
+          - role: kmsops.fortanix_dsm.readiness
     options:
       readiness_members:
         description:
           - Inventory names of the current production members.
+          - Defaults to the production nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       readiness_dr_nodes:
         description:
           - Inventory names of the DR nodes.
+          - Defaults to the DR nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       readiness_spare_nodes:
         description:
           - Inventory hosts that can join a restored cluster.
+          - Defaults to the spare nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       readiness_former_nodes:
         description:
           - Inventory hosts from a former production cluster. Hosts that are current members are ignored.
+          - Defaults to the home nodes and production nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       readiness_store:
         description:
           - Inventory name of the backup store.
@@ -76,5 +74,5 @@ argument_specs:
       readiness_second_store:
         description:
           - Inventory name of the second backup store, which is queried if the first store does not answer.
+          - Defaults to the second store, according to the inventory.
         type: str
-        default: ''

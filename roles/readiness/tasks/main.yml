@@ -6,6 +6,24 @@
     role: readiness
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: readiness
+  when: "'readiness' | kmsops.fortanix_dsm._is_called_directly"
+
+- name: Gather the state of all hosts, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.carry_out
+    tasks_from: ask_whole_site.yml
+    rolespec_validate: false
+  vars:
+    carry_out_hosts: "{{ __readiness_members + __readiness_dr_nodes + __readiness_other_standby }}"
+    carry_out_store: "{{ readiness_store }}"
+  when: "'readiness' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Gather the cluster state from the production members
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.witnesses

@@ -22,23 +22,22 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Wait until all nodes have rejoined
-        hosts: my_dsm_nodes:my_store
+        hosts: dsm_nodes:dsm_store
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.recover_nodes
-            vars:
-              recover_nodes_nodes: "{{ groups.my_dsm_nodes }}"
-              recover_nodes_store: oor-store
     options:
       recover_nodes_nodes:
-        description: Inventory names of the cluster nodes.
+        description:
+          - Inventory names of the cluster nodes.
+          - Defaults to the production nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       recover_nodes_store:
-        description: Inventory name of the backup store, from which unreachable nodes are also probed.
+        description:
+          - Inventory name of the backup store, from which unreachable nodes are also probed.
+          - Defaults to the backup store, according to the inventory.
         type: str
-        default: ''
       recover_nodes_pod_timeout:
         description: How long to wait for a reachable node's pods and database, in seconds or with a unit.
         type: raw

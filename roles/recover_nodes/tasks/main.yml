@@ -6,6 +6,14 @@
     role: recover_nodes
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: recover_nodes
+  when: "'recover_nodes' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Show the state of the cluster
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.cluster_status

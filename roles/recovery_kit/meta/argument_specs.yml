@@ -24,54 +24,42 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
-      - name: Read how the hosts are reached
-        hosts: my_dr_nodes:my_store
-        gather_facts: false
-        tasks:
-          - name: Read the SSH host keys
-            ansible.builtin.include_role:
-              name: kmsops.fortanix_dsm.recovery_kit
-              tasks_from: look.yml
-
       - name: Build the recovery kit
-        hosts: my_store
+        hosts: dsm_store
         gather_facts: false
-        tasks:
-          - name: Build the recovery kit and keep it in the store
-            ansible.builtin.include_role:
-              name: kmsops.fortanix_dsm.recovery_kit
+        roles:
+          - role: kmsops.fortanix_dsm.recovery_kit
             vars:
-              recovery_kit_dr_nodes: "{{ groups.my_dr_nodes }}"
               dsm_recovery_kit_password_file: kit-password
     options:
       recovery_kit_production:
         description:
           - Inventory names of the current production members.
+          - Defaults to the production nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       recovery_kit_dr_nodes:
         description:
           - Inventory names of the DR nodes. The commands in the kit use the first node.
+          - Defaults to the DR nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       recovery_kit_spare_nodes:
         description:
           - Inventory hosts that can join a restored cluster.
+          - Defaults to the spare nodes, according to the inventory.
         type: list
         elements: str
-        default: []
       recovery_kit_sources:
         description:
           - Inventory names of the delivery hosts.
+          - Defaults to the delivery hosts, according to the inventory.
         type: list
         elements: str
-        default: []
       recovery_kit_stores:
         description:
           - Inventory names of the backup stores.
-          - Defaults to O(recovery_kit_store).
+          - Defaults to O(recovery_kit_store) and the inventory's stores.
         type: list
         elements: str
       recovery_kit_store:

@@ -11,12 +11,7 @@
 
 - name: Read the SSH host keys
   kmsops.fortanix_dsm.lenient_command:
-    argv:
-      - sh
-      - -c
-      - cat "${1%/*}"/ssh_host_*_key.pub 2>/dev/null
-      - sh
-      - /etc/ssh/ssh_host_ed25519_key.pub
+    argv: "{{ __recovery_kit_key_command }}"
     stdin: ''
   check_mode: false
   changed_when: false

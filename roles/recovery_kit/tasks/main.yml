@@ -6,6 +6,14 @@
     role: recovery_kit
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: recovery_kit
+  when: "'recovery_kit' | kmsops.fortanix_dsm._is_called_directly"
+
 - name: Find the cluster in the store
   kmsops.fortanix_dsm.ledger:
     store: "{{ __recovery_kit_store_path }}"
@@ -21,6 +29,10 @@
       ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST
   no_log: false
   when: not __recovery_kit_log.known
+
+- name: Read the SSH host keys, unless a playbook of the collection has done so
+  ansible.builtin.include_tasks: look_from_here.yml
+  when: "'recovery_kit' | kmsops.fortanix_dsm._is_called_directly"
 
 - name: Look for the site's programs on the hosts that run them
   ansible.builtin.command:

@@ -59,3 +59,9 @@ __recovery_kit_wish:
 __recovery_kit_obsolete: >-
   {{ (__recovery_kit_there.files | sort(attribute='mtime', reverse=true) | map(attribute='path') | list)['recovery_kit_keep' | kmsops.fortanix_dsm._option:]
      | reject('search', __recovery_kit_built.name | regex_escape) | product(['.sha256', '']) | map('join') | list }}
+__recovery_kit_key_command:
+  - sh
+  - -c
+  - cat "${1%/*}"/ssh_host_*_key.pub 2>/dev/null
+  - sh
+  - /etc/ssh/ssh_host_ed25519_key.pub

@@ -2,4 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 source_clean_store: "{{ inventory_hostname }}"
-source_clean_sources: []
+# Shipping may have read a directory on the store as a local source, without an address.
+source_clean_sources: >-
+  {{ ('deliveries' | kmsops.fortanix_dsm._site + 'known_sources' | kmsops.fortanix_dsm._site | kmsops.fortanix_dsm._select_sources_in_use) | unique }}

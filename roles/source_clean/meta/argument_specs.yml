@@ -21,14 +21,12 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     examples: |  # `make pages` copies this from the README.
       - name: Delete shipped backups that are older than a week
-        hosts: my_store
+        hosts: dsm_store
         gather_facts: false
         roles:
           - role: kmsops.fortanix_dsm.source_clean
             vars:
               dsm_source_clean_older_than: 7d
-              source_clean_sources:
-                - {name: fra-landing, address: 192.0.2.50, user: dsmbackup, path: /home/dsmbackup/backup/*}
     options:
       source_clean_store:
         description:
@@ -36,7 +34,8 @@ argument_specs:
           - Defaults to the host that the role runs on.
         type: str
       source_clean_sources:
-        description: Directories to which production delivers its backups, in the same format as C(backup_ship_sources).
+        description:
+          - Directories to which production delivers its backups, in the same format as C(backup_ship_sources).
+          - Defaults to the delivery hosts' directories, according to the inventory.
         type: list
         elements: dict
-        default: []

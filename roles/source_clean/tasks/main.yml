@@ -6,6 +6,19 @@
     role: source_clean
   no_log: false
 
+- name: Check the inventory, unless a playbook of the collection has done so
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.site_check
+    rolespec_validate: false
+  vars:
+    site_check_role: source_clean
+  when: "'source_clean' | kmsops.fortanix_dsm._is_called_directly"
+
+- name: Stop if a mistake in the settings would delete too many backups
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ query('ansible.builtin.varnames', '^(?!__)') | kmsops.fortanix_dsm._check_retention_variables }}"
+  no_log: false
+
 - name: Stop if a retention setting cannot be read
   kmsops.fortanix_dsm.refuse:
     reasons: >-

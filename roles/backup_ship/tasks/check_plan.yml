@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Needs __dsm_planned from plan_shipment.yml.
+# Needs __dsm_planned from plan.yml.
 - name: Stop if a check has failed
   kmsops.fortanix_dsm.refuse:
     reasons: "{{ __dsm_planned.refusals }}"

@@ -1,16 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Sets the fact __dsm_production on localhost. The play defines __dsm_compared.
+# Sets the fact __dsm_production on localhost.
 - name: Read the event log of the store
   kmsops.fortanix_dsm.ledger:
-    store: "{{ hostvars[__dsm_store] | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
-    cluster_id: "{{ hostvars[__dsm_store].dsm_cluster_id | default(omit, true) }}"
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(__site_check_store) }}"
+    cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting(__site_check_store) | default(omit, true) }}"
     events: false
     brief: true
     catalogue: "{{ __dsm_needs_backups | default(false) }}"
-  delegate_to: "{{ __dsm_store | default('localhost', true) }}"
-  when: __dsm_store | length > 0
+  delegate_to: "{{ __site_check_store | default('localhost', true) }}"
+  when: __site_check_store | length > 0
   run_once: true
   failed_when: false
   ignore_unreachable: true
@@ -30,17 +30,17 @@
       {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true))
          | default(omit, true) }}
     timeout: 3
-  delegate_to: "{{ __dsm_api_host }}"
-  become: "{{ __dsm_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  delegate_to: "{{ __site_check_api_host }}"
+  become: "{{ __site_check_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   when:
-    - dsm_if_outdated == 'report'
+    - __site_check_if_outdated == 'report'
     - __dsm_recorded | length > 0
   run_once: true
   failed_when: false
   ignore_unreachable: true
   vars:
     __dsm_node_options: true
-    __dsm_recorded: "{{ __dsm_compared.unlisted if __dsm_tells_production | default(false) else __dsm_compared.clusters }}"
+    __dsm_recorded: "{{ __site_check_compared.unlisted if __dsm_tells_production | default(false) else __site_check_compared.clusters }}"
     ansible_become: null
     __dsm_skip_if_silent: true
   ignore_errors: true
@@ -51,9 +51,9 @@
     timeout: 10
   delegate_to: "{{ __dsm_outsider }}"
   # A host outside the inventory does not inherit login settings from any group.
-  remote_user: "{{ hostvars[__dsm_nodes | first | default('localhost')].ansible_user | default(omit) }}"
-  become: "{{ hostvars[__dsm_nodes | first | default('localhost')].ansible_become | default(omit) }}"
-  loop: "{{ __dsm_compared.unidentified if __dsm_health.endpoints is defined else [] }}"
+  remote_user: "{{ hostvars['nodes' | kmsops.fortanix_dsm._site | first | default('localhost')].ansible_user | default(omit) }}"
+  become: "{{ hostvars['nodes' | kmsops.fortanix_dsm._site | first | default('localhost')].ansible_become | default(omit) }}"
+  loop: "{{ __site_check_compared.unidentified if __dsm_health.endpoints is defined else [] }}"
   loop_control:
     loop_var: __dsm_endpoint
     label: "{{ __dsm_endpoint.name }}"
@@ -70,7 +70,7 @@
 
 - name: Compare the event log with the inventory
   ansible.builtin.set_fact:
-    __dsm_production: "{{ __dsm_compared }}"
+    __dsm_production: "{{ __site_check_compared }}"
   run_once: true
   # An inventory may list the controller as 127.0.0.1.
   delegate_to: "{{ hostvars.localhost.inventory_hostname }}"

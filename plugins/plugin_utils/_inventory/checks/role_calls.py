@@ -1,0 +1,101 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Makes a playbook's checks for a role that is called from a user's own playbook."""
+
+from __future__ import annotations
+
+import typing as t
+
+import jinja2
+
+from ....module_utils._base.reasons import Reason, Reasons
+from ..._settings import setting_lookup, value_checks
+from ..._settings.role_needs import ROLE_NEEDS
+from .. import inventory_filters
+
+_COLLECTION = "kmsops.fortanix_dsm."
+#: A variable of the collection's own plays, whose playbooks have checked the inventory
+_IS_CHECKED = "__dsm_inventory_is_checked"
+
+
+def is_nested_call(task_vars: t.Mapping[str, t.Any], role: str) -> bool:
+    """Return whether another role of the collection has called a role."""
+    # While a role includes another, Ansible already lists it among the parents.
+    parents = [str(name) for name in task_vars.get("ansible_parent_role_names") or ()]
+    return any(name.startswith(_COLLECTION) and name != f"{_COLLECTION}{role}" for name in parents)
+
+
+@setting_lookup.reads_undefined
+@jinja2.pass_context
+def is_called_directly(context: t.Any, role: str) -> bool:
+    """Return whether a user's playbook has called a role, rather than a playbook or role of the collection."""
+    return _IS_CHECKED not in context and not is_nested_call(context, role)
+
+
+def check_batch_size(role: str, play_hosts: t.Sequence[str], serial: t.Sequence[object]) -> list[Reason]:
+    """Return a reason if a role that must change one node at a time would run on several.
+
+    The batch itself cannot be used, because it shrinks as soon as its first host is refused.
+    """
+    has_single_batches = len(play_hosts) == 1 or {str(size) for size in serial} == {"1"}
+    if has_single_batches or not ROLE_NEEDS[role].is_serial:
+        return []
+    why = f"the {role} role would run on {', '.join(play_hosts)} at once, but it must change one node at a time"
+    return Reasons.of("BAD_ARGUMENT", why, "add serial: 1 to the play, or run the play on one host")
+
+
+@setting_lookup.reads_undefined
+@jinja2.pass_context
+def read_role_site(context: t.Any, role: str) -> dict[str, t.Any]:
+    """Return the role's needs, and the ``store`` and ``groups`` with which it works. Its options override both."""
+    needs = ROLE_NEEDS[role]
+    settings = setting_lookup.build_template_settings(context)
+    groups = dict(context["groups"])
+    if needs.members:
+        members = context[needs.members]
+        groups[settings.value_of_play("dsm_nodes_group")] = [members] if isinstance(members, str) else list(members)
+    own_store = context["inventory_hostname"] if role == "backup_store" else context.get(f"{role}_store")
+    store = own_store or next(iter(settings.list_hosts("dsm_store_group")), "")
+    return {**needs._asdict(), "store": store, "groups": groups}
+
+
+@setting_lookup.reads_undefined
+@jinja2.pass_context
+def check_role_inventory(context: t.Any, role: str) -> list[dict[str, t.Any]]:
+    """Return the problems with the inventory, and with the decisions that the playbook has set."""
+    needs = ROLE_NEEDS[role]
+    settings = setting_lookup.build_template_settings(context)
+    host = context["inventory_hostname"]
+    needed_groups = []
+    needed_variables = {}
+    if needs.required and not context[needs.required.name]:
+        group = settings.value_of_play(needs.required.group)
+        needed_groups.append(group)
+        if needs.required.host_variable:
+            needed_variables[needs.required.host_variable] = [group]
+    if needs.changes_node and not settings.value_of_play("dsm_address"):
+        needed_variables["dsm_address"] = [host]
+    found = inventory_filters.check_inventory(
+        context["groups"],
+        needed_groups,
+        needed_variables,
+        context["hostvars"],
+        production=settings.value_of_play("dsm_nodes_group"),
+        set_aside=[settings.value_of_play("dsm_dr_nodes_group"), settings.value_of_play("dsm_spare_nodes_group")],
+    )
+    if needs.changes_node:
+        found += [reason.as_dict() for reason in _check_decisions(context["groups"]["all"], settings)]
+    if role == "cluster_status":
+        # The status does not depend on dsm_disaster_at, and must still work during a disaster.
+        return [reason for reason in found if reason["code"] != "TIME_INVALID"]
+    return found
+
+
+def _check_decisions(hosts: t.Sequence[str], settings: setting_lookup.Settings) -> list[Reason]:
+    """Check the hosts, backup and time that the play or the role call gives. ``hostvars`` does not show them."""
+    nodes = [str(settings.value_for(host, "dsm_node_name")) for host in hosts]
+    return value_checks.check_run_variables(settings.read_for_play(value_checks.TYPED), [*hosts, *filter(None, nodes)])

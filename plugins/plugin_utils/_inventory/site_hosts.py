@@ -1,0 +1,138 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Reads the site's hosts and backup sources from the inventory, for playbooks and for the defaults of roles."""
+
+from __future__ import annotations
+
+import typing as t
+
+import jinja2
+
+from .._settings import setting_lookup
+from .._shipping.known_sources import merge_sources
+from .inventory_filters import list_api_endpoints, list_backup_sources
+
+#: The localhost fact in which the ``site_check`` role has compared the inventory with the event log
+_PRODUCTION = "__dsm_production"
+_USUAL_GROUPS = ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes", "dsm_backup_sources", "dsm_store", "dsm_home_nodes")
+
+
+class SiteHosts:
+    """The parts of the site. Each property is available to templates through :func:`read_site_part`."""
+
+    def __init__(self, context: t.Any) -> None:
+        self._hostvars = context.get("hostvars") or {}
+        self._settings = setting_lookup.build_template_settings(context)
+
+    @property
+    def group_names(self) -> dict[str, str]:
+        """The names of the site's groups, keyed by their default names."""
+        return {group: str(self._settings.value_of_play(f"{group}_group")) for group in _USUAL_GROUPS}
+
+    @property
+    def nodes(self) -> list[str]:
+        """The production nodes according to the inventory."""
+        return self._settings.list_hosts("dsm_nodes_group")
+
+    @property
+    def dr_nodes(self) -> list[str]:
+        return self._settings.list_hosts("dsm_dr_nodes_group")
+
+    @property
+    def spare_nodes(self) -> list[str]:
+        return self._settings.list_hosts("dsm_spare_nodes_group")
+
+    @property
+    def home_nodes(self) -> list[str]:
+        return self._settings.list_hosts("dsm_home_nodes_group")
+
+    @property
+    def standby(self) -> list[str]:
+        return list(dict.fromkeys([*self.dr_nodes, *self.spare_nodes]))
+
+    @property
+    def stores(self) -> list[str]:
+        return self._settings.list_hosts("dsm_store_group")
+
+    @property
+    def second_stores(self) -> list[str]:
+        return self._settings.list_hosts("dsm_second_store_group")
+
+    @property
+    def store(self) -> str:
+        return next(iter(self.stores), "")
+
+    @property
+    def delivery_hosts(self) -> list[str]:
+        return self._settings.list_hosts("dsm_backup_sources_group")
+
+    @property
+    def deliveries(self) -> list[dict[str, t.Any]]:
+        """The directories to which production delivers its backups."""
+        return list_backup_sources(self.delivery_hosts, self._hostvars)
+
+    @property
+    def known_sources(self) -> list[dict[str, t.Any]]:
+        """The directories of production, of a restored cluster and of a former production cluster."""
+        recovery = self._settings.value_of_play("dsm_recovery_sources")
+        former = self._settings.value_of_play("dsm_former_sources")
+        return merge_sources(self.deliveries, recovery, former, self.store, is_outdated=self.is_outdated)
+
+    @property
+    def other_store(self) -> t.Mapping[str, t.Any]:
+        """The store that a second store replicates from. It is empty if there is none."""
+        if given := self._settings.value_of_play("dsm_other_store"):
+            return t.cast("t.Mapping[str, t.Any]", given)
+        if not self.store:
+            return {}
+        of_store = self._hostvars[self.store]
+        # A playbook's dsm_store_path and dsm_address describe the second store, on which it runs.
+        address = of_store.get("dsm_address") or of_store.get("ansible_host") or self.store
+        path = setting_lookup.look_up_setting_in(of_store, "dsm_store_path")
+        return {"name": self.store, "address": address, "user": "root", "path": path}
+
+    @property
+    def production(self) -> list[str]:
+        """The production nodes according to the event log, which the inventory may not reflect yet."""
+        return list(self._compared.get("hosts", self.nodes))
+
+    @property
+    def production_endpoints(self) -> list[dict[str, t.Any]]:
+        return list(self._compared.get("endpoints") or list_api_endpoints(self.production, self._hostvars))
+
+    @property
+    def replaced_endpoints(self) -> list[dict[str, t.Any]]:
+        return list(self._compared.get("replaced", ()))
+
+    @property
+    def is_outdated(self) -> bool:
+        """Whether the inventory still lists a former production cluster."""
+        return bool(self._compared.get("outdated"))
+
+    @property
+    def corrected_groups(self) -> t.Mapping[str, t.Sequence[str]]:
+        """The hosts that the node groups should have. It is empty if the inventory is correct."""
+        return t.cast("t.Mapping[str, t.Sequence[str]]", self._compared.get("groups", {}))
+
+    @property
+    def current_dr_nodes(self) -> list[str]:
+        """The DR nodes, including those that a move has wiped and that the inventory does not list yet."""
+        return list(self.corrected_groups.get(self.group_names["dsm_dr_nodes"], self.dr_nodes))
+
+    @property
+    def _compared(self) -> t.Mapping[str, t.Any]:
+        if "localhost" not in self._hostvars:
+            return {}
+        return self._hostvars["localhost"].get(_PRODUCTION) or {}
+
+
+@setting_lookup.reads_undefined
+@jinja2.pass_context
+def read_site_part(context: t.Any, name: str) -> t.Any:
+    """Return a property of :class:`SiteHosts`: ``'dr_nodes' | kmsops.fortanix_dsm._site``."""
+    with setting_lookup.refuse_in_template():
+        return getattr(SiteHosts(context), name)

@@ -1,0 +1,23 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Query the members
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.witnesses
+    rolespec_validate: false
+  vars:
+    witnesses_members: "{{ [join_node_member] if join_node_member else 'production' | kmsops.fortanix_dsm._site | reject('eq', join_node_host) | list }}"
+
+# A call that names no member changes production without saying so, and therefore needs a confirmation.
+- name: Run the preflight checks
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.preflight
+    rolespec_validate: false
+  vars:
+    preflight_confirm_required: "{{ not join_node_member }}"
+    __preflight_host_name: "{{ __join_node_name }}"
+    preflight_checks:
+      - refuse: "{{ witnesses_member | length == 0 }}"
+        code: PRODUCTION_SILENT
+        message: no healthy member was found to join through
+        remedy: run cluster_status, or set join_node_member and join_node_peer
