@@ -4,7 +4,7 @@
 # This playbook implements the nine steps of the vendor's disaster recovery plan, using only modules:
 # https://support.fortanix.com/docs/introduction-to-fortanix-dsm-backup-and-restore
 #
-# It CHANGES PRODUCTION, WIPES oor-dsm1, and leaves a copy of all keys on three isolated nodes.
+# It CHANGES PRODUCTION, WIPES oor-dsm1, and leaves a copy of all keys on three isolated nodes. It cannot run with --check.
 # It requires an inventory like examples/inventory, and a backup store that ship_backups has set up.
 # /opt/site/isolate is a placeholder for your node isolation command. See docs/options/own-playbooks.md.
 #
@@ -37,6 +37,14 @@
       production_endpoints:
         - address: "{{ hostvars[member].dsm_address }}"
   tasks:
+    - name: Stop in check mode
+      ansible.builtin.fail:
+        msg: >-
+          This playbook cannot run with --check, because each step inspects the result of the one before it: a node that
+          has not joined cannot be removed or restored. For a preview, run the playbook kmsops.fortanix_dsm.prepare_dr_node
+          or kmsops.fortanix_dsm.fail_over with --check.
+      when: ansible_check_mode
+
     # 2. Join the DR node to production, so that it receives its own copy of the master key.
     - name: Join with a token that is deleted afterwards
       block:

@@ -96,6 +96,11 @@ def test_the_vendors_nine_steps_end_with_three_nodes_that_have_the_keys(site: Gu
     assert aborted.code == 0 and not any(map(site.cluster_on, restored.nodes)), aborted.output
 
 
+def test_the_vendors_plan_explains_at_once_that_it_has_no_check_mode(site: GuideSite) -> None:
+    played = play(site, (ROOT / "examples/vendor_plan.yml").read_text("utf-8"), "--check")
+    assert played.code != 0 and "cannot run with --check" in played.output and not played.calls, played.output
+
+
 def test_a_join_that_is_refused_tells_why_without_the_token(site: Site) -> None:
     site.world.hosts["dr1"].isolated = True
     refused = play(site, of_module("cluster_join"), "-vvv")
