@@ -34,6 +34,17 @@ PS1='[SIMULATED] \W \$ '
 unset PROMPT_COMMAND
 complete -W 'show start pager check solve wait key off on break repair do point reset' site
 """
+#: The manual installs molecule in a new virtual environment. Its Ansible would hide the simulated one on the PATH.
+PYTHON = """\
+#!/bin/sh
+if [ "$*" = '-m venv .venv' ] && [ . -ef {top} ]; then
+    mkdir -p .venv/bin
+    echo '# The practice shell keeps its own virtual environment.' > .venv/bin/activate
+    echo 'The practice shell already has its own virtual environment, so packages will be installed there.' >&2
+    exit
+fi
+exec {python} "$@"
+"""
 SIMULATION_FILE, LOCK_FILE = "simulation.yml", "opens-only-in-make-practice.yml"
 SIMULATION = f"""\
 # These hosts are simulated. Outside of `make practice`, Ansible has no such connection, and cannot read
@@ -138,6 +149,7 @@ class Workspace:
         self.lock_password.write_text(LOCK_PASSWORD)
         for name, module in PROGRAMS.items():
             self._write_program(name, module)
+        self._write_script("python3", PYTHON.format(top=shlex.quote(str(self.top)), python=shlex.quote(sys.executable)))
         # The second one is where the manual copies files from.
         for collections in (self.top, self.top / ".ansible" / "collections"):
             link = collections / "ansible_collections" / "kmsops" / "fortanix_dsm"
@@ -161,7 +173,10 @@ class Workspace:
             "umask 022",
             f'exec {shlex.join([sys.executable, "-B", "-c", code, name])} "$@"',
         ]
-        (self.programs / name).write_text("\n".join(lines) + "\n")
+        self._write_script(name, "\n".join(lines) + "\n")
+
+    def _write_script(self, name: str, text: str) -> None:
+        (self.programs / name).write_text(text)
         (self.programs / name).chmod(0o755)
 
 

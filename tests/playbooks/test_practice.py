@@ -157,11 +157,24 @@ def test_the_scheduled_jobs_of_the_first_day_run(fresh: Shell) -> None:
     assert subjects == ["test mail of schedule_jobs", "ship_backups failed"]
 
 
+def activate_as_documented() -> str:
+    """Return the line with which the molecule page creates and activates a virtual environment."""
+    (line,) = re.findall(r"(?m)^python3 -m venv .*", (ROOT / "docs/options/molecule.md").read_text("utf-8"))
+    return line
+
+
+def test_the_installation_of_molecule_does_not_hide_the_simulated_ansible(fresh: Shell) -> None:
+    """Wherever pip installs molecule, it also installs Ansible. So that must be the environment of the simulator."""
+    prefix = "python3 -c 'import sys; print(sys.prefix)'"
+    output = fresh.type(f"{activate_as_documented()}\n{prefix}\ncommand -v ansible-playbook")
+    assert output.splitlines()[-2:] == [sys.prefix, str(fresh.top / ".practice/bin/ansible-playbook")]
+
+
 @whole_story
 def test_the_scenario_of_molecule_passes_as_its_page_says(fresh: Shell) -> None:
     pytest.importorskip("molecule", reason="tests/compat/run installs ansible-core alone")
     fresh.write("inventory/group_vars/all/site.yml", "dsm_rehearsal_host: oor-dsm1")
-    fresh.type("\n".join(read_commands("options/molecule.md")))
+    fresh.type("\n".join([activate_as_documented(), *read_commands("options/molecule.md")]))
     assert 'errors="0" failures="0"' in (fresh.top / "rehearsal-junit.xml").read_text()
 
 
