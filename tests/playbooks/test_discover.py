@@ -116,7 +116,7 @@ def test_the_inventory_follows_a_recovery(completed: Site) -> None:
 @pytest.mark.slow(reason="the whole way home once more")
 def test_the_inventory_follows_production_home(completed: Site) -> None:
     hosts = completed.top / "inventory" / "hosts.yml"
-    at_first = yaml.safe_load(hosts.read_text())["all"]["children"]["dsm_nodes"]
+    at_first = yaml.safe_load(hosts.read_text())["all"]["children"]
     assert completed.play("expand_cluster").code == 0
     assert completed.play("discover").code == 0
     completed.world.hosts["dc2-n1"].alive = True
@@ -141,8 +141,8 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
         print(played.output.partition("\nSUMMARY ")[2])
         assert played.code == 0, played.output
     groups = yaml.safe_load(hosts.read_text())["all"]["children"]
-    assert groups["dsm_nodes"] == at_first and groups["dsm_home_nodes"]["hosts"] == {}
-    assert set(groups["dsm_dr_nodes"]["hosts"]) == {"dr1", "spare1", "spare2"}
+    assert groups == {**at_first, "dsm_home_nodes": {"hosts": {}}}
+    assert completed.setting("dsm_backup")["scp"]["server_ip"] == LANDING_ADDRESS
 
 
 def test_the_groups_are_printed_for_an_inventory_of_another_kind(replaced: Site) -> None:

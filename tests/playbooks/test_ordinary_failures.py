@@ -12,7 +12,7 @@ import pytest
 from explore import cells
 from explore.on_call import OnCall
 from failures import FAILURES
-from guide_site import LANDING_ADDRESS, SPARE_NODES, GuideSite
+from guide_site import LANDING, LANDING_ADDRESS, SPARE_NODES, GuideSite
 from playbook_site import NODES, STORE, Played
 
 #: One of each part. The others are slow.
@@ -108,6 +108,9 @@ def test_the_status_leads_from_a_lost_region_to_ready_at_home(ready: GuideSite, 
         print(*operator.transcript, sep="\n")
     assert not operator.faults
     assert "Next: Nothing to do" in operator.summaries[-1]
+    # discover has restored the inventory, so the operator has not had to edit it.
+    assert "(he has entered the home destination)" not in operator.transcript
+    assert (site.groups["dsm_spare_nodes"], site.groups["dsm_backup_sources"]) == (list(SPARE_NODES), [LANDING])
     addresses = [site.world.hosts[name].address for name in SPARE_NODES]
     assert any(re.search(rf"Add {'.*'.join(addresses)}.* to DNS", summary) for summary in operator.summaries)
 

@@ -15,12 +15,10 @@ from .fact_harm import rate_fact
 from .readiness_types import AT_RISK, GOOD, OBSERVED, ReadinessFact, ReadinessInput
 from .second_stores import list_second_stores
 
-_DELIVER_AT_HOME = (
-    "Give dsm_backup its value from before the failover, which discover keeps as a comment, and add its password. "
-    "Replace the current host in dsm_backup_sources with that delivery host. Then: "
-    f"{format_command('configure_backup')}. "
-    "Alternatively, to keep delivering to the failover destination, set dsm_recovery_backup and dsm_recovery_sources "
-    "to another directory."
+_DELIVER_AT_HOME = f"Restore the home site's backup destination in the inventory: {format_command('discover')}"
+_LABEL = (
+    "Set dsm_relabel_steps to the vendor's commands for moving a database to another data centre "
+    f"(docs/options/read-only-mode.md has the format), then: {format_command('label_datacenters')}"
 )
 
 
@@ -139,8 +137,7 @@ class ProtectionChecklist:
             yield self._done("LABELS", "the nodes have the data centre labels that read-only mode needs")
         elif all(wanted.values()):
             message = "the nodes lack data centre labels: read-only mode will not work if quorum is lost"
-            remedy = f"Set dsm_relabel_steps to the vendor's procedure, then: {format_command('label_datacenters')}"
-            yield self._left("LABELS", message, remedy)
+            yield self._left("LABELS", message, _LABEL)
 
     def _store(self) -> t.Iterator[ReadinessFact]:
         """Yield whether a store outside production's data centres holds the backups.

@@ -17,6 +17,8 @@ from .._settings import derived_variables, host_variables
 from .._settings.setting_lookup import Settings
 from .checks import recovery_destination
 from .checks.recovery_destination import DeliveryPlaces, DestinationHost
+from .discovery import FORMER, DiscoveredHost
+from .home_destination import Failback
 
 Known = t.Mapping[str, t.Any]
 ByHost = t.Mapping[str, Known]
@@ -68,6 +70,32 @@ def check_recovery_backups(
         notes=recovery_destination.list_second_store_notes(given, known.store) if is_on_second_store else (),
         destination=recovery_places.describe_destination(given.get(recovery_places.BACKUP)),
         pulls=[recovery_places.describe_source(source) for source in recovery_places.list_remote_sources(given)],
+    )
+
+
+def find_failback(
+    hostvars: ByHost, seen: t.Sequence[DiscoveredHost], groups: t.Mapping[str, str], production: t.Sequence[str]
+) -> Failback | None:
+    """Return production's backup settings if it has completed a failback, otherwise None.
+
+    :param groups: the inventory's name for each group
+    :param production: the current production hosts
+    """
+    compared = hostvars["localhost"].get("__dsm_production") if "localhost" in hostvars else None
+    if not production or not compared or not compared.get("has_failed_back"):
+        return None
+    store = next((host.name for host in seen if groups["dsm_store"] in host.groups), "")
+    delivery_hosts = [host.name for host in seen if groups["dsm_backup_sources"] in host.groups]
+    given, _broken = host_variables.read_dsm_variables(hostvars[production[0]])
+    places = read_delivery_places(hostvars, store, delivery_hosts, production, {})
+    problems = recovery_destination.check_recovery_destination(given, places)
+    sections = [host.config.get("before", {}).get("backup") or {} for host in seen if host.name in production]
+    return Failback(
+        shares_destination=any(reason.code == "DIRECTORY_REUSED" for reason in problems),
+        recovery_sources=recovery_places.list_recovery_sources(given),
+        former_sources=given.get(FORMER) or (),
+        configured=[section["scp"] for section in sections if section.get("scp")],
+        store=store,
     )
 
 

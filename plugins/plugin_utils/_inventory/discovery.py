@@ -54,8 +54,9 @@ HOSTS_FILE, VARIABLES_FILE, CA_FILE = "hosts.yml", "group_vars/all/dsm.yml", "gr
 #: The parent of our groups. It has the login, which other hosts of the inventory must not get.
 SITE_GROUP = "dsm_site"
 LOGIN_FILE = f"group_vars/{SITE_GROUP}.yml"
+#: The line above the commented-out ``dsm_backup``. A failback looks for it, also in files that earlier releases wrote.
+SAVED_BACKUP = "# Value before the failover, kept for failback:"
 #: First line of files that playbook ``discover`` writes. Files without it belong to the user.
-_AT_HOME = "# Value before the failover, kept for failback:"
 _HEADER = "# Written by playbook discover."
 #: The end of that line, which shows whether the lines below it were edited
 _CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
@@ -604,16 +605,21 @@ def promote_recovery_variables(text: str, cluster: Result, successor: NewProduct
         replaced = [f"# {line}" for line in lines[old.start : old.end] if line]
         is_first_change = cluster["fingerprint"] not in text and bool(replaced)
         lines[old.start : old.end] = [
-            *([_AT_HOME, *replaced] if is_first_change else []),
+            *([SAVED_BACKUP, *replaced] if is_first_change else []),
             copied[0].replace("dsm_recovery_backup", "dsm_backup", 1),
             *copied[1:],
         ]
     # A repeated run would derive them from the new dsm_backup.
     if successor.former_sources and cluster["fingerprint"] not in text:
         lines = [line for line in lines if not line.startswith(f"{FORMER}: [")]
-        lines += [f"{FORMER}: {json.dumps(successor.former_sources)}", ""]
+        lines += [format_former_sources(successor.former_sources), ""]
     comments = "\n".join(_format_cluster_comments(cluster))
     return _CLUSTER_LINES.sub(lambda _found: comments, "\n".join(lines), 1)
+
+
+def format_former_sources(sources: t.Sequence[Result]) -> str:
+    """Return the line that sets ``dsm_former_sources``."""
+    return f"{FORMER}: {json.dumps(sources)}"
 
 
 def _remove_overridden_proposals(text: str) -> str:
@@ -652,7 +658,7 @@ def format_manual_changes(
             f"dsm_backup_source of {name}: {json.dumps(given['dsm_backup_source'])}"
             for name, given in found.hosts["dsm_backup_sources"].items()
         ]
-        lines.append(f"{FORMER}: {json.dumps(successor.former_sources)}")
+        lines.append(format_former_sources(successor.former_sources))
     if successor.backup:
         lines.append("dsm_backup: the current value of dsm_recovery_backup")
     return [*lines, *_list_follow_up_notes(successor)]

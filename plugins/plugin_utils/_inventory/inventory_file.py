@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import typing as t
 
@@ -18,6 +19,13 @@ from . import discovery
 #: The hosts of a group with their new variables, or None for those that keep theirs
 WantedHosts = t.Mapping[str, t.Optional[t.Mapping[str, t.Any]]]
 Wanted = t.Mapping[str, WantedHosts]
+#: The lines of each host's entry, without indentation
+HostLines = t.Dict[str, t.List[str]]
+SOURCES_GROUP = "dsm_backup_sources"
+#: The headings of entries that have become comments. A failback also looks for them in files of earlier releases.
+_REMOVED = "# Removed from all groups when production changed. Do not start any DSM node listed here:"
+_REPLACED = f"# Earlier entries of {SOURCES_GROUP}:"
+_COMMENTED = "#   "
 #: Variables that are other names of a host.
 _NAMES = ("ansible_host", "dsm_address", "dsm_node_name")
 
@@ -38,6 +46,14 @@ class HostsSection(t.NamedTuple):
     column: int
     comment: str
     hosts: dict[str, list[str]]
+
+
+class CommentedEntry(t.NamedTuple):
+    """A host's entry that has become a comment: the number of its first line, and its lines without comment marks."""
+
+    host: str
+    start: int
+    lines: list[str]
 
 
 def replace_unedited_files(
@@ -119,11 +135,8 @@ def _update_file(
     if not successor:
         return text
     changed = discovery.promote_recovery_variables(text, found.cluster, successor)
-    try:
-        before = _to_plain_values(yaml.compose(text))
-        after = _to_plain_values(yaml.compose(changed or ""))
-    except yaml.YAMLError:
-        raise UnchangeableFileError("it is not valid YAML") from None
+    before = parse_plain_values(text)
+    after = parse_plain_values(changed or "")
     if successor.backup:
         before["dsm_backup"] = before.get("dsm_recovery_backup")
     if changed is None or {**after, discovery.FORMER: None} != {**before, discovery.FORMER: None}:
@@ -191,12 +204,102 @@ def rewrite_groups(text: str, wanted: Wanted) -> str:
     for host, host_lines in lines_of_hosts.items():
         if host not in staying:
             gone += host_lines
-    if gone:
-        lines += ["# Removed from all groups when production changed. Do not start any DSM node listed here:"]
-        lines += [f"#   {line}" for line in gone]
+    lines += _format_commented_entries(_REMOVED, gone)
+    if SOURCES_GROUP in changed:
+        entries = {
+            host: [discovery.format_host_entry(host, given)] if given else lines_of_hosts.get(host, [])
+            for host, given in changed[SOURCES_GROUP].items()
+        }
+        lines += _format_commented_entries(_REPLACED, _list_lost_entries(text, entries, staying))
     result = "\n".join(lines) + "\n"
     _require_rest_unchanged(text, result, changed, order)
     return result
+
+
+def parse_host_lines(text: str) -> dict[str, HostLines]:
+    """Return the entries of each group's hosts. Raises :class:`UnchangeableFileError`."""
+    return {group: section.hosts for group, section in _parse_sections(text, text.split("\n")).items()}
+
+
+def parse_commented_hosts(text: str) -> HostLines:
+    """Return the entries that ``discover`` has turned into comments. The last entry of a host counts."""
+    return {entry.host: entry.lines for entry in _find_commented_entries(text.split("\n"))}
+
+
+def replace_delivery_hosts(text: str, hosts: HostLines) -> str:
+    """Return the text with exactly these delivery hosts. Raises :class:`UnchangeableFileError`.
+
+    The comment that a returning entry was taken from is deleted.
+    """
+    lines = text.rstrip("\n").split("\n")
+    section = _parse_sections(text, lines).get(SOURCES_GROUP)
+    if section is None:
+        raise UnchangeableFileError(f"group {SOURCES_GROUP} is missing")
+    if hosts == section.hosts:
+        return text
+    returning = [entry for entry in _find_commented_entries(lines) if hosts.get(entry.host) == entry.lines]
+    dropped = {entry.start + offset for entry in returning for offset in range(len(entry.lines))}
+    above = [lines[number] for number in range(section.start) if number not in dropped]
+    below = [lines[number] for number in range(section.end, len(lines)) if number not in dropped]
+    new_section = _format_section(SOURCES_GROUP, section._replace(hosts=hosts), dict.fromkeys(hosts), {})
+    lines = _drop_empty_headings([*above, *new_section, *below])
+    lines += _format_commented_entries(_REPLACED, _list_lost_entries(text, hosts, section.hosts))
+    result = "\n".join(lines) + "\n"
+
+    expected = parse_plain_values(text)
+    expected["all"]["children"][SOURCES_GROUP]["hosts"] = _parse_entries(hosts)
+    if parse_plain_values(result) != expected:
+        raise UnchangeableFileError(f"{SOURCES_GROUP} cannot be updated without affecting the rest of the file")
+    return result
+
+
+def _parse_entries(hosts: HostLines) -> dict[str, t.Any]:
+    return dict(parse_plain_values("\n".join(line for entry in hosts.values() for line in entry)))
+
+
+def _list_lost_entries(text: str, new: HostLines, among: t.Container[str]) -> list[str]:
+    """Return the lines of each delivery host with a variable that neither its ``new`` entry nor another group has.
+
+    Its source does not count, because ``dsm_former_sources`` or ``dsm_recovery_sources`` has the same value.
+
+    :param among: the hosts to consider
+    """
+    groups = {name: content.get("hosts", {}) for name, content in _parse_children(text).items()}
+    present = groups.pop(SOURCES_GROUP)
+    remaining = [*groups.values(), _parse_entries(new)]
+    lost = []
+    for host, entry in parse_host_lines(text)[SOURCES_GROUP].items():
+        kept = [variable for hosts in remaining for variable in hosts.get(host, {}).items()]
+        missing = {name for name, value in present[host].items() if (name, value) not in kept}
+        if host in among and missing - {"dsm_backup_source"}:
+            lost += entry
+    return lost
+
+
+def _format_commented_entries(heading: str, lines: t.Sequence[str]) -> list[str]:
+    return [heading, *(_COMMENTED + line for line in lines)] if lines else []
+
+
+def _find_commented_entries(lines: t.Sequence[str]) -> t.Iterator[CommentedEntry]:
+    """Yield the entries below each heading. A list that is no longer valid YAML is skipped."""
+    starts = [number + 1 for number, line in enumerate(lines) if line in (_REMOVED, _REPLACED)]
+    for start in starts:
+        commented = itertools.takewhile(lambda line: line.startswith(_COMMENTED), lines[start:])
+        block = [line[len(_COMMENTED) :] for line in commented]
+        try:
+            entries = yaml.compose("\n".join(block))
+        except yaml.YAMLError:
+            continue
+        if not isinstance(entries, yaml.MappingNode):
+            continue
+        begins = [_find_comment_start(host.start_mark.line, -1, block) for host, _given in entries.value]
+        for (host, _given), begin, end in zip(entries.value, begins, [*begins[1:], len(block)]):
+            yield CommentedEntry(str(host.value), start + begin, block[begin:end])
+
+
+def _drop_empty_headings(lines: t.Sequence[str]) -> list[str]:
+    pairs = zip(lines, [*lines[1:], ""])
+    return [line for line, following in pairs if line not in (_REMOVED, _REPLACED) or following.startswith(_COMMENTED)]
 
 
 def _group_differs(section: HostsSection | None, hosts: WantedHosts) -> bool:
@@ -255,6 +358,14 @@ def _parse_children(text: str) -> dict[str, dict[str, t.Any]]:
     except (yaml.YAMLError, AttributeError, KeyError, TypeError):
         pass
     raise UnchangeableFileError("it does not list its groups under all.children")
+
+
+def parse_plain_values(text: str) -> t.Any:
+    """Parse YAML into values that can be compared as written. Raises :class:`UnchangeableFileError`."""
+    try:
+        return _to_plain_values(yaml.compose(text))
+    except yaml.YAMLError:
+        raise UnchangeableFileError("it is not valid YAML") from None
 
 
 def _to_plain_values(node: yaml.Node | None) -> t.Any:

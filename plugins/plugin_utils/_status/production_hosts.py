@@ -46,12 +46,15 @@ def find_production_hosts(ledger: Result, groups: Groups, names: Names, then: st
     :returns: the ``hosts``, whether the inventory is ``outdated``, the corrected ``groups`` if they differ, any
         ``reasons`` to refuse, and the operator messages (``told``). If the inventory is outdated, the result also has
         production's ``endpoints``, the required changes (``regrouping``, or ``inventory`` to include commands) and the
-        messages without the approval details (``told_briefly``).
+        messages without the approval details (``told_briefly``). ``has_failed_back`` is true once a restored
+        cluster has finished moving to the home site.
     """
     comparison = _InventoryComparison(EventLog(ledger.get("folded")), groups, names)
     if comparison.is_outdated():
-        return comparison.if_outdated(then)
-    return {**comparison.if_current(), "told": _explain_unread_log(ledger)}
+        found = comparison.if_outdated(then)
+    else:
+        found = {**comparison.if_current(), "told": _explain_unread_log(ledger)}
+    return {**found, "has_failed_back": comparison.has_failed_back()}
 
 
 class _InventoryComparison:
@@ -76,6 +79,10 @@ class _InventoryComparison:
         inventory_has_all = bool(self._endpoints and self._listed) and len(self._in_inventory) == len(self._endpoints)
         return (self._is_successor or inventory_has_all) and set(self._in_inventory).isdisjoint(self._listed)
 
+    def has_failed_back(self) -> bool:
+        """Return whether production is a restored cluster that has finished moving to the home site."""
+        return bool(self._record.get("backup") and self._record.get("home")) and not self._log.move
+
     def if_current(self) -> Answer:
         """Return the group's hosts that are still in production, plus any hosts that have joined since."""
         gone = self._gone()
@@ -83,7 +90,10 @@ class _InventoryComparison:
         found = {"hosts": hosts, "outdated": False, "endpoints": [], "inventory": [], "regrouping": [], "reasons": []}
         if self._listed and set(hosts) != set(self._listed):
             standing_by = [host for host in self._wiped() if host in gone]
-            return {**found, "groups": _build_wanted_groups(self._groups, hosts, standing_by, partly=True)}
+            return {
+                **found,
+                "groups": _build_wanted_groups(self._groups, hosts, standing_by, self._prepared(), partly=True),
+            }
         return found
 
     def _gone(self) -> set[str]:
@@ -102,12 +112,17 @@ class _InventoryComparison:
         wiped = self._hosts(set_aside)
         return [host for host in self._listed if host in wiped]
 
+    def _prepared(self) -> set[str]:
+        """Return the hosts that have ever been prepared as DR nodes."""
+        return self._hosts([{**entry, "name": name} for name, entry in self._log.joins.items()])
+
     def _hosts(self, nodes: t.Sequence[Result]) -> set[str]:
         return {endpoint["name"] for endpoint in list_member_endpoints(nodes, self._names)}
 
     def if_outdated(self, then: str) -> Answer:
         """Return production according to the event log, and the inventory changes that are needed."""
-        wanted = _build_wanted_groups(self._groups, [endpoint["name"] for endpoint in self._endpoints], self._wiped())
+        members = [endpoint["name"] for endpoint in self._endpoints]
+        wanted = _build_wanted_groups(self._groups, members, self._wiped(), self._prepared())
         lines = [f"{name}: {', '.join(hosts) or 'no host'}" for name, hosts in wanted.items()]
         production = ", ".join(wanted[self._group]) + (_describe_approval(self._record) if self._holds_former() else "")
         regrouping = [
@@ -163,14 +178,15 @@ class _InventoryComparison:
 
 
 def _build_wanted_groups(
-    groups: Groups, members: list[str], left: t.Sequence[str], partly: bool = False
+    groups: Groups, members: list[str], left: t.Sequence[str], prepared: t.Container[str], partly: bool = False
 ) -> dict[str, list[str]]:
     """Return the correct groups. The home site is production's original site, until production returns there.
 
-    :param left: hosts that have become DR nodes
+    :param left: hosts that have left production and are on standby
+    :param prepared: hosts that have ever been prepared as DR nodes
     :param partly: true if some members have stayed, which means that production has not changed site
     """
-    (production, listed), (dr_nodes, _prepared), _spares, (home, at_home) = groups
+    (production, listed), (dr_nodes, _dr_hosts), (spares, _spare_hosts), (home, at_home) = groups
     wanted = {}
     for name, hosts in groups:
         wanted[name] = [host for host in hosts if host not in members]
@@ -181,7 +197,13 @@ def _build_wanted_groups(
         is_at_home = not set(members).isdisjoint(at_home)
         returns_to = at_home or listed
     wanted[production] = members
-    wanted[dr_nodes] = list(dict.fromkeys([*wanted[dr_nodes], *left]))
+    # After a failback, the DR site has the same roles as before. It is never left without a DR node.
+    returns_dr_node = is_at_home and any(host in prepared for host in left)
+    were_spares = [host for host in left if host not in prepared] if returns_dr_node else []
+    wanted[dr_nodes] = list(dict.fromkeys([*wanted[dr_nodes], *(host for host in left if host not in were_spares)]))
+    wanted[spares] = list(
+        dict.fromkeys([*wanted[spares], *(host for host in were_spares if host not in wanted[dr_nodes])])
+    )
     wanted[home] = [] if is_at_home else list(returns_to)
     return wanted
 

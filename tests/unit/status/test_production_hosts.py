@@ -135,3 +135,38 @@ def test_a_node_that_has_left_is_no_host_of_production_and_the_groups_follow_a_p
         "dsm_spare_nodes": [],
         "dsm_home_nodes": [],
     }
+
+
+def failed_back(prepared=True, home=True):
+    """Return the log of a restored cluster that has moved from dr1 and spare1 to a and b."""
+    events = log(FIRST, RESTORED, ACCEPTED, GROWN)
+    folded = events["folded"]
+    folded["accepted_members"] = [{"name": "a"}, {"name": "b"}]
+    folded["removed"] = {name: {"kind": "set_aside", "out": True} for name in ("dr1", "spare1")}
+    folded["joins"] = {"dr1": {}} if prepared else {}
+    folded["generations"][-1]["home"] = home
+    return events
+
+
+@pytest.mark.parametrize(
+    ("prepared", "home", "dr_nodes", "spares"),
+    [
+        (True, ("a", "b"), ["dr1"], ["spare1"]),
+        (False, ("a", "b"), ["dr1", "spare1"], []),
+        (True, (), ["dr1", "spare1"], []),
+    ],
+    ids=["failback", "no node was ever prepared", "move to another site"],
+)
+def test_spare_nodes_return_to_their_group_after_a_failback(prepared, home, dr_nodes, spares):
+    groups = [("nodes", ("dr1", "spare1")), ("dr", ()), ("spare", ()), ("home", home)]
+    names = {"a": [], "b": [], "dr1": [], "spare1": []}
+    wanted = find_production_hosts(failed_back(prepared), groups, names, "follow")["groups"]
+    assert (wanted["dr"], wanted["spare"]) == (dr_nodes, spares)
+
+
+def test_only_a_finished_move_to_the_home_site_is_a_failback():
+    unfinished = failed_back()
+    unfinished["folded"]["move"] = {"hosts": ["a", "b"]}
+    assert asked(failed_back())["has_failed_back"]
+    assert not asked(unfinished)["has_failed_back"]
+    assert not asked(failed_back(home=False))["has_failed_back"]

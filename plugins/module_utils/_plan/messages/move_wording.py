@@ -151,13 +151,19 @@ def _list_wiped_former_hosts(planned: Plan) -> list[str]:
 
 def _build_finished_move(goal: Goal) -> SummaryFields:
     new_site = ", ".join(goal.hosts)
-    left = ", ".join(sorted((goal.may_leave or frozenset()) - goal.dead_nodes))
+    left = sorted((goal.may_leave or frozenset()) - goal.dead_nodes)
     outcome = "MOVE COMPLETE." if goal.move_to else "FAILBACK COMPLETE."
-    standby_groups = "dsm_dr_nodes and dsm_home_nodes" if goal.move_to else "dsm_dr_nodes"
-    groups = ["The inventory needs these groups:", f"dsm_nodes: {new_site}", f"{standby_groups}: {left or 'no hosts'}"]
+    if goal.move_to:
+        standby_groups = "dsm_dr_nodes and dsm_home_nodes"
+    elif len(left) > 1:
+        standby_groups = "dsm_dr_nodes or dsm_spare_nodes, as before"
+    else:
+        standby_groups = "dsm_dr_nodes"
+    standby = ", ".join(left) or "no hosts"
+    groups = ["The inventory needs these groups:", f"dsm_nodes: {new_site}", f"{standby_groups}: {standby}"]
     return SummaryFields(
         result=[
-            f"{outcome} Production runs on {new_site}. The nodes that left are on standby as DR nodes.",
+            f"{outcome} Production runs on {new_site}. The nodes that left are on standby.",
             "\n".join(groups),
         ]
     )
