@@ -245,14 +245,14 @@ def test_the_commands_of_a_refusal(refusal: list[str | Reason], options: list[st
     assert commands(failed(*refusal)) == [f"fail_over {one}".strip() for one in options]
 
 
-def test_the_error_of_a_module_has_its_offers_and_its_acceptance() -> None:
+def test_the_error_of_a_module_offers_the_fix_for_a_hard_reason_but_no_override() -> None:
     error = Refused("No.", reasons=[reason("A", build_offer("add", dsm_also_dead="n1")), reason("B", hard=False)])
     result = error.as_result()
     text = f"{result['msg']} Fix: {result['remedy']}"
     run = RunNotes(
         "fail_over", failures={"dr1": text}, failure_reports={read_own_message(result): read_failure_report(result)}
     )
-    assert commands(run) == ["fail_over -e dsm_also_dead=n1 -e dsm_accept=B"]
+    assert commands(run) == ["fail_over -e dsm_also_dead=n1"]
 
 
 def test_each_command_follows_its_alternative() -> None:

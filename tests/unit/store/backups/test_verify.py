@@ -314,7 +314,8 @@ def test_what_is_wrong_is_counted(filler: Filler) -> None:
     (filler.backups / filler.ids[0] / "data" / "a").write_bytes(b"?")
     (filler.backups / filler.ids[1] / "data" / "a").unlink()
     error = verify(filler, fails=True)
-    assert error.msg.startswith("Verification failed (2 of 3 backups).") and error.error_code == "VERIFY_FAILED"
+    assert error.msg.startswith("VERIFY_FAILED: Verification failed (2 of 3 backups).")
+    assert error.error_code == "VERIFY_FAILED"
     assert [one["verdict"] for one in error.details["verdicts"]] == ["failed", "failed", "ok"]
     assert verify(filler, ids=filler.ids[:1], fails=True).error_code == "CORRUPT"
 
