@@ -22,7 +22,7 @@ from ...module_utils._ship import recovery_places
 from .._settings import derived_variables, host_variables, value_checks, value_origins
 from .._status.production_hosts import find_production_hosts
 from .._status.second_cluster import find_second_cluster
-from . import connection_variables, discovery, inventory_file, safe_settings
+from . import backup_destinations, connection_variables, discovery, home_destination, inventory_file, safe_settings
 from .checks import command_checks, recovery_destination, setup_check, target_checks
 from .host_selection import list_own_hosts
 
@@ -69,7 +69,9 @@ def plan_inventory_files(
     common = _find_common_connection(hostvars, hosts)
     individual = [name for name in CONNECTION if name not in common]
     seen = [_read_discovered_host(hostvars[name], name, individual) for name in hosts]
-    production_has_changed = outdated or bool(wanted)
+    failback = backup_destinations.find_failback(hostvars, seen, groups, production)
+    has_failover_destination = failback is not None and failback.shares_destination
+    production_has_changed = outdated or bool(wanted) or has_failover_destination
     successor = (
         _build_new_production(hostvars, seen, groups, production, wanted or {}) if production_has_changed else None
     )
@@ -114,21 +116,25 @@ def plan_inventory_files(
         lines = discovery.format_manual_changes(
             found, groups, successor, unwritable or _describe_unchangeable_files(foreign)
         )
-        return {"reasons": [], "others": unnamed, "files": [], "fields": {"result": lines}}
-    files = _select_files_to_write(texts, existing, modes)
-    writes_variables = bool(output) or any(file["path"].endswith(discovery.VARIABLES_FILE) for file in files)
+        steps = [home_destination.MANUAL_STEP] if has_failover_destination else []
+        return {"reasons": [], "others": unnamed, "files": [], "fields": {"result": lines, "next": steps}}
+    changed = [path for path, text in texts.items() if text != existing.get(path)]
+    writes_variables = bool(output) or any(path.endswith(discovery.VARIABLES_FILE) for path in changed)
     to_do = discovery.list_appliance_todos(appliance) if writes_variables else []
     to_do += discovery.list_api_host_todos(found)
     to_do += gaps
     for name in hosts:
         to_do += discovery.describe_unanswered(name, hostvars[name])
+    summary = discovery.format_next_steps(texts, directory, successor, host, to_do)
+    if failback and successor:
+        texts, summary = home_destination.follow_failback(texts, summary, failback)
     return {
         "reasons": [reason.as_dict() for reason in discovery.check_file_conflicts(foreign, directory)],
         "others": unnamed,
         "directory": directory,
-        "files": files,
+        "files": _select_files_to_write(texts, existing, modes),
         "forks": connection_variables.propose_forks(len({name for group in found.hosts.values() for name in group})),
-        "fields": discovery.format_next_steps(texts, directory, successor, host, to_do).as_result(),
+        "fields": summary.as_result(),
     }
 
 
@@ -219,7 +225,8 @@ def _build_new_production(
     ``dsm_former_sources``.
     """
     former = [host.name for host in seen if groups["dsm_nodes"] in host.groups]
-    new = {ours: wanted[groups[ours]] for ours in ("dsm_dr_nodes", discovery.HOME) if groups[ours] in wanted}
+    node_groups = ("dsm_dr_nodes", "dsm_spare_nodes", discovery.HOME)
+    new = {ours: wanted[groups[ours]] for ours in node_groups if groups[ours] in wanted}
     if set(former) & {*production, *new.get("dsm_dr_nodes", ())}:
         # The same cluster has moved, with its backup settings.
         return discovery.NewProduction(production, groups=new)
