@@ -12,7 +12,7 @@ from typing import NamedTuple
 import pytest
 import yaml
 from guide_site import SCP_PASSWORD, GuideSite
-from playbook_site import NODES, ROOT, Played, Site
+from playbook_site import NODES, ROOT, STORE, Played, Site
 
 #: What the examples name -> what the simulated site has
 NAMES = {
