@@ -216,6 +216,9 @@ MISADVISED = {
     "an unmounted store after a move behind a load balancer": (
         f"{BALANCER}; prepare d1; move to d1,d2,s1; store not mounted; follow advice"
     ),
+    "an unmounted store, and only a new member survives": (
+        f"prepare d1; replace a3 by s1 cut after redirect; store not mounted; {BALANCER}; {WITHOUT_A}"
+    ),
     "a failed recovery on a member, which blocks the recovery on the DR node": (
         "prepare d1; a3 dies; replace a3 by s1; A burns; "
         "start_over s1 accepting NO_BACKUP:s1:records,STRANDED_MEMBER:s1:c1; fail_over d1; follow advice"

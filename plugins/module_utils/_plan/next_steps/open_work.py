@@ -69,9 +69,9 @@ def _build_doubt_work(situation: Situation) -> Work:
     unreachable = tuple(filter(situation.is_unreachable, listed))
     store = (situation.groups.store,) if situation.groups.store and not situation.site.store else ()
     ways = (Way(first=(ManualStep(Action.START, store + unreachable),)),) if store or unreachable else ()
-    if emptied_store := protection_gaps.find_emptied_store(situation):
-        # The missing records would identify production. Nothing is shipped while production is in doubt.
-        ways = (*(Way(first=way.first) for way in emptied_store.ways), *ways)
+    if mount := protection_gaps.find_mount_step(situation):
+        # The missing records would identify production. Without a quorum, nothing shows whether there were any.
+        ways = (Way(first=(mount,)), *ways)
     return Work(Kind.UNDETERMINED, Harm.NO_SERVICE, listed, (finding,), ways)
 
 

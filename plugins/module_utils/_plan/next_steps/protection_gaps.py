@@ -47,18 +47,24 @@ def find_unusable_store(situation: Situation) -> Work | None:
     return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
 
 
+def find_mount_step(situation: Situation) -> ManualStep | None:
+    """Return the step that mounts the backup store's disk, if the store responds but is empty."""
+    site = situation.site
+    store = situation.groups.store
+    if not store or not site.store or not site.can_record or site.store.accepted or site.backups:
+        return None
+    return ManualStep(Action.REPAIR, (store,), f"unless {store} is new, mount its disk or correct dsm_store_path")
+
+
 def find_emptied_store(situation: Situation) -> Work | None:
     """Return the work item for a backup store that is empty, although production has shipped backups before."""
     site = situation.site
     store = situation.groups.store
     production = site.production_with_quorum()
-    if not store or not site.store or not site.can_record or not production:
-        return None
-    is_empty = not site.store.accepted and not site.backups
-    if not is_empty or not production.generation:
+    mount = find_mount_step(situation)
+    if not mount or not production or not production.generation:
         return None
     finding = f"The backup store ({store}) is empty, although production has used a store before."
-    mount = ManualStep(Action.REPAIR, (store,), f"unless {store} is new, mount its disk or correct dsm_store_path")
     way = Way(first=(mount,), command=build_command("ship_backups"), purpose="ship the delivered backups")
     return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
 
