@@ -21,6 +21,7 @@ pytest.importorskip("molecule", reason="tests/compat/run installs ansible-core a
 
 BIN = Path(sys.executable).parent
 SCENARIO = ROOT / "extensions" / "molecule" / "default"
+OF_THE_WIDER_REHEARSAL = ("test_your_own_checks_passed", "test_the_spare_nodes_joined_and_were_wiped")
 RUN = ("sh", "molecule/default/run.sh")
 SECRETS = (API_KEY, SCP_PASSWORD, RECOVERY_PASSWORD, VAULT_PASSWORD)
 UNFINISHED = {"test_the_rehearsal_passed": "failure"}
@@ -96,7 +97,7 @@ def test_a_rehearsal_passes_all_checks_of_the_page(rehearsal: tuple[Site, Run]) 
     assert run.code == 0 and "Passed on dr1" in run.output, run.output
     assert site.events("proved") == [("proved", "dr1")]
     not_passed = {name: outcome for name, outcome in run.checks.items() if outcome != "passed"}
-    assert not_passed == {}
+    assert not_passed == dict.fromkeys(OF_THE_WIDER_REHEARSAL, "skipped")
     documented = re.findall(r"^\| `(test_\w+)`", (ROOT / "docs/options/molecule.md").read_text("utf-8"), re.MULTILINE)
     assert {name.partition("[")[0] for name in run.checks} == set(documented)
 
@@ -112,9 +113,11 @@ def test_a_changed_production_and_a_missed_target_fail_their_checks(rehearsed: S
     (path,) = rehearsed.file("store1", "/srv").rglob("drill-*.json")
     record = json.loads(path.read_text())
     record.update(differences=["config.yaml changed"], recovery_time={"seconds": 61, "target": 60, "met": False})
+    record.update(checks={"names": ["payments"], "result": "failed"}, expansion={"nodes": ["s1"], "result": "passed"})
     path.write_text(json.dumps(record))
     run = molecule(rehearsed, "verify")
-    assert run.failed == {"test_production_is_unchanged", "test_the_target_is_met[recovery_time]"}, run.output
+    failed = {"test_production_is_unchanged", "test_the_target_is_met[recovery_time]", "test_your_own_checks_passed"}
+    assert run.failed == failed and run.checks[OF_THE_WIDER_REHEARSAL[1]] == "passed", run.output
     assert "recovery_time is 61 s, and the target is 60 s" in run.output
 
 

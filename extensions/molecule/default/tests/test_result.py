@@ -23,6 +23,22 @@ def test_the_restored_keys_work(record: Result) -> None:
     assert record["proved"], "no canary key was checked on the restored cluster"
 
 
+def test_your_own_checks_passed(record: Result) -> None:
+    checks = record.get("checks")
+    if not checks:
+        pytest.skip("dsm_rehearsal_checks is not set")
+    assert checks["result"] == "passed", f"{', '.join(checks['names'])}: {checks['result']}"
+
+
+def test_the_spare_nodes_joined_and_were_wiped(record: Result) -> None:
+    expansion = record.get("expansion")
+    if not expansion:
+        pytest.skip("dsm_rehearsal_expand is not set")
+    nodes = ", ".join(expansion["nodes"])
+    assert expansion["result"] == "passed", f"the joins of {nodes}: {expansion['result']}"
+    assert record.get("wipe"), f"{nodes} may not be empty. Fix: Rerun molecule test, which cleans up first"
+
+
 def test_production_is_unchanged(record: Result) -> None:
     assert record["nodes_after"], "production could not be compared after the rehearsal"
     assert not record["differences"], "; ".join(record["differences"])
