@@ -36,6 +36,7 @@
            hostvars | kmsops.fortanix_dsm._read_timer_settings(groups['all'], groups[__dsm_second_store_group] | default([]))) }}
     __dsm_awx_in_inventory:
       dr_nodes: "{{ [__dsm_named_dr_host] if __dsm_named_dr_host else __dsm_dr_nodes }}"
+      rehearsal_hosts: "{{ __dsm_rehearsal_hosts }}"
       store: "{{ __dsm_store }}"
       store_groups: "{{ [__dsm_store_group, __dsm_second_store_group] }}"
       redirect_kinds: "{{ __dsm_awx_redirect_kinds | default([]) }}"

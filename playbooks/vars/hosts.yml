@@ -24,7 +24,8 @@ __dsm_known_sources: >-
        'dsm_recovery_sources' | kmsops.fortanix_dsm._setting, 'dsm_former_sources' | kmsops.fortanix_dsm._setting, __dsm_store,
        is_outdated=hostvars.localhost.__dsm_production.outdated | default(false) | kmsops.fortanix_dsm._from_host) }}
 __dsm_named_dr_host: "{{ 'dsm_dr_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
-__dsm_rehearsal_host: "{{ 'dsm_rehearsal_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
+__dsm_rehearsal_hosts: "{{ 'dsm_rehearsal_host' | kmsops.fortanix_dsm._setting(anywhere=true) | kmsops.fortanix_dsm._parse_rehearsal_hosts }}"
+__dsm_rehearsal_host: "{{ __dsm_rehearsal_hosts | first | default('') }}"
 __dsm_confirmed: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 # The DR node that this run targets. A play can prefer a node with __dsm_preferred, or default to all nodes with __dsm_first:
 # false.

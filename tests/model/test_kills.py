@@ -25,6 +25,7 @@ NEVER_REDIRECTED = f"{LOST}; {REDIRECT_FAILS}; {OPEN}; what failed is repaired; 
 RUNS = {
     "prepare_dr_node": ("", "prepare d1", PRODUCTION),
     "rehearse": (SAVED, "rehearse d1", PRODUCTION),
+    "rehearse with the spare nodes": (SAVED, "rehearse d1 with s1,d2", PRODUCTION),
     "test_dr_node": ("", "test d1", PRODUCTION),
     "replace_node of a dead node": (f"{SAVED}; a3 dies", "replace a3 by s1", ("a1", "a2", "s1")),
     "replace_node of a running node": (SAVED, "replace a3 by s1", ("a1", "a2", "s1")),

@@ -81,12 +81,22 @@ def build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
     if goal.kind == "move" and check_mode and goal.may_leave is None:
         # This check previews the whole move. Its result includes the command with every required confirmation.
         goal = goal._replace(accept=goal.accept | {"RETIRED_MEMBER"})
+    if goal.kind == "rehearse":
+        goal = goal._replace(hosts=(), spares=_list_other_machines(goal.host, params["hosts"], site))
     if goal.kind == "declare":
         # Any responding host of the cluster can be used to declare it as production.
         goal = goal._replace(host=goal.host or _choose_host_with_quorum(params["hosts"], site), hosts=())
     for fields in params["after"].get("done") or ():
         goal = planner.advance_goal(goal, _deserialize_step(fields))
     return goal
+
+
+def _list_other_machines(first: str, hosts: t.Iterable[str], site: Site) -> tuple[str, ...]:
+    """Return the hosts other than ``first``. A machine with several inventory names is listed once."""
+    by_node: dict[str, str] = {}
+    for host in (first, *hosts):
+        by_node.setdefault(site.nodes[host].name if host in site.nodes else host, host)
+    return tuple(host for host in by_node.values() if host != first)
 
 
 def _read_prepared_after(params: Result, site: Site) -> int:

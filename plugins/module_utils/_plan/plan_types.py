@@ -46,7 +46,8 @@ class Goal(t.NamedTuple):
     accept: frozenset[str] = NONE  # overridden refusal codes or tokens
     choice: BackupChoice = NEWEST
     ignored_backup: str | None = None  # the inventory's dsm_backup_id, if a failover's command does not choose a backup
-    rehearsal_ended: bool = False  # the keys were checked or the run failed, so a rehearsal only cleans up
+    spares: tuple[str, ...] = ()  # the hosts that join a rehearsal's cluster, in order
+    rehearsal_ended: bool = False  # everything was tried or the run failed, so a rehearsal only cleans up
     keep_cluster: bool = False  # a rehearsal leaves its cluster on the host
     may_restore: bool = True  # if false, ``open`` only redirects clients to an existing restored cluster
     max_tries: int = 0  # the number of backups that this run may try to restore; 0 means no limit

@@ -78,12 +78,13 @@ def advance_goal(goal: Goal, step: Step) -> Goal:
     if step.kind in (RESTORE, RESET) and step.backup is not None:
         goal = goal._replace(choice=goal.choice._replace(tried=goal.choice.tried | {step.backup}))
     if step.kind is RESET:
-        return goal._replace(wiped=goal.wiped | {step.cluster})
+        has_ended = goal.rehearsal_ended or goal.did(CHECK_KEYS)
+        return goal._replace(wiped=goal.wiped | {step.cluster}, rehearsal_ended=has_ended)
     if step.kind is TAKE_LAST_BACKUP:
         return goal._replace(last_backups=(*goal.last_backups, step))
     if step.kind is CREATE:
         return goal._replace(start_over=False)
-    if step.kind is CHECK_KEYS:
+    if step.kind is CHECK_KEYS and not goal.spares:
         return goal._replace(rehearsal_ended=True)
     return goal
 

@@ -18,6 +18,7 @@ from .._report.drill_kinds import is_rehearsal
 from .._report.formatting import format_time
 from . import delivery_tries, redirection
 from .readiness_types import FAILED, GOOD, UNKNOWN, UNTRIED, WORKED, ReadinessInput, Result, StandbyHost
+from .rehearsal_scope import EXPAND
 
 #: No run can try it without the disaster.
 UNTRIABLE = "untriable"
@@ -215,10 +216,15 @@ def _assess_release(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     return FailoverNeed(what, WORKED, f"It is {release}, as in production.", format_utc_time(known.now))
 
 
-def _assess_join(known: ReadinessInput, dr_nodes: t.Iterable[StandbyHost]) -> FailoverNeed:
+def _assess_join(known: ReadinessInput, dr_nodes: t.Sequence[StandbyHost]) -> FailoverNeed:
+    what = "Joining the other nodes to a restored cluster"
+    rehearsed = [host for host in dr_nodes if _list_attempts(known, host, EXPAND)]
+    if rehearsed:
+        latest = max(rehearsed, key=lambda host: str(_list_attempts(known, host, EXPAND)[-1]["began"]))
+        return _assess_step(known, latest, EXPAND, what)
     joins = (str(known.event_log.find_last_join(host.name).get("joined_at") or "") for host in dr_nodes)
     last = max(joins, default="")
-    note = "A rehearsal uses only one node." + (
+    note = "A rehearsal tests this only with dsm_rehearsal_expand." + (
         f" A DR node last joined production on {format_time(last, clock=False)}." if last else ""
     )
-    return FailoverNeed("Joining the other nodes to a restored cluster", UNTRIABLE, note)
+    return FailoverNeed(what, UNTRIED, note)

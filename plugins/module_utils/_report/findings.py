@@ -229,6 +229,12 @@ def _describe_wipe(rehearsal: Record) -> str:
     return f"The DR node {node} was wiped afterwards and confirmed to be empty. The wipe kept no copy of the keys."
 
 
+def _describe_spare_wipes(rehearsal: Record, spares: t.Sequence[str]) -> str:
+    if coerce_record(rehearsal.get("wipe")):
+        return f"The other nodes of the rehearsal ({', '.join(spares)}) were confirmed to be empty at the end."
+    return f"The other nodes of the rehearsal ({', '.join(spares)}) were not confirmed to be empty at the end."
+
+
 def render_proofs(document: Record) -> Html | None:
     """Show what was proved, and what was not."""
     proved = coerce_texts(document.get("proved"))
@@ -241,7 +247,10 @@ def render_proofs(document: Record) -> Html | None:
     if is_drill(document) and is_rehearsal(document):
         (proved if was_isolated(document) else not_proved).append(_describe_isolation(document))
         if document.get("steps"):
-            (proved if coerce_record(document.get("wipe")) else not_proved).append(_describe_wipe(document))
+            claims = proved if coerce_record(document.get("wipe")) else not_proved
+            claims.append(_describe_wipe(document))
+            if spares := coerce_texts(coerce_record(document.get("expansion")).get("nodes")):
+                claims.append(_describe_spare_wipes(document, spares))
     if not is_drill(document):
         unsure = [
             fact for fact in coerce_records(document.get("facts")) if coerce_text(fact.get("source")) not in SOURCES

@@ -15,8 +15,9 @@ class RunningRehearsal(t.NamedTuple):
     record: str  # its ID
     step: str  # the step's name in the record; empty before the first step
     due: str  # when that step is overdue (UTC)
+    spares: t.Sequence[str] = ()  # the nodes that join its cluster
 
     def fits_node(self, *, is_empty: bool, has_rehearsal: bool) -> bool:
         """Return whether the node's state matches the record. If not, the record was left by a run that has ended."""
-        needs_cluster = self.step in ("restore", "start", "prove", "compare")
+        needs_cluster = self.step in ("restore", "start", "prove", "compare", "check", "expand")
         return has_rehearsal or (is_empty and not needs_cluster)

@@ -80,6 +80,8 @@ class InventoryValues(t.NamedTuple):
     second_store_timers: t.Sequence[t.Sequence[Data]] = ()
     #: ``dsm_watch_notify_argv`` for each host
     watch_commands: t.Sequence[t.Sequence[str]] = ()
+    #: ``dsm_rehearsal_host``
+    rehearsal_hosts: t.Sequence[str] = ()
 
 
 def to_text(value: t.Any) -> str:
@@ -621,7 +623,9 @@ def _build_schedules(
         is_needed = "unless_timer" not in entry or _lacks_second_store_timer(entry["unless_timer"], wish, site)
         variables = {}
         if "confirms" in entry:
-            variables[entry["confirms"]] = site.dr_nodes[0]
+            # A schedule's variable overrides the inventory, so it has to repeat the spare nodes.
+            lists_spares = len(site.rehearsal_hosts) > 1
+            variables[entry["confirms"]] = ",".join(site.rehearsal_hosts) if lists_spares else site.dr_nodes[0]
         if entry.get("on_second_store"):
             variables["dsm_store_group"] = site.store_groups[1]
         schedules.append(

@@ -20,7 +20,8 @@ def needs_a_copy(
 ) -> bool:
     """Return whether a node's database must be copied before it is wiped. If in doubt, a copy is required.
 
-    :param created_by_this_run: the process that is wiping the cluster also created it on this node
+    :param created_by_this_run: the process that is wiping the cluster also created it on this node, or joined the
+        node to its own rehearsal
     :param isolated: the node has the isolation marker
     :param opened: the node's marker shows that clients were redirected to it
     :param listed: the node or any member of its cluster reports that the node is a member
@@ -40,7 +41,7 @@ def needs_copy_before_reset(case: ResetCase, isolated: bool) -> bool:
     members = _list_other_members(case, reports)
     confirming = [report.party for report in reports if report.ring_known]
     return needs_a_copy(
-        created_by_this_run=is_created_by_this_run(case),
+        created_by_this_run=is_created_by_this_run(case) or _has_joined_own_rehearsal(case),
         isolated=isolated,
         opened=case.opened,
         listed=case.membership == MEMBER or any(report.lists(case.subject) for report in reports),
@@ -73,6 +74,15 @@ def is_created_by_this_run(case: ResetCase) -> bool:
     # A joined node only has a copy of the creator's marker. If creation failed, the marker has no fingerprint.
     is_the_creator = marker.get("host") == case.subject.name and not marker.get("created_on")
     return is_of_this_process and is_the_creator and marker.get("fingerprint") in (None, case.fingerprint)
+
+
+def _has_joined_own_rehearsal(case: ResetCase) -> bool:
+    """Return whether this node has joined a rehearsal's cluster that this Ansible process created on another node."""
+    marker = case.marker or {}
+    is_of_this_process = bool(case.observations.process) and marker.get("process") == case.observations.process
+    is_of_this_node = marker.get("host") == case.subject.name
+    is_of_this_cluster = bool(case.fingerprint) and marker.get("fingerprint") == case.fingerprint
+    return marker.get("purpose") == "drill" and is_of_this_process and is_of_this_node and is_of_this_cluster
 
 
 def _list_other_members(case: ResetCase, reports: list[HostReport]) -> list[NodeIdentity]:

@@ -43,6 +43,8 @@ def plan_next_observation(run: ObservedRun, steps: t.Sequence[Step]) -> NextObse
     about = steps[:2] if next_step_observes else steps[:1]
     clusters = {run.site.production().cluster, *map(run.find_step_cluster, about)} - {""}
     named = set(map(run.find_step_host, about))
+    # A spare node that has gone down must be noticed by a plan, because Ansible would end the run without a clean-up.
+    named.update(run.goal.spares)
     isolated = {host for host, node in run.site.nodes.items() if node.isolated}
     # A join and a redirection may overlap. The one that finishes last must notice the other and remove the isolation.
     if steps[0].kind is REDIRECT:
@@ -93,7 +95,7 @@ def list_due_probes(run: ObservedRun, planned: Plan) -> list[ProbeName]:
         "canary": can_ask_dsm and _canary_will_be_written(run, planned),
         "secrets": _secrets_are_needed(run, planned),
         "service": can_ask_dsm and _clients_have_to_be_found(run, planned),
-        "isolation": "isolation" not in run.given.tried and _wipe_relies_on_isolation(run, planned),
+        "isolation": "isolation" not in run.given.tried and _step_relies_on_isolation(run, planned),
     }
     return [name for name, due in is_due.items() if due]
 
@@ -150,6 +152,12 @@ def _canary_will_be_written(run: ObservedRun, planned: Plan) -> bool:
     # A move writes canary values anyway, to find out which cluster clients reach.
     was_tried = any(result.get("checked") for result in canaries.values()) or (run.goal.kind == "move" and canaries)
     return relies_on_it and run.given.has_api_key and not was_tried and bool(run.production()["address"])
+
+
+def _step_relies_on_isolation(run: ObservedRun, planned: Plan) -> bool:
+    can_go_on = bool(planned.steps) and not planned.refusals
+    joins_rehearsal = can_go_on and planned.steps[0].kind is JOIN and run.goal.kind == "rehearse"
+    return joins_rehearsal or _wipe_relies_on_isolation(run, planned)
 
 
 def _wipe_relies_on_isolation(run: ObservedRun, planned: Plan) -> bool:

@@ -101,7 +101,10 @@ def _list_nodes(run: ObservedRun, names: t.Iterable[str]) -> list[ListedNode]:
 
 
 def build_firewall_arguments(run: ObservedRun, host: str) -> FirewallArguments:
-    """Return the firewall settings for a host. In a recovery, the peers are the members and any host that may join."""
+    """Return the firewall settings for a host.
+
+    In a recovery, the peers are the members and any host that may join. In a rehearsal, they are its other hosts.
+    """
     site = run.site
     node = site.nodes[host]
     of_recovery = {node.cluster, *_list_growing_recovery(run)}
@@ -114,11 +117,12 @@ def build_firewall_arguments(run: ObservedRun, host: str) -> FirewallArguments:
     # Include members that are down, because they may come back.
     for cluster in of_recovery & site.clusters.keys():
         addresses |= {member["address"] for member in _list_nodes(run, site.clusters[cluster].members - {node.name})}
-    stays_alone = run.goal.traits.is_trial
+    if run.goal.traits.is_trial:
+        addresses = {address_only(run.address(other)) for other in (run.goal.host, *run.goal.spares) if other != host}
     return FirewallArguments(
         host=host,
         address=address_only(run.address(host)),
-        peers=[] if stays_alone else sorted(addresses - {""}),
+        peers=sorted(addresses - {""}),
         is_empty=not node.cluster,
     )
 

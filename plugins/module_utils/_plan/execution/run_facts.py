@@ -57,6 +57,7 @@ class HostFacts(t.TypedDict):
     release: str
     run_id: str
     requested: str
+    spares: list[str]  # the nodes that join its rehearsal
 
 
 class ProductionFacts(t.TypedDict):
@@ -137,6 +138,7 @@ class ObservedRun:
             release=node.release if node else "",
             run_id=str(marker.get("run_id") or "") if goes_on else "",
             requested=self._requested_backup(),
+            spares=[self.site.nodes[host].name if host in self.site.nodes else host for host in self.goal.spares],
         )
 
     def judge_rehearsal_host(self) -> t.Literal["", "unreachable", "taken over", "isolated", "connected"]:

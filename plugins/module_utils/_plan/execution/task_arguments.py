@@ -30,7 +30,7 @@ from ..observe.host_reports import (
 from ..plan_types import Goal, Step, StepKind
 from ..site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Site, Stage
 from ..steps.host_steps import DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION, RESET
-from ..steps.member_steps import AWAIT_PODS, REMOVE
+from ..steps.member_steps import AWAIT_PODS, JOIN, REMOVE
 from ..steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from ..steps.service_steps import ACCEPT, ANNOUNCE, ENABLE_BACKUPS, REDIRECT
 from ..steps.store_steps import CATCH_UP, RECORD_MEMBERS, RECORD_MOVE, TAKE_LAST_BACKUP
@@ -163,6 +163,15 @@ def _build_removal_arguments(run: ObservedRun, step: Step) -> Data:
     return found
 
 
+def _build_join_arguments(run: ObservedRun, _step: Step) -> Data:
+    """Return the endpoints that a node must be unable to reach before it joins a rehearsal."""
+    return {"probed": _list_probed_endpoints(run) if run.goal.kind == "rehearse" else []}
+
+
+def _list_probed_endpoints(run: ObservedRun) -> list[Data]:
+    return [{**endpoint, "name": endpoint["address"]} for endpoint in _list_production_endpoints(run)]
+
+
 def _build_waiting_arguments(_run: ObservedRun, step: Step) -> Data:
     return {"awaited": sorted(step.nodes)}
 
@@ -230,8 +239,7 @@ def _build_wipe_arguments(run: ObservedRun, step: Step) -> Data:
 def _list_endpoints_outside(run: ObservedRun, cluster: Cluster) -> list[Data]:
     """Return the production endpoints that a cluster's hosts cannot reach while they are isolated."""
     own = {name for host in run.site.hosts_with(cluster.name) for name in (host, run.address(host))}
-    others = [endpoint for endpoint in _list_production_endpoints(run) if endpoint["address"] not in own]
-    return [{**endpoint, "name": endpoint["address"]} for endpoint in others]
+    return [endpoint for endpoint in _list_probed_endpoints(run) if endpoint["address"] not in own]
 
 
 def _build_wipe_events(run: ObservedRun, step: Step) -> Data:
@@ -384,7 +392,8 @@ def _build_key_check_arguments(run: ObservedRun, step: Step) -> Data:
     cluster = run.site.cluster_on(step.host)
     is_rehearsal = run.goal.kind == "rehearse"
     too_old = check_rehearsal_fallback(run.goal, cluster, run.site) if cluster and is_rehearsal else ""
-    return {**_build_recovery_arguments(run, step), "too_old": too_old}
+    for_tasks = node_lists.build_isolation_nodes(run, step.host)
+    return {**_build_recovery_arguments(run, step), "too_old": too_old, "for_tasks": for_tasks}
 
 
 def _list_production_endpoints(run: ObservedRun) -> list[Data]:
@@ -554,6 +563,7 @@ _OF_KIND: dict[StepKind, t.Callable[[ObservedRun, Step], Data]] = {
     REMOVE: _build_removal_arguments,
     RECORD_MEMBERS: _build_member_record_arguments,
     RECORD_MOVE: _build_move_arguments,
+    JOIN: _build_join_arguments,
     RESET: _build_wipe_arguments,
     ISOLATE: _build_isolation_arguments,
     LIFT_ISOLATION: _build_lifting_arguments,

@@ -25,14 +25,14 @@ from ..plan_types import Goal, Step
 from ..site import Site
 from ..steps.host_steps import RESET
 from ..steps.store_steps import TAKE_LAST_BACKUP
-from . import member_goals, move_goal, recovery_goals, standby_goals, store_goals
+from . import member_goals, move_goal, recovery_goals, rehearsal_goal, standby_goals, store_goals
 from .missed_records import plan_missed_record
 
 GOALS: dict[GoalKind, t.Callable[[Goal, Site], Step | None]] = {
     "prepare": standby_goals.prepare_dr_node,
     "fail_over": recovery_goals.fail_over,
     "open": recovery_goals.open_service,
-    "rehearse": standby_goals.rehearse_restore,
+    "rehearse": rehearsal_goal.rehearse_recovery,
     "test_node": standby_goals.try_dr_node,
     "expand": member_goals.expand_cluster,
     "move": move_goal.move_production,
@@ -51,8 +51,11 @@ def choose_next_step(goal: Goal, site: Site) -> Step | None:
     """Return the next step towards a goal.
 
     Missed events are recorded first. A final backup is attempted before wiping a cluster that may hold client writes.
+    A rehearsal's cluster is wiped as a whole.
     """
     step = GOALS[goal.kind](goal, site)
+    if step:
+        step = rehearsal_goal.plan_wipe_of_other_hosts(goal, step, site) or step
     if step and step.kind is RESET:
         step = _plan_last_backup(goal, step.host, site) or step
     return plan_missed_record(goal, step, site) or step

@@ -31,6 +31,7 @@ from ..plan_types import DELAY, Goal, Refusal, join_names
 from ..site import RECOVERING, Cluster, Site, Stage
 from ..steps.host_steps import RESET
 from ..steps.recovery_steps import CREATE
+from .rehearsal_rules import rehearsal_cluster_is_healthy, spares_are_still_free
 
 #: The stages in which a running recovery may hold production's data. A failed restore may have been finished manually.
 _MAY_HAVE_DATA = (Stage.RESTORED, Stage.FAILED)
@@ -42,6 +43,8 @@ def check_goal(goal: Goal, site: Site) -> list[Refusal]:
         hosts_respond,
         clients_have_come,
         nobody_has_ended_the_recovery,
+        spares_are_still_free,
+        rehearsal_cluster_is_healthy,
         can_be_cancelled,
         failover_is_still_needed,
         recovery_is_current,
@@ -59,6 +62,9 @@ def check_goal(goal: Goal, site: Site) -> list[Refusal]:
 def hosts_respond(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """Every host in the goal must be reachable. Only a move can continue without hosts that are declared dead."""
     named = {goal.host, goal.peer, *(set(goal.hosts) - goal.dead_nodes)} - {""}
+    if not goal.rehearsal_ended:
+        # A spare node that is down must not keep the other hosts from being cleaned up.
+        named.update(goal.spares)
     silent = named - site.nodes.keys()
     for host in sorted(silent):
         remedy = (
@@ -303,7 +309,7 @@ def _list_known_nodes(site: Site) -> set[str]:
 def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """No host in the goal may have the name of another running member, because it would be mistaken for that member."""
     production = site.production_with_quorum()
-    for host in (goal.host, *goal.hosts):
+    for host in (goal.host, *goal.hosts, *goal.spares):
         node = site.nodes.get(host)
         if not node:
             continue

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ..._lifecycle.survey import config_outline
 from ..plan_types import ObservationScope, Refusal, Step, StepKind
 from ..rules import host_rules, recovery_rules, service_rules, setup_rules, wipe_rules
-from ..site import CONFIG, Site
+from ..site import CONFIG, Cluster, Node, Site
 from .common import CHECK_DISK, build_no_progress_refusal, leaves_no_trace, update_site_node
 
 
@@ -126,10 +126,16 @@ INSPECT = StepKind(
 )
 
 
+def _is_last_host(node: Node, cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster ends with the wipe of a node. A rehearsal's nodes are wiped without being removed."""
+    remaining = cluster.up - site.nodes_without(cluster.name) if cluster.is_rehearsal else cluster.up
+    return remaining <= {node.name}
+
+
 def _predict_wipe(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
     cluster = site.cluster_on(step.host)
-    if cluster and cluster.up <= {node.name}:
+    if cluster and _is_last_host(node, cluster, site):
         site = site._replace(clusters={name: other for name, other in site.clusters.items() if name != cluster.name})
     if site.service_is_assumed:
         site = site._replace(service=site.service - {node.name})

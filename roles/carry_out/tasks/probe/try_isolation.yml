@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Check that the cluster to wipe is still isolated from production
+- name: Check that the hosts are isolated from production
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ carry_out_plan.next.probed }}"
     timeout: 3

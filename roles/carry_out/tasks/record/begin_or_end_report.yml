@@ -59,10 +59,10 @@
       has_run: "{{ __carry_out_wiped.state | default('') == 'clean' }}"
       kept: "{{ __carry_out_wiped.kept.path | default('') }}"
       is_empty: "{{ __carry_out_cleans_up and carry_out_plan.reached }}"
-    not_proved:
-      - "that the keys of your applications work: a run tries only the canary keys"
-      - that three nodes work together
-      - that clients reach the recovery
+    scope:
+      checks: "{{ carry_out_goal.checks | default([]) }}"
+      spares: "{{ carry_out_plan.host.spares }}"
+    not_proved: [that clients reach the recovery]
     run: "{{ omit if __carry_out_rehearses else __carry_out_run_time }}"
   delegate_to: "{{ __carry_out_store_host }}"
   # A recovery continues even if it cannot be recorded.

@@ -62,6 +62,31 @@
         msg: "{{ __carry_out_step.too_old }}"
       no_log: false
 
+- name: Run the team's own checks
+  when: carry_out_goal.checks | default([]) | length > 0
+  block:
+    - name: Record the phase
+      ansible.builtin.import_tasks: ../record/record_phase.yml
+      vars:
+        __carry_out_phase: check
+
+    # The loop is over the names, because Ansible prints each item.
+    - name: Run each check
+      ansible.builtin.include_tasks: run_rehearsal_check.yml
+      loop: "{{ carry_out_goal.checks }}"
+      loop_control:
+        loop_var: __carry_out_check_name
+        index_var: __carry_out_number
+      vars:
+        __carry_out_site_step: "{{ ('dsm_rehearsal_checks' | kmsops.fortanix_dsm._setting)[__carry_out_number] }}"
+
+# The recovery time ends here, before the first spare node is isolated.
+- name: Record the phase
+  ansible.builtin.import_tasks: ../record/record_phase.yml
+  when: carry_out_plan.host.spares | length > 0
+  vars:
+    __carry_out_phase: expand
+
 - name: Record the result of the recovery
   ansible.builtin.include_tasks: end_report.yml
   when: __carry_out_report | length > 0 and not __carry_out_cleans_up

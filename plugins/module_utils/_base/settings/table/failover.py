@@ -29,15 +29,38 @@ from ..declaration import (
 VARIABLES = (
     Variable(
         "dsm_rehearsal_host",
-        "str",
+        "list",
         SameAs("dsm_confirm"),
         DECISION,
-        "The DR node that scheduled rehearsals may wipe. For a rehearsal, setting this variable has the same effect "
-        "as passing `dsm_confirm`.",
+        "The DR node that scheduled rehearsals may wipe, followed by the spare nodes for `dsm_rehearsal_expand`. For a "
+        "rehearsal, setting this variable has the same effect as passing `dsm_confirm`.",
         used_by={UsedBy.SCHEDULING, UsedBy.HOST_SELECTION},
         if_unreadable=IfUnreadable(stops_playbooks=True, stops_scheduling=True),
         checks=[Check.INVENTORY_HOSTS],
         counts_in_inventory=True,
+    ),
+    Variable(
+        "dsm_rehearsal_expand",
+        "bool",
+        False,
+        ADJUSTMENT,
+        "Whether a rehearsal also [joins the spare nodes](../options/wider-rehearsal.md) that `dsm_rehearsal_host` "
+        "lists. The joins may need approval.",
+        used_by={UsedBy.OTHER},
+        if_unreadable=IfUnreadable(stops_goals=("rehearse",)),
+        checks=TYPE_ONLY,
+    ),
+    Variable(
+        "dsm_rehearsal_checks",
+        STEPS,
+        None,
+        HIDDEN,
+        "[Your own commands or task files](../options/wider-rehearsal.md#run-your-own-checks), which a rehearsal runs "
+        "after the key check. `{address}` in a command is replaced with the restored node's address.",
+        used_by={UsedBy.OTHER},
+        if_unreadable=IfUnreadable(stops_goals=("rehearse",)),
+        checks=[Check.REDIRECTION_KEYS],
+        runs_on="controller",
     ),
     Variable(
         "dsm_isolation_allow",

@@ -1,0 +1,76 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Selects the hosts of a rehearsal from ``dsm_rehearsal_host``. No side effects."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._base import names
+from ...module_utils._base.reasons import Reason
+
+Variables = t.Mapping[str, t.Any]
+
+
+class RehearsalSpares(t.TypedDict):
+    """The inventory hosts that join a rehearsal, and the preflight checks that refuse it."""
+
+    hosts: list[str]
+    checks: list[dict[str, t.Any]]
+
+
+def parse_rehearsal_hosts(given: t.Any) -> list[str]:
+    """Return the names in ``dsm_rehearsal_host``, the DR node first."""
+    listed = given if isinstance(given, (list, tuple)) else names.parse_item_list(str(given or ""), " ,\n")
+    return [str(name).strip() for name in listed]
+
+
+def choose_rehearsal_spares(
+    hostvars: t.Mapping[str, Variables], listed: t.Sequence[str], standby: t.Sequence[str], expands: bool
+) -> RehearsalSpares:
+    """Return the hosts that join a rehearsal.
+
+    :param listed: the names in ``dsm_rehearsal_host``
+    :param standby: the inventory's spare nodes and DR nodes, other than the DR node of this rehearsal
+    :param expands: the value of ``dsm_rehearsal_expand``
+    """
+    if not expands or not listed:
+        return RehearsalSpares(hosts=[], checks=[])
+    dr_node, *others = listed
+    hosts = {name: _find_standby_host(name, standby, hostvars) for name in others}
+    reasons = [_refuse_other_host(name) for name, host in hosts.items() if not host]
+    if not others:
+        reasons.append(_refuse_missing_spares(dr_node, standby))
+    return RehearsalSpares(
+        hosts=[host for host in hosts.values() if host],
+        checks=[{**reason.as_dict(), "refuse": True} for reason in reasons],
+    )
+
+
+def _find_standby_host(name: str, standby: t.Sequence[str], hostvars: t.Mapping[str, Variables]) -> str:
+    """Return the host that has this inventory name or ``dsm_node_name``, or an empty string."""
+    if name in standby:
+        return name
+    for host in standby:
+        node_name = str(hostvars[host].get("dsm_node_name") or "")
+        if name.lower() in (host.lower(), node_name.lower()):
+            return host
+    return ""
+
+
+def _refuse_other_host(name: str) -> Reason:
+    why = f"dsm_rehearsal_host lists {name} after the DR node, but {name} is not a spare node or another DR node"
+    return Reason("NOT_A_DR_HOST", why, f"remove {name} from dsm_rehearsal_host, or add it to dsm_spare_nodes")
+
+
+def _refuse_missing_spares(dr_node: str, standby: t.Sequence[str]) -> Reason:
+    why = "dsm_rehearsal_expand is set, but dsm_rehearsal_host lists no spare node that the rehearsal may use and wipe"
+    if not standby:
+        return Reason("CONFIRM_MISSING", why, "add hosts to dsm_spare_nodes, or add -e dsm_rehearsal_expand=false")
+    listed = ",".join([dr_node, *standby])
+    remedy = f"add -e dsm_rehearsal_host={listed} or, to use only the DR node, -e dsm_rehearsal_expand=false"
+    return Reason("CONFIRM_MISSING", why, remedy)
