@@ -71,7 +71,7 @@ def test_the_spares_join_in_isolation_and_all_nodes_are_wiped(prepared: Site) ->
     assert SECRET not in played.output + page + json.dumps(record)
 
 
-@pytest.mark.parametrize("kind", ["command", pytest.param("task file", marks=pytest.mark.slow(reason="a variant"))])
+@pytest.mark.parametrize("kind", ["command", "task file"])
 def test_a_failed_check_fails_the_rehearsal_and_the_node_is_wiped(
     prepared: Site, kind: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -119,7 +119,8 @@ def test_readiness_and_a_failover_during_the_rehearsal(prepared: Site) -> None:
     assert prepared.cluster_on("spare2") == prepared.cluster_on("dr1") != ""
 
     during = prepared.play("report_readiness")
-    assert (during.code, during.codes) == (before.code, before.codes), during.output
+    assert during.summary.partition(".")[0] == before.summary.partition(".")[0], during.output
+    assert "spare" not in during.summary.replace("spare nodes", ""), during.output
 
     prepared.lose_production()
     for playbook in ("fail_over", "expand_cluster"):

@@ -10,6 +10,7 @@ import pytest
 from plan_sites import backup, production, rehearsal, site, unknown, with_host
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import host_states
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_record, rehearsal_scope
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.running_rehearsals import (
@@ -90,3 +91,19 @@ def test_a_half_joined_spare_is_counted_on_only_while_its_rehearsal_runs(is_runn
     takeover = host_states._plan_takeover(Goal("status", "d1"), seen, "d1")
 
     assert (takeover["reasons"], list(takeover["joins"])) == ([], [] if is_running else ["n2"])
+
+
+@pytest.mark.parametrize(
+    ("changes", "cluster"),
+    [
+        ({}, "trial"),
+        ({"join_failure": None, "joining": True}, "trial"),
+        ({"join_failure": None}, "unknown, on n1"),
+        ({"isolated": False}, "unknown, on n1"),
+        ({"marker": {"purpose": "recovery", "fingerprint": "trial"}}, "unknown, on n1"),
+    ],
+)
+def test_an_isolated_spare_whose_join_broke_off_belongs_to_the_rehearsal(changes: dict[str, Any], cluster: str) -> None:
+    marker = {"purpose": "drill", "fingerprint": "trial"}
+    report: Any = {"membership": "leftover", "join_failure": "exit code 1", "isolated": True, "marker": marker}
+    assert observed_site._read_cluster_name("n1", {**report, **changes}) == cluster
