@@ -66,7 +66,9 @@ def check_run_variables(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
     found = []
     known = {names.normalise_name(host): host for host in hosts}
     for name in variables.list_with_check(Check.INVENTORY_HOSTS):
-        for host in names.parse_item_list(str(given.get(name) or ""), " ,\n"):
+        value = given.get(name) or ""
+        hosts = value if isinstance(value, (list, tuple)) else names.parse_item_list(str(value), " ,\n")
+        for host in map(str, hosts):
             found += _check_host_name(name, host, known)
     for name in variables.list_with_check(Check.BACKUP_REQUEST):
         found += check_backup_request(str(given.get(name) or ""))

@@ -78,6 +78,7 @@ MOVE = Goal("move", hosts=("n1", "n2", "n3"))
 OPEN = Goal("open", "d1")
 PREPARE = Goal("prepare", "d1", prepared_after=1)
 REHEARSE = Goal("rehearse", "d1")
+WIDE = REHEARSE._replace(spares=("n1",))
 REPLACE = Goal("replace", "n1", broken_node="p3")
 SAVE_FORMER = Goal("save_former")
 SHIP = Goal("ship")
@@ -594,6 +595,31 @@ TABLE = [
         "should have started",
         after(FAIL_OVER, "await_start", cluster="rec"),
         lost(recovery(state=STARTING)),
+    ),
+    # -- the spare nodes of a rehearsal
+    Row("NODE_IN_USE", HARD, "another cluster has appeared", WIDE, running(rehearsal(is_own=True), recovery("n1"))),
+    Row("SERVICE_LEADS_HERE", HARD, "cannot take part", WIDE, lost(production(), service="p1 n1")),
+    Row(
+        "NOT_ISOLATED",
+        HARD,
+        "must not receive",
+        advance_goal(after(WIDE, "check_keys"), Step(STEP_KINDS["isolate"], "n1")),
+        with_host(running(rehearsal(is_own=True), isolated="d1 n1"), "n1", reaches_production=True),
+    ),
+    Row(
+        "NOT_SERVING",
+        HARD,
+        "not healthy after the join",
+        advance_goal(after(WIDE, "check_keys"), Step(STEP_KINDS["join"], "n1")),
+        running(rehearsal("d1 n1", is_own=True, unready=names("n1")), isolated="d1 n1"),
+    ),
+    Row("NODE_UNREADABLE", HARD, "may still hold", WIDE._replace(rehearsal_ended=True, spares=("n9",)), running()),
+    Row(
+        "NODE_IN_USE",
+        HARD,
+        "was not cleaned up",
+        WIDE._replace(rehearsal_ended=True),
+        with_host(running(), "n1", is_joining=True),
     ),
 ]
 

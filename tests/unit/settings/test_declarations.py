@@ -63,7 +63,8 @@ READ_WITHOUT_DECLARATION = {
         "dsm_replicate_state",
     },
     # Only a move changes the replication, and only hosts of the watcher's group have a watcher to update.
-    UsedBy.FAILOVER: {"dsm_replication_steps", "dsm_watch_group"},
+    # Only a rehearsal runs the team's checks.
+    UsedBy.FAILOVER: {"dsm_replication_steps", "dsm_watch_group", "dsm_rehearsal_checks"},
     UsedBy.READINESS: {
         *STORE_AND_RUN,
         *DSM_ACCESS,
