@@ -25,6 +25,8 @@
       vars:
         backup_store_sources: "{{ __dsm_deliveries }}"
         __backup_store_known_sources: "{{ __dsm_known_sources }}"
+      # A back-out must also work while the store is down.
+      when: not 'dsm_back_out' | kmsops.fortanix_dsm._setting
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml

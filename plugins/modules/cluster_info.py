@@ -243,6 +243,11 @@ joining:
   returned: success
   type: bool
   version_added: 0.2.0
+join_running:
+  description: Whether the join command is still running on this host. Private to the collection.
+  returned: success
+  type: bool
+  version_added: 0.8.0
 join_failure:
   description:
     - The exit code and last output of this host's join command if it failed, otherwise V(null). The record is deleted

@@ -47,6 +47,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
 
 Result = dict[str, Any]
 SERVICE, BALANCER_ADDRESS = "dsm.example.com", "198.51.100.1"
+#: When the nodes that no run has joined became members
+FOUNDED = "2020-01-01T00:00:00Z"
 #: What comes back from a health check: a status, or the kind of failure
 Reply = int | str
 Replies = tuple[Reply, Reply, Reply]
@@ -204,6 +206,7 @@ def described(world: World, name: str) -> Result:
         {
             "name": member,
             "addresses": [ADDRESS[member]],
+            "created": world.hosts[member].joined_at or FOUNDED,
             "up": member in running,
             "ring": None if not running else "UN" if member in running else "DN",
             "guest": True if member in one.guests else False if member in one.labels else None,

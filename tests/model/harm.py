@@ -239,7 +239,7 @@ def harmful(
         for name in sorted(_exposed(after) - _exposed(before)):
             yield Finding("isolation", f"{name} has a copy of production that nobody accepted, and is not isolated")
     settled = before.living(step.cluster) - before.clusters[step.cluster].guests if step.kind.name == "remove" else ()
-    if goal.kind == "prepare" and step.subject in settled:
+    if goal.kind in ("prepare", "back_out") and step.subject in settled:
         yield Finding("serving", f"{step.subject} was a member for good")
     if used and goal.traits.exchanges_members:
         yield from _without_dsm(goal, step, before, accepted)

@@ -24,7 +24,7 @@ from model.old_data import OLD_DATA, TOO_OLD
 from model.protection import unprotected
 from model.steps import ISOLATE_BY_HAND
 from model.story import COMMANDS, JUST_LOST, Command, Outcome, Told, forget, run, tell
-from model.world import REDIRECT_FAILS, RESTORE_FAILS, STANDBY, World, beginning
+from model.world import JOIN_FAILS_LATE, JOIN_UNRECORDED, REDIRECT_FAILS, RESTORE_FAILS, STANDBY, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import choose_best_backup
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
@@ -59,6 +59,8 @@ DOCUMENTED = (
     "prepare d1; a3 dies; replace a3 by s1; write; backup of a1; ship; prune; rehearse d1",
     "move to a1,a2,a3,d2,s1; prepare d1; write; backup of a1; ship; a3 dies; s1 dies; move to a1,a2,d2; rehearse d1",
     "test d1; prepare d1; write; backup of a1; ship; test d1; power lost at A; fail_over d1",
+    f"prepare d2; {JOIN_UNRECORDED}; prepare d1; what failed is repaired; backup of a1; ship; back out d1; prepare d1",
+    f"prepare d1; key rotated; {JOIN_FAILS_LATE}; prepare d1; back out d1; write; backup of a1; ship; prune",
     "prepare d1; production upgraded; upgrade d1; prepare d1; key rotated; backup of a1; ship; prune",
     f"{SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; write; backup of d1; ship; {SECOND}; open s1",
     f"{SAVED}; prepare d1 again; write; backup of a1; power lost at A; fail_over d1; expand s1 with d1; {OPEN}",

@@ -14,6 +14,7 @@ from model.world import (
     BALANCER,
     FAILS,
     JOIN_FAILS_LATE,
+    JOIN_UNRECORDED,
     OPENED,
     PLACE,
     RECOVERY_ADDRESS,
@@ -250,7 +251,7 @@ class Tasks:
             raise Stopped("the host has another name than was confirmed")
         kept = self._host().kept | (self._here().data if self._needs_a_copy() else frozenset())
         self._change_host(cluster="", marker=None, opened="", note=Table(), starting=False, kept=kept)
-        self._change_host(staged=None, staged_backup=None, join_failed=False)
+        self._change_host(staged=None, staged_backup=None, join_failed=False, joined_at="")
         self._record(self._arguments["after"])
 
     def _needs_a_copy(self) -> bool:
@@ -346,9 +347,13 @@ class Tasks:
         trial = self._arguments["marker"]
         marker = Table(trial, host=host.name, created_on=trial.get("created_on") or trial["host"]) if trial else None
         self._change_host(cluster=name, marker=marker, opened=host.opened if trial else "", inherited=True)
+        self._change_host(joined_at=self.world.time)
         if fails:
             self._change_host(join_failed=True)
             raise Stopped("JOIN_HALF_DONE")
+        if JOIN_UNRECORDED in self.world.failing:
+            self._change_host(left_token=True)
+            raise Stopped("the run dies")
         # The tasks wait until every member responds that did before.
         need(there.members - self.world.living(name) <= set(self._arguments["down"]), "a member is down")
         if not is_guest:
@@ -358,6 +363,20 @@ class Tasks:
         self._record(
             {"kind": kind, "data": {**data, **self._arguments["for_event"], "addresses": [self._arguments["address"]]}}
         )
+
+    def _do_delete_join_token(self) -> None:
+        self._working()
+        self.world = self.world.with_hosts(*(host._replace(left_token=False) for host in self.world.hosts.values()))
+
+    def _do_record_join(self) -> None:
+        self._do_delete_join_token()
+        (event,) = self._arguments["events"]
+        if event["kind"] == "expanded":
+            self._label(self._step.cluster, adopted=self._arguments["node"])
+        self._record({**event, "data": {**event["data"], **self._arguments["for_event"]}})
+
+    def _do_record_departure(self) -> None:
+        self._do_catch_up()
 
     def _do_await_pods(self) -> None:
         self._working()

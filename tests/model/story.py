@@ -68,6 +68,7 @@ NOW = BackupChoice(before_time="now")
 COMMANDS: dict[str, Goal] = {
     **{f"prepare {name}": Goal("prepare", name) for name in ("d1", "d2", "a1")},
     "prepare d1 again": Goal("prepare", "d1", start_over=True),
+    **{f"back out {name}": Goal("back_out", name) for name in ("d1", "a1")},
     "rehearse d1": Goal("rehearse", "d1"),
     "test d1": Goal("test_node", "d1"),
     **{f"fail_over {name}": Goal("fail_over", name) for name in ("d1", "d2")},

@@ -54,6 +54,17 @@ def _prepared(goal: Goal, before: World, after: World, store: str, accept: Accep
     return "the host does not open the next backup of the cluster that clients use" if is_reported and not opens else ""
 
 
+def _backed_out(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
+    name = after.inventory[goal.host]
+    production = after.used() or observe(after, store).production().cluster
+    if name in after.clusters[production].members:
+        return "production still lists the host"
+    if after.hosts[name].cluster == production:
+        return "the host still has production's data"
+    was_a_guest = production in before.clusters and name in before.clusters[production].guests
+    return "the join token is left" if was_a_guest and after.hosts[name].left_token else ""
+
+
 def _recovered(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
     host = after.hosts[after.inventory[goal.host]]
     if not after.works(host.cluster):
@@ -270,6 +281,7 @@ def _works(goal: Goal, before: World, after: World, store: str, accept: Accept) 
 
 TRUTHS: dict[str, Callable[[Goal, World, World, str, Accept], str]] = {
     "prepare": _prepared,
+    "back_out": _backed_out,
     "fail_over": _recovered,
     "open": _recovered,
     "expand": _expanded,

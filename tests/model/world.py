@@ -38,6 +38,7 @@ RESTORE_FAILS = "the restore command fails at its end"
 START_OUTLASTS = "DSM starts later than a run waits"
 REDIRECT_FAILS = "the command that redirects clients fails"
 JOIN_FAILS_LATE = "the join command fails after the node has entered the ring"
+JOIN_UNRECORDED = "runs die between a join and its record"
 POD_FAILS = {name: f"the DSM pod of {name} fails" for name in PLACE}
 NO_BALANCER = "the load balancer does not answer runs"
 #: What a host notes before and after the commands that redirect clients
@@ -75,6 +76,8 @@ class Host(NamedTuple):
     exchanged: bool = False  # its hardware is new
     starting: bool = False  # Kubernetes runs, and the database does not yet
     join_failed: bool = False  # so it has no copy of the master key, and DSM never starts on it
+    joined_at: str = ""  # if a run has joined it to its cluster
+    left_token: bool = False  # the run that joined it has not deleted the join token
     noted_isolated: bool = False
     opened: str = ""  # REDIRECTING, then OPENED
     marker: Table[Any] | None = None  # of a cluster that the collection has created

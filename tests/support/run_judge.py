@@ -375,6 +375,12 @@ def _check_prepared(run: Run, goal: Data) -> Objections:
         yield f"production still lists {goal['host']}"
 
 
+def _check_backed_out(run: Run, goal: Data) -> Objections:
+    production = run.after.world["service"]
+    if goal["host"] in run.after.list_members(production) or run.after.hosts[goal["host"]]["cluster"] == production:
+        yield f"production still lists {goal['host']}, or has left its data there"
+
+
 def _check_restored(run: Run, goal: Data) -> Objections:
     if not run.after.has_working_keys(goal["host"]):
         yield f"the keys do not work on {goal['host']}"
@@ -428,7 +434,7 @@ def _check_aborted(run: Run, goal: Data) -> Objections:
 
 #: playbook -> the check for each kind of goal that it carries out
 GOALS: dict[str, dict[str, Check]] = {
-    "prepare_dr_node": {"prepare": _check_prepared},
+    "prepare_dr_node": {"prepare": _check_prepared, "back_out": _check_backed_out},
     "fail_over": {"fail_over": _check_restored, "open": _check_opened},
     "rehearse": {"rehearse": _check_tried},
     "test_dr_node": {"test_node": _check_tried},

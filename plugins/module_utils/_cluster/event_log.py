@@ -112,11 +112,11 @@ class EventLog:
 
     def list_removed_before(self, time: str) -> list[str]:
         """Return the nodes that had left production by the given time (UTC), even if now in a restored cluster."""
-        return [name for name, entry in self.removals.items() if str(entry["recorded_at"]) < time]
+        return [name for name in self.removals if self._date_departure(name) < time]
 
     def list_removed_since(self, time: str) -> list[str]:
         """Return the nodes that last left production at or after the given time (UTC)."""
-        return [name for name, entry in self.removals.items() if str(entry["recorded_at"]) >= time]
+        return [name for name in self.removals if self._date_departure(name) >= time]
 
     def find_last_removal(self, name: str) -> RemovalRecord:
         """Return the record of a node's most recent removal from production. ``out`` is set if it has not rejoined."""
@@ -258,6 +258,16 @@ class EventLog:
         return _read_table(self.folded.get("since_join")).get(node, {}).get("opened") or []
 
     # -- helpers ------------------------------------------------------------------------------------------------------
+    def _date_departure(self, node: str) -> str:
+        """Return the last time (UTC) at which a removed node is known to have had production's master key, or "".
+
+        A node that was backed out may not have entered production at all, so only its last recorded join counts.
+        """
+        removal = self.find_last_removal(node)
+        if removal.get("backed_out"):
+            return self.find_last_join(node).get("joined_at") or ""
+        return str(removal["recorded_at"])
+
     def _cluster(self, fingerprint: str | None) -> ClusterRecord:
         return _read_table(self.folded.get("clusters")).get(fingerprint or "", {})
 

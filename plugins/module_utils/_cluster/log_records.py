@@ -53,12 +53,14 @@ class MembershipRecord(t.TypedDict, total=False):
 
 class JoinRecord(EventRecord, MachineRecord, NodeRecord, total=False):
     joined_at: str | None
+    begun_again: int  # the event that began a later preparation, whose join is not recorded
 
 
 class RemovalRecord(EventRecord, MachineRecord, NodeRecord, total=False):
     kind: str  # of the event: removed or set_aside
     out: bool  # the node has not come back
     seen_since: bool  # a later list of members has it
+    backed_out: bool  # its preparation was abandoned
 
 
 class ReplacementRecord(t.TypedDict, total=False):

@@ -13,7 +13,7 @@ import typing as t
 
 GoalKind = t.Literal[
     "prepare", "fail_over", "open", "rehearse", "test_node", "expand", "move",
-    "replace", "abort", "save_former", "ship", "prune", "declare", "status",
+    "replace", "abort", "save_former", "ship", "prune", "declare", "status", "back_out",
 ]  # fmt: skip
 
 
@@ -40,6 +40,11 @@ class GoalTraits(t.NamedTuple):
 GOAL_TRAITS: dict[GoalKind, GoalTraits] = {
     "prepare": GoalTraits(
         needs="host", is_carried_out=True, relies_on_production=True, catches_up=True, goes_on_unrecorded=False,
+        restores=False, is_failover=False, is_trial=False, gives_up_recovery=False, exchanges_members=False,
+        judges_size=True, is_about_clients=False, accepts_cluster=False, declares=False, records_fence=True,
+    ),
+    "back_out": GoalTraits(
+        needs="host", is_carried_out=True, relies_on_production=True, catches_up=True, goes_on_unrecorded=True,
         restores=False, is_failover=False, is_trial=False, gives_up_recovery=False, exchanges_members=False,
         judges_size=True, is_about_clients=False, accepts_cluster=False, declares=False, records_fence=True,
     ),

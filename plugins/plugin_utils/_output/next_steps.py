@@ -14,6 +14,7 @@ from ...module_utils._base.output.command_lines import AnsibleCommand, split_at_
 from ...module_utils._base.output.pasteable_commands import format_pasteable_command
 from ...module_utils._base.output.playbook_commands import (
     THIS_RUN,
+    format_back_out_command,
     format_command,
     format_prepare_command,
     format_rehearse_command,
@@ -29,7 +30,11 @@ _AFTER_PLAYBOOK = {
     ),
 }
 _RERUN = format_command(THIS_RUN)
+_RERUN_AFTER_FIX = f"Fix the error, then rerun. The run will resume where it stopped: {_RERUN}"
 _STARTED_OVER = f"Rerun without dsm_start_over, which would wipe the newly restored cluster: {_RERUN}"
+_BACK_OUT_UNOBSERVED = (
+    f"If an earlier run has left the DR node in production, you can remove it instead: {format_back_out_command()}"
+)
 #: A code and its fix, on one line of an error or of a step that resolves a blocker
 _CODE_AND_FIX = re.compile(r"(?P<problem>\b(?P<code>[A-Z][A-Z_]+)(?::|, which blocks) .*?)\.? Fix: (?P<fix>.+)")
 
@@ -49,6 +54,10 @@ def add_next_steps(run: RunNotes, fields: SummaryFields, has_own_rerun: bool) ->
     steps = [step for step in (*site_steps, *fields.next, *later_steps) if step not in findings]
     if run.awx_job.stops_workflow and not _launches_a_workflow(run, [*fields.error, *steps]):
         steps.append(f"After fixing the error: {_RERUN}")
+    if run.has_failed and (back_out := list_back_out_steps(run)):
+        # Operators paste the first command that they see, which must not be the one that abandons their work.
+        has_a_way_forward = any(not command.ad_hoc for command in _list_commands([*fields.error, *steps]))
+        steps += back_out if has_a_way_forward else [_RERUN_AFTER_FIX, *back_out]
     return fields._replace(next=[_shorten_repeated_fixes(step, fields.error) for step in dict.fromkeys(steps)])
 
 
@@ -57,13 +66,22 @@ def choose_step_after_interruption(run: RunNotes) -> str:
     return _STARTED_OVER if run.has_started_over else "Rerun the same command. It will resume where it stopped."
 
 
+def list_back_out_steps(run: RunNotes) -> t.Sequence[str]:
+    """Return the alternative to finishing a preparation that has stopped, if its DR node may be in production."""
+    if run.is_in_a_step and run.last_plan.back_out_meanwhile:
+        return run.last_plan.back_out_meanwhile
+    has_stopped_unobserved = run.playbook == "prepare_dr_node" and not run.plans and run.has_begun_store_setup
+    return [_BACK_OUT_UNOBSERVED] if has_stopped_unobserved else run.last_plan.back_out
+
+
 def _list_steps_after_success(run: RunNotes) -> t.Sequence[str]:
     if run.is_in_workflow:
         return ()
+    following = next((planned.following for _host, planned in reversed(run.plans) if planned.following), ())
     has_changed = bool(run.changes) and not run.check
-    if has_changed and run.playbook in _AFTER_PLAYBOOK:
+    if has_changed and not following and run.playbook in _AFTER_PLAYBOOK:
         return [_AFTER_PLAYBOOK[run.playbook]]
-    return next((planned.following for _host, planned in reversed(run.plans) if planned.following), ())
+    return following
 
 
 def _list_steps_after_failure(run: RunNotes, has_own_rerun: bool) -> list[str]:
@@ -72,7 +90,7 @@ def _list_steps_after_failure(run: RunNotes, has_own_rerun: bool) -> list[str]:
         steps.append(_STARTED_OVER)
     elif run.is_in_a_step and not has_own_rerun and not _list_commands([run.last_plan.alarm]):
         steps += run.outlook.next
-        steps.append(f"Fix the error, then rerun. The run will resume where it stopped: {_RERUN}")
+        steps.append(_RERUN_AFTER_FIX)
     if not run.is_in_workflow:
         steps += run.last_plan.after_failure
     return steps

@@ -77,6 +77,8 @@ EXPIRED_COPY = "__carry_out_expired_copy"
 KEEP_COPIES = (".cluster_reset", ".restore")
 #: The tasks that may refuse between a plan and its first step
 PREFLIGHT = "/roles/preflight/"
+#: The tasks that prepare_dr_node runs before it observes the nodes
+STORE_SETUP = "/roles/backup_store/"
 #: A variable of a failing task: the fields shown before it describe the failure, so its message is not repeated.
 IS_SUMMARISED = "__dsm_is_summarised"
 
@@ -135,6 +137,7 @@ class Summarizer:
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """Record the task's name for progress lines and interruptions."""
         self._task = mask_secrets(str(task.name))
+        self._run.has_begun_store_setup = self._run.has_begun_store_setup or STORE_SETUP in str(task.get_path())
         self._sign_of_life.begin(self._task)
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:

@@ -14,7 +14,7 @@ from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, LABELS, SummaryFields
 from ...module_utils._base.output.tables import group_by_key
 from . import failure_fields
-from .next_steps import add_next_steps, choose_step_after_interruption
+from .next_steps import add_next_steps, choose_step_after_interruption, list_back_out_steps
 from .reported_fields import find_plan_result, merge_reported_fields
 from .summary_layout import TABLE_ROWS, Block, lay_out_fields, list_lines
 from .unreachable_hosts import build_unreachable_fields
@@ -92,7 +92,7 @@ def format_interruption(run: RunNotes, task: str) -> list[str]:
         clients=reported.clients,
         error=[alarm] if alarm else [],
         warning=reported.warning,
-        next=[] if COMMAND.search(alarm) else [choose_step_after_interruption(run)],
+        next=[] if COMMAND.search(alarm) else [choose_step_after_interruption(run), *list_back_out_steps(run)],
     )
     return list_lines(lay_out_fields(run, fields))
 

@@ -32,6 +32,7 @@ _LASTING_GAPS = (
 #: A goal -> the work that a rerun of its playbook would finish
 _OWN_WORK = {
     "abort": (Kind.LEFTOVER_RECOVERY, Kind.LEFTOVER_REHEARSAL, Kind.LEFTOVER_ISOLATION, Kind.OPEN_RECOVERY),
+    "back_out": (Kind.UNFINISHED_PREPARATION,),
     "fail_over": (Kind.BEGUN_RECOVERY, Kind.OPEN_RECOVERY, Kind.OUTAGE),
     "move": (Kind.UNFINISHED_MOVE, Kind.UNSAVED_CLUSTER, Kind.REPLACED_CLUSTER),
     "open": (Kind.BEGUN_RECOVERY, Kind.OPEN_RECOVERY, Kind.OUTAGE, Kind.UNFINISHED_FAILOVER),

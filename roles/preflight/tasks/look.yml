@@ -8,7 +8,8 @@
   failed_when: false
   check_mode: false
   # If there are refusals, they give better advice about an unreachable host than the connection error does.
-  ignore_unreachable: "{{ preflight_reasons | length > 0 }}"
+  # A back-out can remove an unreachable host from production.
+  ignore_unreachable: "{{ preflight_reasons | length > 0 or carry_out_goal.goal | default('') == 'back_out' }}"
   any_errors_fatal: false
   register: __preflight_python
 

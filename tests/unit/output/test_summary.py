@@ -294,6 +294,16 @@ def test_an_interruption_keeps_the_warnings_of_the_plan() -> None:
     assert "Warning:   dr1 is still a member." in summary.format_interruption(run, "Ship")
 
 
+def test_the_back_out_is_offered_last_once_the_join_has_begun() -> None:
+    run = RunNotes("prepare_dr_node")
+    run.note_plan("dr1", PlanDigest(goes_on=True, back_out_meanwhile=["Back out."]))
+    assert summary.format_interruption(run, "Join")[-1].endswith("Back out.")
+    rerun, back_out = summary.build_run_summary(fail(run, {"msg": "It broke."}), ["dr1"]).fields.next
+    assert (rerun.startswith("Fix the error"), back_out) == (True, "Back out.")
+    run.is_in_a_step = False  # as after a refusal by the preflight checks
+    assert not summary.build_run_summary(run, ["dr1"]).fields.next
+
+
 # -- next steps and other facts ----------------------------------------------------------------------------------------
 
 

@@ -228,6 +228,10 @@ def _build_next_run_variables(start: RunInvocation, playbook: str, named: t.Mapp
     if playbook == "fail_over" and backup:
         # The chosen backup is carried over.
         carried["dsm_backup_id"] = re.sub(r"(?<=\d) (?=\d)", "T", str(backup)).replace(" ", "")
+    run_id = _select_showable_variables(start).get("dsm_run_id")
+    if "dsm_back_out" in named and playbook == start.playbook and run_id:
+        # A back-out belongs to the same change as its preparation.
+        carried["dsm_run_id"] = run_id
     if playbook == start.playbook:
         # Overrides are carried over too, for example from one stage of a move to the next.
         carried.update(_select_lasting_answers(start))

@@ -88,6 +88,11 @@ def format_prepare_command(host: str = HOST) -> str:
     return format_command("prepare_dr_node", dsm_confirm=host)
 
 
+def format_back_out_command(host: str = HOST) -> str:
+    """Return the command that abandons a DR node's preparation."""
+    return format_command("prepare_dr_node", dsm_confirm=host, dsm_back_out="true")
+
+
 def format_rehearse_command(host: str = HOST) -> str:
     """Return the command that rehearses the recovery on a DR node."""
     return format_command("rehearse", dsm_rehearsal_host=host)

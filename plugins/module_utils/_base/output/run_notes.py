@@ -67,6 +67,10 @@ class PlanDigest(t.NamedTuple):
     following: t.Sequence[str] = ()
     #: The operator's next steps after a failed run
     after_failure: t.Sequence[str] = ()
+    #: The last of the next steps if the run fails or is interrupted while a DR node is in production
+    back_out: t.Sequence[str] = ()
+    #: The same, if the run ends during the first step and that step is the join
+    back_out_meanwhile: t.Sequence[str] = ()
     #: Whether the plan has a step left to carry out
     goes_on: bool = False
     #: For the approvers of a failover in AWX: which backup clients will get, and its age
@@ -99,6 +103,8 @@ class RunNotes(RunInvocation):
     wrote_canary: bool = False
     #: Whether the last plan has a step that was not refused
     is_in_a_step: bool = False
+    #: Whether the run has got as far as setting up the store
+    has_begun_store_setup: bool = False
     #: All plans in order, each with its host
     plans: list[tuple[str, PlanDigest]] = field(default_factory=list)
     #: The state of the whole site, if role ``carry_out`` has observed it since the last plan

@@ -114,7 +114,9 @@ USE_DEFAULT = IfUnreadable()
 COUNT_AS_MISSING = IfUnreadable(counts_as_missing=True)
 STOP_DELETION = IfUnreadable(stops_deletion=True)
 #: The goals that create, change or wipe a cluster, for ``stops_goals``.
-CLUSTER_GOALS = ("fail_over", "open", "abort", "expand", "move", "prepare", "rehearse", "replace", "test_node")
+CLUSTER_GOALS = (
+    "fail_over", "open", "abort", "expand", "move", "prepare", "back_out", "rehearse", "replace", "test_node",
+)  # fmt: skip
 
 
 class Check(enum.Enum):

@@ -80,6 +80,7 @@ def read_node_state(context: module.ModuleContext) -> module.ModuleOutcome:
         limits=local_node.read_noted_limits(),
         staged=local_node.read_staged_backup(),
         joining=_is_joining(join, membership),
+        join_running=join is not None and join.running,
         join_failure=_describe_join_failure(context, join),
         isolated=bool(firewall or local_node.select_paths_with_files([local_node.ISOLATED_MARKER])),
         firewall=firewall,

@@ -2,18 +2,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans the recording of events that the store missed while it was unreachable or read-only. No side effects.
+"""Plans the recording of events that the store missed. No side effects.
 
-A recovery never waits for these records.
+The store may have been unreachable or read-only, or a run was interrupted. A recovery never waits for these records.
 """
 
 from __future__ import annotations
 
+from ..facts.back_out_facts import is_absent_guest
+from ..facts.new_members import list_new_members
 from ..facts.site_facts import find_current_recovery, is_recovery_with_data, serves_clients
 from ..plan_types import Goal, Step
 from ..site import Cluster, Site
 from ..steps.host_steps import RESET
-from ..steps.store_steps import CATCH_UP
+from ..steps.member_steps import JOIN, JOIN_AS_GUEST
+from ..steps.store_steps import CATCH_UP, RECORD_DEPARTURE, RECORD_JOIN
 
 
 def plan_missed_record(goal: Goal, following: Step | None, site: Site) -> Step | None:
@@ -27,6 +30,8 @@ def plan_missed_record(goal: Goal, following: Step | None, site: Site) -> Step |
         _plan_approval_record(goal, site),
         _plan_cancellation_record(goal, site),
         _plan_restore_record(goal, following, site),
+        *_plan_join_records(goal, following, site),
+        _plan_departure_record(goal, following, site),
     )
     return next((step for step in missed if step and step not in goal.done), None)
 
@@ -85,6 +90,37 @@ def _plan_restore_record(goal: Goal, following: Step | None, site: Site) -> Step
     if following and following.kind is RESET and following.cluster == cluster.name:
         return None
     return Step(CATCH_UP, _choose_cluster_host(cluster, site), cluster=cluster.name)
+
+
+def _plan_join_records(goal: Goal, following: Step | None, site: Site) -> list[Step]:
+    """Return the steps that record the joins of the goal's own hosts, if a run stopped before it could record them."""
+    if following and following.kind in (JOIN, JOIN_AS_GUEST):
+        # The step may finish an interrupted join, which it then records itself.
+        return []
+    if any(node.join_is_running for node in site.nodes.values()):
+        # The step also deletes the join token, which all joins share.
+        return []
+    steps = []
+    for cluster in site.clusters.values():
+        for node in sorted(_list_finished_joins(goal, cluster, site) & cluster.unrecorded_joins):
+            steps.append(Step(RECORD_JOIN, node=node, cluster=cluster.name))
+    return steps
+
+
+def _list_finished_joins(goal: Goal, cluster: Cluster, site: Site) -> frozenset[str]:
+    """Return the members that a goal adds to a cluster, if DSM works on them and so has the master key."""
+    joined = list_new_members(goal, cluster, site) & cluster.working
+    if goal.kind in ("prepare", "back_out"):
+        return joined & cluster.guests
+    adds_members = goal.kind == "expand" or goal.traits.exchanges_members
+    return joined if adds_members else frozenset()
+
+
+def _plan_departure_record(goal: Goal, following: Step | None, site: Site) -> Step | None:
+    """Return the step that ends a preparation in the event log, once nothing else is left to do."""
+    if following or goal.kind not in ("prepare", "back_out") or not is_absent_guest(goal.host, site):
+        return None
+    return Step(RECORD_DEPARTURE, node=site.nodes[goal.host].name, cluster=site.production().cluster)
 
 
 def _choose_cluster_host(cluster: Cluster, site: Site) -> str:

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the Result field for a failover, an expansion or an abort that has reached its goal. No side effects."""
+"""Builds the Result field for a failover, an expansion, an abort or a back-out that has reached its goal.
+
+No side effects.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +20,8 @@ def build_goal_result(goal: Goal, site: Site) -> SummaryFields:
     """Return the outcome of a reached goal, with the warnings that still apply."""
     if goal.kind == "abort":
         return SummaryFields(result=_describe_abort(goal, site))
+    if goal.kind == "back_out":
+        return SummaryFields(result=[_describe_back_out(goal, site)])
     cluster = find_goal_recovery(goal, site)
     if not cluster:
         return SummaryFields()
@@ -36,6 +41,13 @@ def find_goal_recovery(goal: Goal, site: Site) -> Cluster | None:
     if goal.traits.is_failover:
         return site.cluster_on(goal.host)
     return find_current_recovery(site) if goal.kind == "expand" and not goal.peer else None
+
+
+def _describe_back_out(goal: Goal, site: Site) -> str:
+    outcome = "BACKED OUT." if goal.done else "Nothing to back out."
+    members = format_host_names(site.production().members, site)
+    state = "is not one of them" if site.cluster_on(goal.host) else "is empty"
+    return f"{outcome} Production's members are {members}. {goal.host} {state}."
 
 
 def _describe_abort(goal: Goal, site: Site) -> list[str]:

@@ -6,10 +6,12 @@
 
 from __future__ import annotations
 
+from ..._base.output.playbook_commands import format_back_out_command
 from ..._base.output.run_notes import PlanDigest
 from ..._base.output.summary_fields import SummaryFields
 from ..._cluster.event_log import EventLog
 from ..execution.run_facts import ObservedRun
+from ..facts.back_out_facts import find_guest
 from ..facts.backup_choice import should_decrypt
 from ..facts.disaster_time import find_reported_disaster_time
 from ..facts.newer_data import warn_of_newer_data
@@ -25,6 +27,8 @@ from . import failover_loss, move_wording, plan_notes, plan_wording
 from .active_cluster import build_standing_fields, describe_guest, list_failover_authors
 from .data_loss import describe_existing_restore
 from .goal_results import build_goal_result
+
+_ABOUT_GUESTS = ("prepare", "back_out")
 
 
 def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> PlanDigest:
@@ -60,8 +64,22 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         is_reached=is_reached,
         lost_hosts=_list_lost_hosts(run) if goal.traits.is_about_clients else [],
         silence=silence,
+        back_out=_offer_back_out(goal) if _is_in_production(goal.host, site) else [],
+        back_out_meanwhile=_offer_back_out(goal) if planned.steps and planned.steps[0].kind is JOIN_AS_GUEST else [],
         goes_on=bool(planned.steps) and not planned.refusals,
     )
+
+
+def _is_in_production(host: str, site: Site) -> bool:
+    """Return whether a host is a guest of production, or is on its way in."""
+    return bool(find_guest(host, site)) or (host in site.nodes and site.nodes[host].join_is_running)
+
+
+def _offer_back_out(goal: Goal) -> list[str]:
+    """Return the alternative to finishing a preparation."""
+    if goal.kind != "prepare":
+        return []
+    return [f"To abandon the preparation instead, remove and wipe {goal.host}: {format_back_out_command(goal.host)}"]
 
 
 def _build_outcome_fields(run: ObservedRun, planned: Plan) -> SummaryFields:
@@ -89,8 +107,8 @@ def _build_state_fields(run: ObservedRun, planned: Plan) -> SummaryFields:
 
     has_finished = not planned.steps and not planned.refusals and not run.given.check_mode
     fields = SummaryFields()
-    if goal.kind == "prepare":
-        fields = SummaryFields(warning=[describe_guest(host) for host in list_guests(site)])
+    if goal.kind in _ABOUT_GUESTS:
+        fields = SummaryFields(warning=[*map(describe_guest, list_guests(site)), *_warn_of_unwiped_host(goal, site)])
     elif goal.traits.is_about_clients:
         # An operator who has just done the work does not need to be told who approved it.
         log = EventLog(None) if has_finished and goal.done else run.log
@@ -100,6 +118,13 @@ def _build_state_fields(run: ObservedRun, planned: Plan) -> SummaryFields:
     # The next step changes the membership that these warnings describe. If it fails, the site is observed again.
     is_about_to_change = bool(planned.steps) and not planned.refusals and not run.given.check_mode
     return fields._replace(warning=()) if is_about_to_change else fields
+
+
+def _warn_of_unwiped_host(goal: Goal, site: Site) -> list[str]:
+    """Return a warning if a back-out has removed a host that it cannot reach."""
+    if goal.kind != "back_out" or goal.host in site.nodes or not goal.did(REMOVE):
+        return []
+    return [f"{goal.host} has left production, but has not been wiped. Repeat the back-out when it responds."]
 
 
 def _list_lost_hosts(run: ObservedRun) -> list[str]:
@@ -119,9 +144,9 @@ def _format_state_during_step(goal: Goal, planned: Plan, site: Site) -> list[str
     step = planned.steps[0].kind if planned.steps else None
     if goal.kind == "open" and step in (LIFT_ISOLATION, REDIRECT):
         return [f"Some clients may already be using {goal.host}. The redirection is not complete."]
-    if goal.kind == "prepare" and step in (JOIN_AS_GUEST, REMOVE):
+    if goal.kind in _ABOUT_GUESTS and step in (JOIN_AS_GUEST, REMOVE):
         return [f"{goal.host} may be a member of production and count towards its quorum."]
-    if goal.kind == "prepare":
+    if goal.kind in _ABOUT_GUESTS:
         return [describe_guest(host) for host in list_guests(site)]
     if goal.kind == "move" and site.move:
         return move_wording.describe_unfinished_move(site)

@@ -91,7 +91,7 @@ def _ends_with_open_work(goal: Goal, planned: Plan, site: Site) -> bool:
 
     Some results provide their own next step instead.
     """
-    if goal.kind in ("abort", "declare", "save_former"):
+    if goal.kind in ("abort", "back_out", "declare", "save_former"):
         return True
     if goal.kind == "move":
         return site.move is not None or (bool(goal.done) and not find_move_sides(goal, site).leaving)

@@ -38,6 +38,8 @@ class ReportedMember(t.TypedDict, total=False):
     up: bool | None
     guest: bool | None  # None if it has no label
     datacenter: str | None
+    created: str  # when it joined (UTC)
+    host_id: str | None
     pods: list[ReportedPod]
 
 
@@ -105,6 +107,7 @@ class NodeReport(t.TypedDict, total=False):
     create_config: Result | None
     misfits: list[Result]
     joining: bool
+    join_running: bool
     join_failure: str | None
     isolated: bool
     firewall: t.Literal["holds", "broken"] | None

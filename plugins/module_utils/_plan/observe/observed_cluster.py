@@ -51,6 +51,7 @@ from .host_reports import (
 from .node_identities import NodeIdentities
 from .observed_backups import TimeSettings, count_key_rotations
 from .observed_service import READS, WRITES
+from .unrecorded_joins import list_unrecorded_joins
 
 #: Placeholder for a restored cluster's backup if no responding host identifies it
 UNKNOWN_BACKUP = "(unknown)"
@@ -86,7 +87,11 @@ class ObservationSources(t.NamedTuple):
         generation = self.log.generation(cluster)
         is_successor = generation.get("backup") or generation.get("since", 0) == generation.get("sequence")
         since = generation["sequence"] if is_successor else 0
-        recent = [guest for guest in self.log.guests if self.log.find_last_join(guest).get("sequence", since) >= since]
+        recent = []
+        for guest in self.log.guests:
+            join = self.log.find_last_join(guest)
+            if join.get("begun_again", join.get("sequence", since)) >= since:
+                recent.append(guest)
         return frozenset(map(self.known.name, recent))
 
 
@@ -167,6 +172,8 @@ class ObservedCluster:
             # An unlabelled node may have joined before labels were introduced.
             if member.get("guest") or (member.get("guest") is None and name in recorded_guests):
                 guests.add(name)
+        # The event log applies every join and removal to its newest cluster.
+        is_tracked = self._name == self._log.newest
         return Cluster(
             self._name,
             members=frozenset(members),
@@ -178,6 +185,8 @@ class ObservedCluster:
             changing=frozenset(map(self._known.name, list_changing_nodes(view))),
             unready=frozenset(name for name, member in members.items() if lacks_ready_pod(member)),
             unrecorded=frozenset(members) - self._recorded_members() if self._can_record_members() else NONE,
+            unrecorded_joins=list_unrecorded_joins(members, guests, self._log) if is_tracked else NONE,
+            absent_guests=recorded_guests.difference(members),
             listed=self._known.names(listed),
         )
 

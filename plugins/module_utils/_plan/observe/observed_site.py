@@ -214,6 +214,7 @@ class _SiteBuilder:
             state_files=tuple(report.get("state_files") or ()),
             reports_release=bool(read_reported_release(report)),
             is_joining=bool(report.get("joining")),
+            join_is_running=bool(report.get("join_running")),
             join_failure=report.get("join_failure") or "",
             is_redirecting=bool(read_cluster_marker(report).get("redirecting")),
             recorded_rehearsal=RunningRehearsal(**rehearsal) if rehearsal else None,

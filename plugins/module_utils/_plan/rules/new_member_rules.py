@@ -18,6 +18,8 @@ from ..site import Cluster, Site
 
 def failed_join_may_be_undone(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """An operator must agree before a node is removed, wiped and joined again because its join failed."""
+    if goal.kind == "back_out":
+        return
     cluster = site.clusters[step.cluster]
     is_wanted = step.node in list_new_members(goal, cluster, site) - goal.dead_nodes
     host = site.find_host_name(step.node)

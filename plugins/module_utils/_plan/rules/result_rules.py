@@ -13,6 +13,7 @@ import typing as t
 
 from ..._base.output.playbook_commands import format_command
 from ..._base.output.rerun_offers import build_offer
+from ..facts.back_out_facts import is_absent_guest, is_store_unread
 from ..facts.new_members import list_joined_members
 from ..facts.site_facts import find_current_recovery, serves_clients
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
@@ -24,7 +25,13 @@ from .setup_rules import goes_without_backups
 
 def check_result(goal: Goal, site: Site) -> list[Refusal]:
     """Return the reasons why a goal has not been reached, although it has no steps left."""
-    rules = (first_backup_is_stored, declaration_is_recorded, declared_is_reached, new_members_are_up)
+    rules = (
+        first_backup_is_stored,
+        declaration_is_recorded,
+        back_out_is_recorded,
+        declared_is_reached,
+        new_members_are_up,
+    )
     return [refusal for rule in rules for refusal in rule(goal, site)]
 
 
@@ -48,6 +55,12 @@ def declaration_is_recorded(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         yield _refuse_for_the_store("cannot confirm that the event log lists this cluster as production", site)
     if has_undone_approval and not is_recorded:
         yield _refuse_for_the_store("the event log still lists the cancelled recovery as production", site)
+
+
+def back_out_is_recorded(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """The event log must show that the preparation has ended. Until then, the store's timers do not ship backups."""
+    if goal.kind == "back_out" and (is_store_unread(site) or is_absent_guest(goal.host, site)):
+        yield _refuse_for_the_store(f"{goal.host} is not in production, but the back-out is not recorded", site)
 
 
 def declared_is_reached(goal: Goal, site: Site) -> t.Iterator[Refusal]:

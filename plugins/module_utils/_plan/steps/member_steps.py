@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ..plan_types import ObservationScope, Step, StepKind
-from ..rules import host_rules, join_rules, leave_rules, new_member_rules, service_rules, setup_rules
+from ..rules import back_out_rules, host_rules, join_rules, leave_rules, new_member_rules, service_rules, setup_rules
 from ..site import Site
 from .common import CHECK_STORE, build_no_progress_refusal, leaves_no_trace, update_site_cluster, update_site_node
 
@@ -25,6 +25,8 @@ def _predict_join(step: Step, site: Site) -> Site:
         up=cluster.up | {node.name},
         changing=cluster.changing - {node.name},
         unready=cluster.unready - {node.name},
+        unrecorded_joins=cluster.unrecorded_joins - {node.name},
+        absent_guests=cluster.absent_guests - {node.name},
         # DSM is expected to adjust the keyspaces. The observation after the step shows whether it did.
         copies=cluster.copies and cluster.copies.with_member(node.name, node.inventory.datacenter),
     )
@@ -89,6 +91,20 @@ JOIN_AS_GUEST = StepKind(
     effect=_predict_guest_join,
     changes_backups=False,
     no_progress=JOIN.no_progress,
+)
+
+
+DELETE_JOIN_TOKEN = StepKind(
+    name="delete_join_token",
+    summary="delete the join token",
+    rules=(join_rules.cluster_has_quorum, back_out_rules.no_join_is_running),
+    needs=(),
+    observe_before=ObservationScope.NOTHING,
+    effect=leaves_no_trace,
+    changes_backups=False,
+    no_progress=build_no_progress_refusal(
+        "the token should be gone", but="the run has no record of that", remedy="on a member, run kubeadm token list"
+    ),
 )
 
 

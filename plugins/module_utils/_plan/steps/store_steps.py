@@ -101,6 +101,43 @@ CATCH_UP = StepKind(
 )
 
 
+def _predict_join_record(step: Step, site: Site) -> Site:
+    cluster = site.clusters[step.cluster]
+    recorded = cluster._replace(
+        unrecorded=cluster.unrecorded - {step.node}, unrecorded_joins=cluster.unrecorded_joins - {step.node}
+    )
+    return update_site_cluster(site, recorded)
+
+
+RECORD_JOIN = StepKind(
+    name="record_join",
+    summary="record in the store that {node} has joined",
+    rules=(),
+    needs=(),
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_join_record,
+    changes_backups=False,
+    no_progress=CATCH_UP.no_progress,
+)
+
+
+def _predict_departure_record(step: Step, site: Site) -> Site:
+    cluster = site.clusters[step.cluster]
+    return update_site_cluster(site, cluster._replace(absent_guests=cluster.absent_guests - {step.node}))
+
+
+RECORD_DEPARTURE = StepKind(
+    name="record_departure",
+    summary="record in the store that {node} is not in production",
+    rules=(),
+    needs=(),
+    observe_before=ObservationScope.NOTHING,
+    effect=_predict_departure_record,
+    changes_backups=False,
+    no_progress=CATCH_UP.no_progress,
+)
+
+
 def _predict_delivery(step: Step, site: Site) -> Site:
     cluster = site.clusters.get(step.cluster)
     if not cluster:

@@ -34,6 +34,8 @@ ORIGIN = "replicated_from"
 COPIED_FROM = "copied_from"
 #: Key in the data of an event that a repair added in place of a lost one; it names the damaged file.
 READ_FROM = "read_from"
+#: Key in the data of an event that a playbook recorded; it names the account or AWX user that started the run.
+LOGIN = "login"
 #: Subject of the event ``verified`` that records a repair of the event log and the number of lost events.
 REPAIRED = "ledger.jsonl"
 
@@ -220,14 +222,14 @@ def find_repeated_event(
 ) -> Event | None:
     """Return the newest event of this kind and subject if it is identical, so that a rerun does not duplicate it.
 
-    State events, such as a join, may come from any run. Evidence events must come from the same run, which must have an
-    ID.
+    State events, such as a join, may come from any run and any login. Evidence events must come from the same run,
+    which must have an ID.
     """
     for event in reversed(events):
         if event.subject == subject and event.kind in KINDS[kind].undone_by:
             return None
         if event.kind == kind and event.subject == subject:
-            same = encode_canonical_json(dict(event.data)) == encode_canonical_json(dict(data))
+            same = encode_canonical_json({**event.data, LOGIN: ""}) == encode_canonical_json({**data, LOGIN: ""})
             return event if same and (kind in STATE_KINDS or event.run_id == run_id != "") else None
     return None
 

@@ -300,6 +300,7 @@ class EventLogState:
     def _on_set_aside(self, event: Event) -> None:
         if event.data.get("preparation") == "begins":
             self._guests.add(event.subject)
+            self.joins.get(event.subject, {}).update({"begun_again": event.sequence})
             return
         self._on_removed(event)
         if event.data.get("moved"):

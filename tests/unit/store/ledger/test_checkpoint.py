@@ -131,7 +131,7 @@ def test_another_summary_of_the_same_events_needs_another_version(tmp_path: Path
         log.append_all("run", [invent_record(dice) for _number in range(300)])
     with zipfile.ZipFile(log.checkpoint_path) as saved:
         parts = [saved.read(name).decode() for name in saved.namelist()]
-    assert (checkpoint.VERSION, hash_json(parts)[:16]) == (3, "9c3d777788394e4d")
+    assert (checkpoint.VERSION, hash_json(parts)[:16]) == (4, "4d8d6d9b3112f575")
 
 
 @pytest.mark.parametrize(

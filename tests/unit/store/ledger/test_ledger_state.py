@@ -554,3 +554,9 @@ def test_a_copy_of_the_master_key_that_was_recorded_with_capitals_matches_its_no
     facts = read_recorded_sealing_facts("b1", backup)
     assert classify_pair(facts, "dr1", proved={("b1", "dr1")}).kind == "proved"
     assert classify_pair(facts, "DR1", proved={("b1", "dr1")}).kind == "proved"
+
+
+def test_a_rerun_by_another_login_does_not_repeat_an_event() -> None:
+    (event,) = chain(("removed", "dr1", {"version": "5.4", "login": "ada"}))
+    assert find_repeated_event([event], "", "removed", "dr1", {"version": "5.4", "login": "bob"}) == event
+    assert find_repeated_event([event], "", "removed", "dr1", {"version": "5.5", "login": "ada"}) is None

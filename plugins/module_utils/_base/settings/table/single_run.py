@@ -172,6 +172,17 @@ VARIABLES = (
         checks=[Check.BEFORE_PLAYBOOK],
     ),
     Variable(
+        "dsm_back_out",
+        "bool",
+        False,
+        DECISION,
+        "Whether `prepare_dr_node` abandons a preparation: it removes the DR node from production and wipes it, "
+        "without taking a golden backup.",
+        used_by={UsedBy.HOST_SELECTION},
+        if_unreadable=IfUnreadable(stops_playbooks=True),
+        checks=[Check.BEFORE_PLAYBOOK],
+    ),
+    Variable(
         "dsm_backup_now",
         "bool",
         False,

@@ -1,0 +1,5 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Record the end of the preparation
+  ansible.builtin.import_tasks: catch_up.yml
