@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Back out of a failed join
+  ansible.builtin.import_playbook: back_out.yml
+
 - name: Replace a node after a hardware replacement
   hosts: localhost
   gather_facts: false
