@@ -22,6 +22,8 @@
     - name: Set up the store and its access to the delivery hosts
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_store
+      # A back-out must also work while the store is down.
+      when: not 'dsm_back_out' | kmsops.fortanix_dsm._setting
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml

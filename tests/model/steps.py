@@ -14,6 +14,7 @@ from model.world import (
     BALANCER,
     FAILS,
     JOIN_FAILS_LATE,
+    JOIN_UNRECORDED,
     OPENED,
     PLACE,
     RECOVERY_ADDRESS,
@@ -48,7 +49,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import list_missing_settings
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, RECOVERY, REHEARSAL
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, REHEARSAL
 
 Data = Mapping[str, Any]
 #: Steps after which a run forgets where the copies of the data are, and which writes of the canary have failed
@@ -250,7 +251,7 @@ class Tasks:
             raise Stopped("the host has another name than was confirmed")
         kept = self._host().kept | (self._here().data if self._needs_a_copy() else frozenset())
         self._change_host(cluster="", marker=None, opened="", note=Table(), starting=False, kept=kept)
-        self._change_host(staged=None, staged_backup=None, join_failed=False)
+        self._change_host(staged=None, staged_backup=None, join_failed=False, joined_at="")
         self._record(self._arguments["after"])
 
     def _needs_a_copy(self) -> bool:
@@ -332,7 +333,7 @@ class Tasks:
         need(not host.cluster and self.world.works(name), "the host has a cluster, or the other one does not work")
         there, new, place = self.world.clusters[name], {host.name}, PLACE[host.name]
         need(there.release == host.release, "the releases differ")
-        need(host.isolated == (there.purpose == RECOVERY and not there.generation), "the isolation is in the way")
+        need(host.isolated == (bool(there.purpose) and not there.generation), "the isolation is in the way")
         grown = there._replace(
             members=there.members | new,
             guests=there.guests | new if is_guest else there.guests,
@@ -346,11 +347,17 @@ class Tasks:
         trial = self._arguments["marker"]
         marker = Table(trial, host=host.name, created_on=trial.get("created_on") or trial["host"]) if trial else None
         self._change_host(cluster=name, marker=marker, opened=host.opened if trial else "", inherited=True)
+        self._change_host(joined_at=self.world.time)
         if fails:
             self._change_host(join_failed=True)
             raise Stopped("JOIN_HALF_DONE")
+        if JOIN_UNRECORDED in self.world.failing:
+            self._change_host(left_token=True)
+            raise Stopped("the run dies")
         # The tasks wait until every member responds that did before.
         need(there.members - self.world.living(name) <= set(self._arguments["down"]), "a member is down")
+        if self._goal.kind == "rehearse":
+            return
         if not is_guest:
             self._label(name, adopted=host.name)
         data = {"joined_at": self.world.time, "version": host.release, "platform_id": self._arguments["machine"]}
@@ -358,6 +365,20 @@ class Tasks:
         self._record(
             {"kind": kind, "data": {**data, **self._arguments["for_event"], "addresses": [self._arguments["address"]]}}
         )
+
+    def _do_delete_join_token(self) -> None:
+        self._working()
+        self.world = self.world.with_hosts(*(host._replace(left_token=False) for host in self.world.hosts.values()))
+
+    def _do_record_join(self) -> None:
+        self._do_delete_join_token()
+        (event,) = self._arguments["events"]
+        if event["kind"] == "expanded":
+            self._label(self._step.cluster, adopted=self._arguments["node"])
+        self._record({**event, "data": {**event["data"], **self._arguments["for_event"]}})
+
+    def _do_record_departure(self) -> None:
+        self._do_catch_up()
 
     def _do_await_pods(self) -> None:
         self._working()

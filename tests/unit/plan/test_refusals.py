@@ -71,6 +71,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
 # -- goals -------------------------------------------------------------------------------------------------------------
 
 ABORT = Goal("abort", "d1")
+BACK_OUT = Goal("back_out", "d1")
 DECLARE = Goal("declare", "d1")
 EXPAND = Goal("expand", "n1", peer="p1")
 FAIL_OVER = Goal("fail_over", "d1")
@@ -256,6 +257,22 @@ TABLE = [
     Row("NOT_RESTORED", HARD, "a rehearsal cluster", EXPAND._replace(peer="d1"), running(rehearsal())),
     Row("NODE_IN_PRODUCTION", HARD, "temporary member", EXPAND, with_production(guests="p1")),
     Row("BACKUP_TOO_OLD", HARD, "no verified production backup", MOVE, running(backups=[backup(is_old=True)])),
+    # back_out_rules.py
+    Row("NODE_IN_PRODUCTION", HARD, "nothing shows that it joined only", BACK_OUT, with_production("d1 p1 p2")),
+    Row(
+        "OPERATION_CONFLICT",
+        HARD,
+        "running",
+        BACK_OUT,
+        with_host(running(), "d1", is_joining=True, join_is_running=True),
+    ),
+    Row(
+        "STORE_UNREADABLE",
+        DELAY,
+        "back-out is not",
+        after(BACK_OUT, "delete_join_token"),
+        running()._replace(store=None),
+    ),
     # new_member_rules.py
     Row(
         "JOIN_HALF_DONE",

@@ -33,8 +33,9 @@ from ..steps.host_steps import DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_PODS, JOIN, REMOVE
 from ..steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from ..steps.service_steps import ACCEPT, ANNOUNCE, ENABLE_BACKUPS, REDIRECT
-from ..steps.store_steps import CATCH_UP, RECORD_MEMBERS, RECORD_MOVE, TAKE_LAST_BACKUP
+from ..steps.store_steps import CATCH_UP, RECORD_DEPARTURE, RECORD_JOIN, RECORD_MEMBERS, RECORD_MOVE, TAKE_LAST_BACKUP
 from . import node_lists
+from .membership_events import BACKED_OUT, build_departure_record_arguments, build_join_record_arguments
 from .run_facts import ObservedRun
 
 Data = t.Dict[str, t.Any]
@@ -118,7 +119,7 @@ def _build_common_arguments(run: ObservedRun, step: Step) -> TaskArguments:
         version=str(view.get("version") or ""),
         leaving=[run.address(other) for other in others if site.nodes[other].name in leaving],
         gets_clients=run.goal.kind != "move",
-        for_event=_describe_replacement(run.goal),
+        for_event=BACKED_OUT if run.goal.kind == "back_out" else _describe_replacement(run.goal),
     )
 
 
@@ -160,6 +161,9 @@ def _build_removal_arguments(run: ObservedRun, step: Step) -> Data:
         # The host may never have received the master key, so the backups taken meanwhile must not count for it.
         found["machine"] = f"former {node.name}"
         found["minimum_size"] = 1
+    if run.goal.kind == "back_out" and step.node not in run.site.clusters[step.cluster].working:
+        # DSM does not work on the host, so nothing shows that it has received the master key.
+        found["machine"] = f"former {step.node}"
     return found
 
 
@@ -277,6 +281,8 @@ def _build_event_after_wipe(run: ObservedRun, host: str, cluster: Cluster) -> Da
         backup = journal.get("candidate") if key_did_not_open else ""
         data = {"fingerprint": cluster.name, "did_not_open": backup or "", **machine}
         return {"kind": "trial_reset", "data": {**data, **_build_idle_backup_record(run, cluster)}}
+    if run.goal.kind == "back_out":
+        return {"kind": "set_aside", "data": BACKED_OUT}
     if run.goal.kind == "move" and host not in run.goal.hosts:
         return {"kind": "set_aside", "data": {**machine, "moved": True, "home": run.given.at_home}}
     return {"kind": "set_aside", "data": machine} if run.goal.kind == "prepare" else {}
@@ -560,6 +566,8 @@ _OF_KIND: dict[StepKind, t.Callable[[ObservedRun, Step], Data]] = {
     AWAIT_PODS: _build_waiting_arguments,
     REMOVE: _build_removal_arguments,
     RECORD_MEMBERS: _build_member_record_arguments,
+    RECORD_JOIN: build_join_record_arguments,
+    RECORD_DEPARTURE: build_departure_record_arguments,
     RECORD_MOVE: _build_move_arguments,
     JOIN: _build_join_arguments,
     RESET: _build_wipe_arguments,

@@ -26,10 +26,12 @@ from ..site import Site
 from ..steps.host_steps import RESET
 from ..steps.store_steps import TAKE_LAST_BACKUP
 from . import member_goals, move_goal, recovery_goals, rehearsal_goal, standby_goals, store_goals
+from .back_out_goal import back_out_dr_node
 from .missed_records import plan_missed_record
 
 GOALS: dict[GoalKind, t.Callable[[Goal, Site], Step | None]] = {
     "prepare": standby_goals.prepare_dr_node,
+    "back_out": back_out_dr_node,
     "fail_over": recovery_goals.fail_over,
     "open": recovery_goals.open_service,
     "rehearse": rehearsal_goal.rehearse_recovery,

@@ -180,7 +180,10 @@ def list_rehearsal_work(situation: Situation) -> list[Work]:
     leftovers = []
     for host in site.nodes:
         cluster = site.cluster_on(host)
-        if running := site.find_running_rehearsal(host):
+        running = site.find_running_rehearsal(host)
+        if running and site.nodes[host].name in running.spares:
+            continue
+        if running:
             wait = (
                 f"let the rehearsal on {host} finish. If it makes no progress by {running.due}, it will be treated as "
                 "interrupted"

@@ -214,6 +214,7 @@ class _SiteBuilder:
             state_files=tuple(report.get("state_files") or ()),
             reports_release=bool(read_reported_release(report)),
             is_joining=bool(report.get("joining")),
+            join_is_running=bool(report.get("join_running")),
             join_failure=report.get("join_failure") or "",
             is_redirecting=bool(read_cluster_marker(report).get("redirecting")),
             recorded_rehearsal=RunningRehearsal(**rehearsal) if rehearsal else None,
@@ -350,7 +351,14 @@ def _read_cluster_name(host: str, report: NodeReport) -> str:
     """Return the cluster whose state is on a host. A host with data from an unknown cluster is not empty."""
     if fingerprint := report.get("fingerprint"):
         return str(fingerprint)
-    return "" if report["membership"] == "none" else f"{UNKNOWN_CLUSTER}{host}"
+    if report["membership"] == "none":
+        return ""
+    # A join writes the marker first, and the fingerprint only if it gets far enough.
+    marker = read_cluster_marker(report)
+    is_half_joined = report.get("joining") or report.get("join_failure")
+    if is_half_joined and report.get("isolated") and marker.get("purpose") == "drill" and marker.get("fingerprint"):
+        return str(marker["fingerprint"])
+    return f"{UNKNOWN_CLUSTER}{host}"
 
 
 def _read_reasons(result: Result) -> tuple[Reason, ...]:

@@ -31,6 +31,7 @@ from ..plan_types import DELAY, Goal, Refusal, join_names
 from ..site import RECOVERING, Cluster, Site, Stage
 from ..steps.host_steps import RESET
 from ..steps.recovery_steps import CREATE
+from .back_out_rules import backs_out_no_regular_member, removes_unreachable_guest
 from .rehearsal_rules import rehearsal_cluster_is_healthy, spares_are_still_free
 
 #: The stages in which a running recovery may hold production's data. A failed restore may have been finished manually.
@@ -50,6 +51,7 @@ def check_goal(goal: Goal, site: Site) -> list[Refusal]:
         recovery_is_current,
         clients_use_production,
         names_are_free,
+        backs_out_no_regular_member,
         move_is_meant,
         replacement_keeps_the_size,
     )
@@ -61,6 +63,8 @@ def check_goal(goal: Goal, site: Site) -> list[Refusal]:
 
 def hosts_respond(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """Every host in the goal must be reachable. Only a move can continue without hosts that are declared dead."""
+    if removes_unreachable_guest(goal, site):
+        return
     named = {goal.host, goal.peer, *(set(goal.hosts) - goal.dead_nodes)} - {""}
     if not goal.rehearsal_ended:
         # A spare node that is down must not keep the other hosts from being cleaned up.

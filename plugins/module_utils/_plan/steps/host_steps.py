@@ -10,7 +10,7 @@ from ..._lifecycle.survey import config_outline
 from ..plan_types import ObservationScope, Refusal, Step, StepKind
 from ..rules import host_rules, recovery_rules, service_rules, setup_rules, wipe_rules
 from ..site import CONFIG, Cluster, Node, Site
-from .common import CHECK_DISK, build_no_progress_refusal, leaves_no_trace, update_site_node
+from .common import CHECK_DISK, build_no_progress_refusal, leaves_no_trace, update_site_cluster, update_site_node
 
 
 def _predict_isolation(step: Step, site: Site) -> Site:
@@ -137,6 +137,9 @@ def _predict_wipe(step: Step, site: Site) -> Site:
     cluster = site.cluster_on(step.host)
     if cluster and _is_last_host(node, cluster, site):
         site = site._replace(clusters={name: other for name, other in site.clusters.items() if name != cluster.name})
+    elif cluster:
+        # The event for the wipe also ends an unfinished preparation.
+        site = update_site_cluster(site, cluster._replace(absent_guests=cluster.absent_guests - {node.name}))
     if site.service_is_assumed:
         site = site._replace(service=site.service - {node.name})
     site = site._replace(staged=tuple(backup for backup in site.staged if backup.staged_on != step.host))

@@ -24,11 +24,13 @@
   kmsops.fortanix_dsm.generation_label:
     adopted: ["{{ __carry_out_step.node }}"]
   delegate_to: "{{ __carry_out_step.member }}"
-  when: __carry_out_step.name == 'join'
+  when: __carry_out_step.name == 'join' and not __carry_out_rehearses
   vars: {__dsm_node_options: true}
 
+# The event would make the node a member of production. A rehearsal's joins are in its own record.
 - name: Record the new member
   ansible.builtin.import_tasks: ../record/append_event.yml
+  when: not __carry_out_rehearses
   vars:
     __carry_out_event:
       # A node that joins only to be prepared as a DR node will leave again.
