@@ -11,6 +11,8 @@ from __future__ import annotations
 import enum
 import typing as t
 
+from .._settings.duration_settings import PRUNING_AGES
+
 #: Options of modules, and the variables of the node that they get if their task has ``__dsm_node_options``
 APPLIANCE = {"appliance": "dsm_appliance"}
 KUBECONFIG = {"kubeconfig": "dsm_kubeconfig"}
@@ -69,18 +71,17 @@ class ModuleHandling(t.NamedTuple):
         return "ca_path" in self.node_options
 
 
-_STORE_AGES = ("max_age", "keep_within")
 MODULES = {
     "appliance_info": ModuleHandling(ModuleKind.UNRELATED, OWN_API),
     "backup_config": ModuleHandling(ModuleKind.UNRELATED, APPLIANCE),
     "backup_info": ModuleHandling(ModuleKind.LISTS_BACKUPS),
     "backup_part": ModuleHandling(ModuleKind.CHANGES_STORE),
     "backup_pin": ModuleHandling(ModuleKind.CHANGES_STORE),
-    "backup_prune": ModuleHandling(ModuleKind.CHANGES_STORE, retention_ages=_STORE_AGES),
+    "backup_prune": ModuleHandling(ModuleKind.CHANGES_STORE, retention_ages=PRUNING_AGES),
     "backup_replicate": ModuleHandling(ModuleKind.CHANGES_STORE),
     "backup_run": ModuleHandling(ModuleKind.UNRELATED, CLUSTER),
     "backup_ship": ModuleHandling(ModuleKind.SHIPS),
-    "backup_table": ModuleHandling(ModuleKind.REPORTS, retention_ages=_STORE_AGES, reports_unclear_durations=True),
+    "backup_table": ModuleHandling(ModuleKind.REPORTS, retention_ages=PRUNING_AGES, reports_unclear_durations=True),
     "backup_verify": ModuleHandling(ModuleKind.CHANGES_STORE),
     "canary": ModuleHandling(ModuleKind.USES_CANARY),
     "cluster_copies": ModuleHandling(ModuleKind.COUNTS_COPIES, CLUSTER),

@@ -22,16 +22,20 @@ from ...module_utils._base.errors import Refused
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
-from ...module_utils._base.settings.declaration import Check
+from ...module_utils._base.settings.declaration import Check, UsedBy
 from ...module_utils._report import formatting
 from . import retention_mistakes, setting_lookup
 
 Data = t.Mapping[str, t.Any]
+#: The retention ages of the pruning modules. Each option has the name of its variable, without the prefix.
+PRUNING_AGES = tuple(
+    name.removeprefix("dsm_") for name in variables.list_used_by(UsedBy.PRUNING) if name in retention_mistakes.AGES
+)
 #: The options that are durations, in every module that has them
 OPTIONS = frozenset(
     (
         *("connect_timeout", "health_timeout", "interval", "patience", "quiet", "stall_timeout", "timeout"),
-        *("failed_grace", "fresh_within", "incoming_grace", "keep_within", "max_age", "older_than"),
+        *("failed_grace", "fresh_within", "incoming_grace", "older_than", *PRUNING_AGES),
         *("grace", "max_lag", "min_ttl", "target_data_loss", "target_recovery_time", "ttl"),
     )
 )

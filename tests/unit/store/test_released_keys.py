@@ -42,7 +42,7 @@ def test_retention_json_has_the_released_keys(tmp_path: Path, history: dict[str,
     released = {*RETENTION_KEYS.split(), *more_keys}
 
     assert sorted(set(written) - released) == [], (
-        "exclude these fields in record_retention_policy (_store/metrics.py). "
+        "remove these fields from _RELEASED_POLICY_FIELDS (_store/metrics.py). "
         "Do not add them to RETENTION_KEYS: older releases ignore a file with an unknown key"
     )
     assert sorted(released - set(written)) == [], "keep writing these keys, because older releases read them"
