@@ -8,6 +8,10 @@
 
 from __future__ import annotations
 
+import typing as t
+
+from ...module_utils._plan.facts.inventory_choices import RemovedOption
+
 
 def _map_suffixes(like_their_variables: str, **others: str) -> dict[str, str]:
     """Return the variable for each option of a role. The options are given without the role's name."""
@@ -181,3 +185,14 @@ REMOVED_OPTIONS = {
     role: {f"{role}_{suffix}": variable for suffix, variable in suffixes.items()}
     for role, suffixes in _SUFFIXES.items()
 }
+
+
+def find_removed_options(names: t.Iterable[str], roles: t.Iterable[str] = REMOVED_OPTIONS) -> list[RemovedOption]:
+    """Return the removed options of these roles that are among the variable names."""
+    given = set(names)
+    return [
+        RemovedOption(option, variable)
+        for role in roles
+        for option, variable in REMOVED_OPTIONS.get(role, {}).items()
+        if option in given
+    ]

@@ -15,7 +15,7 @@ from dataclasses import replace
 from ...module_utils._base.reasons import Reason
 from ...module_utils._plan.facts.inventory_choices import RemovedOption
 from . import host_variables, value_origins
-from .removed_option_table import REMOVED_OPTIONS
+from .removed_option_table import find_removed_options
 
 Variables = t.Mapping[str, t.Any]
 
@@ -25,7 +25,8 @@ _TIMER_VARIABLES = "backup_store_timer_variables"
 _ALSO_READS = {
     "carry_out": ("backup_config", "backup_ship", "join_node"),
     "dr_node": ("backup_ship", "join_node"),
-    "dr_restore": ("backup_ship",),
+    # A failover is refused once, before the restore, and not again when clients are waiting to be redirected.
+    "dr_restore": ("backup_config", "backup_ship", "open_service"),
     "expand_cluster": ("join_node",),
     "open_service": ("backup_config", "backup_ship", "dr_restore"),
     "rehearsal": ("dr_restore",),
@@ -45,17 +46,6 @@ class RoleCallFindings(t.NamedTuple):
 
     refusals: list[Reason]
     warnings: list[Reason]
-
-
-def find_removed_options(names: t.Iterable[str], roles: t.Iterable[str] = REMOVED_OPTIONS) -> list[RemovedOption]:
-    """Return the removed options of these roles that are among the variable names."""
-    given = set(names)
-    return [
-        RemovedOption(option, variable)
-        for role in roles
-        for option, variable in REMOVED_OPTIONS.get(role, {}).items()
-        if option in given
-    ]
 
 
 def list_inventory_options(hostvars: t.Any, hosts: t.Iterable[str]) -> list[RemovedOption]:

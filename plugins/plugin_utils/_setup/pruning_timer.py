@@ -13,7 +13,8 @@ from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import UsedBy, Variable
 from ...module_utils._report.retention_notes import format_warnings
-from .._settings import removed_options, retention_mistakes, value_checks
+from .._settings import retention_mistakes, value_checks
+from .._settings.removed_option_table import find_removed_options
 
 Data = t.Mapping[str, t.Any]
 
@@ -60,7 +61,7 @@ def check_pruning_timer(
         found += stopping
         all_names = sorted({*map(str, names), *given})
         found += retention_mistakes.check_retention_mistakes(all_names, given)
-        found += [option.as_reason() for option in removed_options.find_removed_options(all_names, ["backup_prune"])]
+        found += [option.as_reason() for option in find_removed_options(all_names, ["backup_prune"])]
         for name in VARIABLES:
             found += value_checks.check_variable_value(name, given.get(name))
     if any(reason.hard for reason in found):
