@@ -4,5 +4,4 @@
 backup_verify_store: "{{ inventory_hostname }}"
 backup_verify_ids: []
 backup_verify_newest: false
-# Three days if there is no schedule (see the README). If specific backups are requested, the newest backup's age is not checked.
 backup_verify_report_only: false
