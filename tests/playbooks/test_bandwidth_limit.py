@@ -18,7 +18,6 @@ def test_the_store_pulls_within_its_limit_unless_a_run_has_another(prepared: Gui
     prepared.hostvars["store1"] = {"dsm_bandwidth_limit": "80Mbit/s"}
     assert limits(prepared.play("ship_backups")) == {("published", 10_000_000)}
     assert limits(prepared.play("ship_backups", "-e", "dsm_bandwidth_limit=0")) == {("published", None)}
-    assert limits(prepared.play("ship_backups", "-e", "backup_ship_rate_limit=50000000")) == {("published", 50_000_000)}
 
 
 def test_the_copy_to_the_dr_node_is_not_limited(prepared: GuideSite) -> None:

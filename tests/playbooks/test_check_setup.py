@@ -77,7 +77,7 @@ def test_the_refusals_of_all_next_playbooks_are_told_at_once(site: Site) -> None
 
 
 def test_a_check_that_has_not_ended_has_not_passed(site: Site) -> None:
-    played = site.play("check_setup", backup_store_drop_user=7)
+    played = site.play("check_setup", dsm_drop_user=7)
     assert played.code != 0 and "NOT_READ: store1" in played.summary and "Nothing blocks" not in played.output
 
 

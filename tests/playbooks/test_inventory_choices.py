@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A decision that was left in the inventory is reported, and never decides which data clients get."""
+"""A decision or a removed option in the inventory is reported, and never decides which data clients get."""
 
 from __future__ import annotations
 
@@ -10,8 +10,12 @@ import time
 import pytest
 from guide_site import GuideSite
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.removed_option_table import REMOVED_OPTIONS
+
 DAY = 86400
-ROLES = ("dr_restore", "open_service")
+RESTORE = "kmsops.fortanix_dsm.dr_restore"
+OPEN = "kmsops.fortanix_dsm.open_service"
+SECRET = "hunter2"
 OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
 
 
@@ -29,39 +33,66 @@ def served_keys(site: GuideSite) -> list[str]:
     return site.world.clusters[site.served_by()].keys
 
 
-def play_both_roles(site: GuideSite, *first_tasks: dict):
-    roles = [{"ansible.builtin.include_role": {"name": f"kmsops.fortanix_dsm.{name}"}} for name in ROLES]
-    play = {"hosts": "dr1", "gather_facts": False, "tasks": [*first_tasks, *roles]}
-    (site.top / "own.yml").write_text(json.dumps([play]))
+def play_roles(site: GuideSite, calls: dict):
+    (site.top / "own.yml").write_text(json.dumps([{"hosts": "dr1", "gather_facts": False, **calls}]))
     return site.play("own.yml", dsm_confirm="dr1", dsm_accepted_by="Ada")
 
 
-def test_a_role_option_in_the_inventory_does_not_choose_what_clients_get(prepared: GuideSite, old_backup: str) -> None:
-    prepared.variables["dr_restore_backup"] = old_backup
+def test_a_removed_option_is_reported_early_and_stops_a_failover_but_not_shipping(prepared: GuideSite) -> None:
+    """The option names a task file that no longer exists, while its variable is correct."""
+    assert prepared.play("rehearse", dsm_confirm="dr1").code == 0
+    assert prepared.play("report_readiness", dsm_fail_when="at_risk").code == 0
+    prepared.variables.update(open_service_steps=[{"tasks": "tasks/gone.yml"}], dr_restore_api_key=SECRET)
+    prepared.hostvars["store1"] = {"backup_store_timer_variables": {"backup_prune_keep": 9}}
+    checked = prepared.play("check_setup")
+    readiness = prepared.play("report_readiness", dsm_fail_when="at_risk")
+    assert checked.code != 0 and checked.codes >= {"OPTION_REMOVED"}, checked.output
+    assert readiness.code != 0 and "AT RISK" in readiness.field("Result"), readiness.output
+    for name in ("open_service_steps", "dr_restore_api_key", "backup_prune_keep"):
+        assert f"{name} is set" in checked.summary and f"{name} is set" in readiness.summary
+
+    # Not even all removed options together stop a shipment.
+    prepared.hostvars["store1"] = {option: SECRET for options in REMOVED_OPTIONS.values() for option in options}
+    prepared.deliver_scheduled("new key")
+    shipped = prepared.play("ship_backups")
+    assert shipped.code == 0 and "backup_ship_rate_limit is set" in shipped.summary, shipped.output
+
     prepared.lose_production()
-    restore = prepared.play("fail_over", "--check", dsm_confirm="dr1", dsm_backup_id="latest")
-    assert restore.code == 0 and f"restore backup {old_backup}" not in restore.output, restore.output
-
-    played = prepared.play("fail_over", **OPENING)
-    assert played.code == 0, played.output
-    assert "new key" in served_keys(prepared)
-    assert "dr_restore_backup" in played.summary
+    stopped = prepared.play("fail_over", **OPENING)
+    assert stopped.codes == {"OPTION_REMOVED"} and not stopped.ran("isolate", "cluster_create"), stopped.output
+    played = prepared.paste(stopped.command_with("dsm_accept="))
+    assert played.code == 0 and "new key" in served_keys(prepared), played.output
+    assert not [run for run in (checked, readiness, shipped, stopped, played) if SECRET in run.output]
 
 
-def test_only_a_choice_of_the_playbook_opens_the_gate(prepared: GuideSite, old_backup: str) -> None:
-    prepared.variables["dr_restore_backup"] = old_backup
+def test_a_backup_that_was_chosen_for_one_role_does_not_count_for_the_next(
+    prepared: GuideSite, old_backup: str
+) -> None:
     prepared.variables["dsm_accept"] = ["TOO_FEW_SPARES", "NEWER_BACKUP"]
     prepared.lose_production()
-    stopped = play_both_roles(prepared)
-    assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
-    assert not prepared.served_by()
-    assert "the inventory sets dsm_accept" in stopped.output
-    assert f"dsm_backup_id={old_backup}" not in stopped.output, "no operator has chosen that backup"
+    choice = {"dsm_backup_id": old_backup}
+    # Ansible accepts only a role's options as its parameters.
+    rejected = play_roles(prepared, {"roles": [{"role": RESTORE, **choice}, OPEN]})
+    assert rejected.code != 0 and "dsm_backup_id. Supported parameters" in rejected.output and not rejected.calls
 
-    del prepared.variables["dr_restore_backup"], prepared.variables["dsm_accept"]
-    played = play_both_roles(prepared, {"ansible.builtin.set_fact": {"dr_restore_backup": old_backup}})
-    assert played.code == 0, played.output
-    assert "new key" not in served_keys(prepared)
+    calls = [
+        {"roles": [{"role": RESTORE, "vars": choice}, OPEN]},
+        *(
+            {"tasks": [{action: {"name": RESTORE}, "vars": choice}, {action: {"name": OPEN}}]}
+            for action in ("ansible.builtin.import_role", "ansible.builtin.include_role")
+        ),
+    ]
+    restores = []
+    for call in calls:
+        stopped = play_roles(prepared, call)
+        restores += stopped.ran("restore")
+        assert stopped.codes == {"NEWER_BACKUP"} and not prepared.served_by(), stopped.output
+        assert "the inventory sets dsm_accept" in stopped.output
+        assert len(restores) == 1, "no other backup is restored"
+
+    del prepared.variables["dsm_accept"]
+    played = play_roles(prepared, {"vars": choice, "roles": [RESTORE, OPEN]})
+    assert played.code == 0 and "new key" not in served_keys(prepared), played.output
 
 
 def test_a_backup_id_in_the_inventory_stops_a_failover_but_not_shipping(prepared: GuideSite, old_backup: str) -> None:
@@ -105,13 +136,13 @@ def test_a_playbook_can_repeat_a_value_of_the_inventory(site: GuideSite) -> None
 
 def test_a_disaster_time_in_the_inventory_does_not_excuse_old_data(prepared: GuideSite) -> None:
     lost_at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
-    prepared.variables.update(dr_restore_reference_time=lost_at, open_service_accept=["NEWER_BACKUP"])
+    prepared.variables.update(dsm_disaster_at=lost_at, dsm_accept=["NEWER_BACKUP"])
     prepared.lose_production()
     prepared.wait(20 * DAY)
     stopped = prepared.play("fail_over", **OPENING)
     assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
     assert "dsm_accept=NEWER_BACKUP:age:" in stopped.command_with("dsm_accept="), "it omits the ignored override"
-    assert stopped.summary.count("inventory sets dr_restore_reference_time") == 1, stopped.output
+    assert stopped.summary.count("inventory sets dsm_disaster_at") == 1, stopped.output
 
     played = prepared.play("fail_over", dsm_disaster_at=lost_at, **OPENING)
     assert played.code == 0 and prepared.served_by(), played.output

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of roles do what they did in every release, win over variables, and count for their role only."""
+"""The options and variables of a role call take precedence over the inventory, and count for that call only."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ from playbook_site import API_KEY, NODES, STORE, Played, Site
 
 
 def role(name: str, options: dict[str, Any], **play: Any) -> dict[str, Any]:
-    """A play that runs a role on dr1. ``options`` lack the name of the role."""
-    given = {f"{name}_{option}": value for option, value in options.items()}
+    """A play that runs a role on dr1. Its options are given without the name of the role, and variables in full."""
+    given = {key if key.startswith("dsm_") else f"{name}_{key}": value for key, value in options.items()}
     include = {"ansible.builtin.include_role": {"name": f"kmsops.fortanix_dsm.{name}"}, "vars": given}
     return {"hosts": "dr1", "gather_facts": False, "tasks": [include], **play}
 
 
 def own(site: Site, *plays: dict[str, Any], check: bool = False, **variables: Any) -> Played:
     (site.top / "own.yml").write_text(json.dumps(plays))
-    return site.play("own.yml", *(["--check"] if check else []), dsm_confirm="dr1", **variables)
+    return site.play("own.yml", *(["--check"] if check else []), **{"dsm_confirm": "dr1", **variables})
 
 
 def arguments(played: Played, module: str, name: str) -> list[Any]:
@@ -39,35 +39,35 @@ def test_a_drill_is_a_rehearsal_that_stays_for_own_checks(prepared: Site) -> Non
     assert planned.code == 0 and "1. wipe dr1" in planned.summary, planned.output
 
 
-def test_an_option_wins_over_its_variable_and_does_not_set_it(prepared: Site) -> None:
-    """The inventory and the command line have wrong values. The variables are unchanged in the next play."""
+def test_the_variables_of_a_role_call_win_over_the_inventory_and_do_not_change_it(prepared: Site) -> None:
+    """The inventory has wrong values. The variables are unchanged in the next play."""
     prepared.lose_production()
     prepared.hostvars["store1"] = {"dsm_store_path": "/srv/other"}
-    prepared.variables.update(dsm_isolation=None, dsm_api_ca="other.pem")
+    prepared.variables.update(dsm_isolation=None, dsm_api_ca="other.pem", dsm_api_key="wrong")
     options = {
-        "store_path": STORE,
-        "api_key": API_KEY,
-        "api_ca": "dsm-ca.pem",
-        "isolate_argv": ["isolate", "dr1"],
+        "dsm_store_path": STORE,
+        "dsm_api_key": API_KEY,
+        "dsm_api_ca": "dsm-ca.pem",
+        "dsm_isolate_argv": ["isolate", "dr1"],
         "staging": "/var/own-staging",
         "production_endpoints": [{"address": "192.0.2.250", "port": 8443}],
     }
     unchanged = ["dsm_backup.scp is defined", "dsm_store_path is undefined", "dsm_api_ca == 'other.pem'"]
     later = {"hosts": "dr1", "gather_facts": False, "tasks": [{"ansible.builtin.assert": {"that": unchanged}}]}
-    played = own(prepared, role("dr_restore", options), later, dsm_api_key="wrong")
+    played = own(prepared, role("dr_restore", options), later)
     assert played.code == 0 and prepared.events("proved") == [("proved", "dr1")], played.output
     assert API_KEY not in played.output and list(prepared.file("dr1", "/var/own-staging").iterdir())
     (isolation,) = arguments(played, "cluster_create", "isolation")
     assert [one["address"] for one in isolation["production_endpoints"]] == [*NODES.values(), "192.0.2.250"]
 
 
-def test_options_reach_the_roles_that_a_role_calls(site: Site) -> None:
+def test_the_variables_of_a_role_call_reach_the_roles_that_a_role_calls(site: Site) -> None:
     site.create_store_directories()
     site.variables.update(dsm_store_path="/srv/other", dsm_backup_now_argv=["other"], dsm_kubeconfig="/etc/other")
     options = {
-        "store_path": STORE,
-        "backup_now_argv": ["backup-now"],
-        "kubeconfig": "/etc/kubernetes/admin.conf",
+        "dsm_store_path": STORE,
+        "dsm_backup_now_argv": ["backup-now"],
+        "dsm_kubeconfig": "/etc/kubernetes/admin.conf",
         "backup_sources": [SOURCE],
     }
     played = own(site, role("dr_node", options))
@@ -75,8 +75,8 @@ def test_options_reach_the_roles_that_a_role_calls(site: Site) -> None:
     assert arguments(played, "backup_run", "argv") == [["backup-now"]]
 
 
-def test_the_options_of_one_run_of_a_role_do_not_count_for_the_next(prepared: Site) -> None:
-    first, second = role("node_state", {"store_path": "/srv/other"}), role("dr_restore", {})
+def test_the_variables_of_one_run_of_a_role_do_not_count_for_the_next(prepared: Site) -> None:
+    first, second = role("node_state", {"dsm_store_path": "/srv/other"}), role("dr_restore", {})
     played = own(prepared, first, second, check=True)
     assert played.code == 0 and "4. restore backup" in played.output, played.output
 
@@ -89,13 +89,15 @@ def test_variables_of_a_play_count_like_those_of_the_inventory(prepared: GuideSi
 
 
 def test_fail_over_twice_in_one_playbook(prepared: Site) -> None:
-    """The data is only recent enough by the time of the disaster, which the first one is given."""
-    lost_at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
+    """The data is only recent enough by the time of the disaster, which counts only where it is given."""
+    lost_at = {"dsm_disaster_at": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))}
     prepared.lose_production()
     prepared.wait(3 * 86400)
     fail_over = {"ansible.builtin.import_playbook": "kmsops.fortanix_dsm.fail_over"}
-    restore = {**fail_over, "vars": {"dr_restore_reference_time": lost_at}}
-    played = own(prepared, restore, {**fail_over, "vars": {"dsm_open_service": True, "dsm_accepted_by": "Ada"}})
+    opening = {"dsm_open_service": True, "dsm_accepted_by": "Ada"}
+    stopped = own(prepared, {**fail_over, "vars": lost_at}, {**fail_over, "vars": opening})
+    assert stopped.codes == {"NEWER_BACKUP"} and stopped.ran("restore") and not prepared.served_by(), stopped.output
+    played = own(prepared, {**fail_over, "vars": lost_at}, {**fail_over, "vars": {**opening, **lost_at}})
     assert played.code == 0 and played.ran("backup_run") and prepared.events("accepted"), played.output
 
 
@@ -104,7 +106,7 @@ def test_clients_are_not_redirected_while_a_listed_node_responds(recovered: Site
     world = recovered.world
     world.join(world.hosts["dr2"], world.found(), recovered.file("dr2", "/"))
     listed = [{"name": "forgotten", "address": world.hosts["dr2"].address}]
-    played = own(recovered, role("open_service", {"accepted_by": "Ada", "production": listed}))
+    played = own(recovered, role("open_service", {"dsm_accepted_by": "Ada", "production": listed}))
     assert played.code != 0, played.output
     assert re.search(r"NOT_FENCED: [^.]*\bforgotten\b", played.output), played.output
     assert not played.ran("lead")
@@ -112,14 +114,14 @@ def test_clients_are_not_redirected_while_a_listed_node_responds(recovered: Site
 
 def test_no_backup_is_restored_beside_the_cluster_that_has_replaced_production(replaced: Site) -> None:
     replaced.groups["dsm_dr_nodes"].append("dr2")
-    play = role("dr_restore", {"inventory_outdated": True, "confirm": "dr2", "accept": ["NO_BACKUP"]}, hosts="dr2")
-    played = own(replaced, play)
+    play = role("dr_restore", {"inventory_outdated": True, "dsm_accept": ["NO_BACKUP"]}, hosts="dr2")
+    played = own(replaced, play, dsm_confirm="dr2")
     assert played.code != 0 and "PRODUCTION_RESTORED" in played.codes and not played.ran("isolate"), played.output
 
 
 def test_the_second_store_is_named_as_the_inventory_names_it(prepared: Site) -> None:
     prepared.world.hosts["store1"].alive = False
-    played = own(prepared, role("dr_restore", {"second_store": "far_away"}), check=True)
+    played = own(prepared, role("dr_restore", {"dsm_second_store_group": "far_away"}), check=True)
     assert "-e dsm_store_group=far_away" in played.output, played.output
 
 
@@ -149,20 +151,20 @@ def test_open_service_opens_the_recovery_that_there_is_and_makes_none(prepared: 
     prepared.deliver_scheduled("corrupted")
     assert prepared.play("ship_backups").code == 0
     prepared.lose_production()
-    opening = role("open_service", {"accepted_by": "Ada"})
+    opening = role("open_service", {"dsm_accepted_by": "Ada"})
     refused = own(prepared, opening, check=True)
     assert refused.code != 0 and "NOT_RESTORED" in refused.codes, refused.output
 
     restored = prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=good)
     assert f"""'YOUR-NAME'" -e dsm_backup_id={good}""" in restored.summary, restored.output
-    planned = own(prepared, role("dr_restore", {"backup": good}), opening, check=True)
+    planned = own(prepared, role("dr_restore", {}), opening, check=True, dsm_backup_id=good)
     assert planned.code == 0 and "redirect clients" in planned.output and "wipe dr1" not in planned.output, (
         planned.output
     )
 
 
-def test_a_drill_keeps_to_the_rules_of_rehearsals_and_a_rehearsal_to_the_options_of_a_restore(prepared: Site) -> None:
+def test_a_drill_keeps_to_the_rules_of_rehearsals_and_a_rehearsal_to_the_choice_of_a_backup(prepared: Site) -> None:
     forbidden = own(prepared, role("dr_restore", {"drill": True}), check=True, dsm_rehearsal_allowed=False)
     assert "REHEARSAL_NOT_ALLOWED" in forbidden.codes, forbidden.output
-    too_early = own(prepared, role("rehearsal", {}), check=True, dr_restore_backup="before:2020-01-01T00:00:00Z")
+    too_early = own(prepared, role("rehearsal", {}), check=True, dsm_backup_id="before:2020-01-01T00:00:00Z")
     assert "NO_BACKUP" in too_early.codes, too_early.output

@@ -157,9 +157,9 @@ def test_an_age_needs_a_unit_and_a_large_expiry_needs_an_override(prepared: Site
         prepared.wait(86400)
         prepared.deliver_scheduled(f"key of day {day}")
     assert prepared.play("ship_backups").code == 0
-    for playbook, name in (("check_setup", "dsm_max_age"), ("prune_backups", "backup_prune_max_age")):
-        played = prepared.play(playbook, **{name: 30})
-        assert played.code != 0 and f"RETENTION_UNCLEAR: {name} is 30" in played.summary, played.output
+    for playbook in ("check_setup", "prune_backups"):
+        played = prepared.play(playbook, dsm_max_age=30)
+        assert played.code != 0 and "RETENTION_UNCLEAR: dsm_max_age is 30" in played.summary, played.output
     played = prepared.play("prune_backups", dsm_max_age="30s")
     assert "Checked 13 backups and deleted none" in played.summary, played.summary
     (command,) = [line.strip() for line in played.summary_lines if "dsm_accept=LARGE_EXPIRY" in line]

@@ -28,7 +28,7 @@ def masking(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def build_result(**returned: Any) -> SimpleNamespace:
     return SimpleNamespace(
-        result=json.loads(mask(json.dumps(returned))), task=SimpleNamespace(action=task_results.SHOW)
+        result=json.loads(mask(json.dumps(returned))), task=SimpleNamespace(action="kmsops.fortanix_dsm.show")
     )
 
 

@@ -70,7 +70,7 @@ def decide(decide_all):
 
 @pytest.fixture
 def play_store(tmp_path):
-    """Run a playbook with this machine as the store and these inventory variables. Returns its output."""
+    """Run a playbook (a name or a path) with this machine as the store and these variables. Returns its output."""
 
     def play(playbook, *more, **variables):
         collections = tmp_path / "collections" / "ansible_collections" / "kmsops"
@@ -88,9 +88,8 @@ def play_store(tmp_path):
             "LC_ALL": "C.UTF-8",
         }
         command = [*ANSIBLE_PLAYBOOK, "-i", str(inventory), *more]
-        done = subprocess.run(
-            [*command, f"kmsops.fortanix_dsm.{playbook}"], capture_output=True, text=True, env=environ, check=False
-        )
+        name = str(playbook) if isinstance(playbook, pathlib.Path) else f"kmsops.fortanix_dsm.{playbook}"
+        done = subprocess.run([*command, name], capture_output=True, text=True, env=environ, check=False)
         return done.stdout + done.stderr
 
     return play

@@ -44,22 +44,22 @@ def test_a_list_is_read_in_one_way_or_handed_on_as_it_is(role: Path) -> None:
 
 
 def test_one_string_is_a_list_of_one(decide_all: Callable[..., list[dict[str, Any]]]) -> None:
-    given = ["keys/first.pem", ["keys/first.pem"], ["a", "", "b"], [], "", None]
-    found = decide_all("backup_parts", [{"backup_parts_recipients": one} for one in given], "__backup_parts_recipients")
+    given = ["/keys/first.pem", ["/keys/first.pem"], ["/a", "/b"], [], "", None]
+    found = decide_all("backup_parts", [{"dsm_escrow_recipients": one} for one in given], "__backup_parts_recipients")
     read = [one["__backup_parts_recipients"] for one in found]
-    assert read == [["keys/first.pem"], ["keys/first.pem"], ["a", "", "b"], [], [], []]
+    assert read == [["/keys/first.pem"], ["/keys/first.pem"], ["/a", "/b"], [], [], []]
 
 
 def test_a_host_whose_name_is_in_another_one_is_not_that_one(decide: Callable[..., dict[str, Any]]) -> None:
     """The play runs on ``localhost``. A step with its command as one string counts as one command."""
     steps = [{"argv": "/opt/site/restore"}, {"argv": ["/opt/site/check", "{archive}"]}]
-    given = {"discover_production_hosts": "localhost2", "discover_restore_steps": steps}
+    given = {"discover_production_hosts": "localhost2", "dsm_restore_steps": steps}
     found = decide("discover", given, "__discover_here", "__discover_production_hosts")
     assert found == {"__discover_here": "dr", "__discover_production_hosts": ["localhost2"]}
     given.update(
         discover_articles="https://support.example/",
-        discover_open_service_steps=[],
-        **{f"discover_{name}_argv": "/opt/site/run" for name in ("apply_config", "backup_now", "isolate", "unisolate")},
+        dsm_open_service_steps=[],
+        **{f"dsm_{name}_argv": "/opt/site/run" for name in ("apply_config", "backup_now", "isolate", "unisolate")},
     )
     found = decide("discover", given, "__discover_commands")["__discover_commands"]
     assert (found["here"], found["controller"]) == (["/opt/site/restore", "/opt/site/check"], ["/opt/site/run"])

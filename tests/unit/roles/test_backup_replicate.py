@@ -28,14 +28,14 @@ def test_the_role_fills_the_second_store_and_is_quiet_then(tmp_path: Path) -> No
     (collections / "fortanix_dsm").symlink_to(ROOT)
     role = {"name": "kmsops.fortanix_dsm.backup_replicate"}
     other = {"name": "first", "path": str(tmp_path / "first")}
-    again = {"backup_replicate_state": "repaired"}
+    again = {"dsm_replicate_state": "repaired"}
     play = {
         "hosts": "store2",
         "gather_facts": False,
         "vars": {
             "backup_replicate_other": other,
-            "backup_replicate_store_path": str(second),
-            "backup_replicate_store_python": sys.executable,
+            "dsm_store_path": str(second),
+            "dsm_store_python": sys.executable,
         },
         "tasks": [
             {"name": "Replicate", "ansible.builtin.include_role": role},

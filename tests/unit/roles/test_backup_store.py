@@ -21,8 +21,8 @@ ROLE = pathlib.Path(__file__).resolve().parents[3] / "roles" / "backup_store"
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAtest dsm delivers"
 INCLUDES = "# Debian\n\nInclude /etc/ssh/sshd_config.d/*.conf\nUsePAM yes\n"
 DROP = {
-    "backup_store_drop_user": "dsmdrop",
-    "backup_store_drop_path": "/srv/dsm-drop",
+    "__backup_store_drop_user": "dsmdrop",
+    "__backup_store_drop_path": "/srv/dsm-drop",
     "__backup_store_drop_keys_file": "/etc/ssh/kmsops-drop-box.keys",
 }
 CONFINED = (ROLE / "templates" / "drop_box.conf.j2").read_text(encoding="utf-8")
@@ -31,27 +31,27 @@ for name, value in DROP.items():
     CONFINED = CONFINED.replace("{{ " + name + " }}", value)
 
 STORE = {
-    "backup_store_path": "/srv/dsm-store",
+    "dsm_store_path": "/srv/dsm-store",
     "backup_store_etc": "/etc/kmsops",
-    "backup_store_venv": "/opt/kmsops/store-venv",
-    "backup_store_key_file": "/etc/kmsops/pull_ed25519",
-    "backup_store_known_hosts": "/etc/kmsops/known_hosts",
-    "backup_store_wheelhouse": "",
-    "backup_store_metrics": "/var/lib/node_exporter/dsm.prom",
+    "dsm_store_venv": "/opt/kmsops/store-venv",
+    "dsm_store_key_file": "/etc/kmsops/pull_ed25519",
+    "dsm_store_known_hosts": "/etc/kmsops/known_hosts",
+    "dsm_store_wheelhouse": "",
+    "dsm_store_metrics": "/var/lib/node_exporter/dsm.prom",
     "backup_store_authorize": True,
     "backup_store_sources": [{"path": "/srv/dsm-drop/incoming/*"}],
-    "backup_store_drop_user": "",
-    "backup_store_drop_state": "present",
-    "backup_store_drop_path": "/srv/dsm-drop",
-    "backup_store_drop_keys": [KEY],
+    "dsm_drop_user": "",
+    "dsm_drop_state": "present",
+    "dsm_drop_path": "/srv/dsm-drop",
+    "dsm_drop_keys": [KEY],
     "backup_store_second": False,
-    "backup_store_timers": [],
+    "dsm_store_timers": [],
     "backup_store_leave_timers": False,
     "backup_store_requirements": "requirements.txt",
     "backup_store_timer_requirements": "timers.txt",
     "backup_store_timer_variables": {},
     "backup_store_timer_spread": 300,
-    "backup_store_timer_on_failure": "",
+    "dsm_timer_on_failure": "",
     "role_path": str(ROLE),
 }
 
@@ -77,9 +77,9 @@ def test_the_role_hands_its_plan_what_it_looked_at(decide_all):
     whole = {
         **STORE,
         "backup_store_sources": [landing],
-        "backup_store_drop_user": "dsmdrop",
-        "backup_store_drop_keys": KEY,
-        "backup_store_timers": [timer],
+        "dsm_drop_user": "dsmdrop",
+        "dsm_drop_keys": KEY,
+        "dsm_store_timers": [timer],
         "__backup_store_host_keys": {"results": [{**host_key, "__backup_store_source": landing}]},
         "__backup_store_look": looked(known_hosts=encoded(pinned)[0]),
         "__backup_store_drop_account": {"rc": 0, "stdout": "dsmdrop:x:998:998::/srv/dsm-drop:/usr/sbin/nologin"},
@@ -92,7 +92,7 @@ def test_the_role_hands_its_plan_what_it_looked_at(decide_all):
         "__backup_store_rendered": {"results": [{"ansible_facts": {"__backup_store_timer_text": "[Timer]\n"}}]},
         "__backup_store_timer_told": {"results": encoded("[Timer]\nOnCalendar=daily\n")},
     }
-    little = {**STORE, "__backup_store_look": looked(python=1), "backup_store_wheelhouse": str(ROLE)}
+    little = {**STORE, "__backup_store_look": looked(python=1), "dsm_store_wheelhouse": str(ROLE)}
     found = [
         one["__backup_store_decided"] for one in decide_all("backup_store", [whole, little], "__backup_store_decided")
     ]
@@ -168,7 +168,7 @@ JOBS = ("ship", "replicate", "verify", "prune")
 def rendered(decide_all, **changes):
     """The files for timers that the role renders, by name."""
     timers = [{"job": job, "calendar": f"*-*-* 0{hour}:30:00"} for hour, job in enumerate(JOBS)]
-    inputs = {**STORE, "backup_store_timers": timers, "__backup_store_packed": {"stdout": "f" * 64}, **changes}
+    inputs = {**STORE, "dsm_store_timers": timers, "__backup_store_packed": {"stdout": "f" * 64}, **changes}
     units = decide_all("backup_store", [inputs], "__backup_store_timer_files")[0]["__backup_store_timer_files"]
     tasks = yaml.safe_load((ROLE / "tasks" / "look_at_timers.yml").read_text(encoding="utf-8"))
     (text,) = (task["ansible.builtin.set_fact"] for task in tasks if task.get("register") == "__backup_store_rendered")
@@ -181,7 +181,7 @@ def test_systemd_understands_the_units_and_they_may_do_little(decide_all, tmp_pa
     files = rendered(
         decide_all,
         backup_store_sources=[source, {"path": "/srv/dsm-drop/incoming/*"}],
-        backup_store_timer_on_failure="call-somebody.service",
+        dsm_timer_on_failure="call-somebody.service",
         dsm_keep=7,
         dsm_verify_slice="auto/7",
         dsm_accept=["UNVERIFIED"],
@@ -284,10 +284,28 @@ def test_the_copy_of_the_collection_that_a_running_job_may_use_is_kept(decide):
 
 def test_a_setting_that_cannot_be_read_stops_the_pruning_timer(decide_all):
     fact = yaml.safe_load((ROLE / "tasks" / "look_at_timers.yml").read_text())[0]["ansible.builtin.set_fact"]
-    site = {**STORE, **fact, "backup_store_timers": [{"job": "ship"}, {"job": "prune"}], "dsm_max_copies": False}
+    site = {**STORE, **fact, "dsm_store_timers": [{"job": "ship"}, {"job": "prune"}], "dsm_max_copies": False}
     slips = [{"dsm_keep_history": {"daily": "{{ gone }}"}}, {"dsm_keep": "{{ gone }}"}, {"dsm_max_lag": "{{ gone }}"}]
     found = [
         one["__backup_store_pruning"] for one in decide_all("backup_store", [site | slip for slip in slips], *fact)
     ]
     assert [one["is_stopped"] for one in found] == [True, True, False]
     assert all("refers to gone" in one["warnings"][-1] for one in found)
+
+
+def test_a_removed_pruning_option_stops_the_pruning_timer(decide_all):
+    fact = yaml.safe_load((ROLE / "tasks" / "look_at_timers.yml").read_text())[0]["ansible.builtin.set_fact"]
+    site = {**STORE, **fact, "dsm_store_timers": [{"job": "ship"}, {"job": "prune"}]}
+    lines = [{}, {"backup_prune_keep": 9}, {"backup_store_timer_variables": {"backup_prune_keep": 9}}]
+    found = decide_all("backup_store", [site | line for line in lines], *fact)
+    assert [one["__backup_store_pruning"]["is_stopped"] for one in found] == [False, True, True]
+
+
+def test_timers_that_are_listed_under_the_removed_option_stay_as_they_are(decide_all):
+    """All timers share one inventory. Installing another list would change the pruning timer without checking it."""
+    units = [{"path": f"/etc/systemd/system/kmsops-store-{job}.timer"} for job in ("ship", "prune")]
+    shipping = {"job": "ship", "calendar": "hourly"}
+    site = {**STORE, "__backup_store_look": looked(units=units)}
+    old = {**site, "backup_store_timers": [shipping, {"job": "prune", "calendar": "daily"}]}
+    found = decide_all("backup_store", [site, old, {**old, "dsm_store_timers": [shipping]}], "__backup_store_decided")
+    assert [one["__backup_store_decided"]["steps"] for one in found] == [["no_timers"], [], []]

@@ -17,9 +17,9 @@ GOOD = {
     "preflight_python_minimum": "3.8",
     "preflight_dsm_minimum": "3.15",
     "preflight_dsm_version": "5.4.2031-standin",
-    "preflight_confirm": "dr1",
+    "dsm_confirm": "dr1",
     "preflight_confirm_required": True,
-    "preflight_host_name": "dr1",
+    "dsm_node_name": "dr1",
     "preflight_allowed_hosts": ["localhost"],
     "preflight_config_path": "/etc/dsm/config.yaml",
     "preflight_config_remedy": "copy it there",
@@ -45,7 +45,7 @@ def test_preflight_lets_the_good_case_pass_without_a_word(decide):
 def test_preflight_tells_every_reason_at_once_with_a_remedy(decide):
     bad = {
         "preflight_dsm_version": "3.10.16",
-        "preflight_confirm": "dr2",
+        "dsm_confirm": "dr2",
         "preflight_allowed_hosts": ["dr1"],
         "preflight_templates": [{"name": "dsm_backup_now_argv", "value": [], "article": "an-article"}],
         "__preflight_python": {"rc": 0, "stdout": "Welcome to dr1\r\n3.7\r\n"},
@@ -96,7 +96,7 @@ def test_preflight_suggests_an_older_ansible_only_where_that_helps(decide_all):
 
 def test_preflight_misses_a_confirmation_an_interpreter_and_a_configuration(decide):
     bad = {
-        "preflight_confirm": "",
+        "dsm_confirm": "",
         "__preflight_python": {"rc": 127, "stdout": ""},
         "__preflight_config": {"stat": {"exists": False}},
     }
@@ -107,7 +107,7 @@ def test_preflight_misses_a_confirmation_an_interpreter_and_a_configuration(deci
 def test_preflight_tells_what_its_caller_found_among_its_own_reasons_one_a_line(decide):
     found = {"code": "SOURCE_MISSING", "message": "nothing is there", "remedy": "put it there"}
     more = {
-        "preflight_confirm": "",
+        "dsm_confirm": "",
         "preflight_checks": [
             {**found, "refuse": True},
             {**found, "code": "QUIET", "refuse": False},
@@ -136,12 +136,12 @@ def test_templates_that_cannot_run_are_all_named(decide):
     inputs = {
         "discover_articles": "https://support.example/",
         "discover_production_hosts": ["localhost"],
-        "discover_restore_steps": [{"name": "a", "argv": ["/bin/a", "{archive}", "{typo}"]}],
-        "discover_apply_config_argv": [],
-        "discover_backup_now_argv": ["/bin/b"],
-        "discover_isolate_argv": ["/bin/c"],
-        "discover_unisolate_argv": ["/bin/c"],
-        "discover_open_service_steps": [{"name": "d", "argv": ["/bin/d"]}],
+        "dsm_restore_steps": [{"name": "a", "argv": ["/bin/a", "{archive}", "{typo}"]}],
+        "dsm_apply_config_argv": [],
+        "dsm_backup_now_argv": ["/bin/b"],
+        "dsm_isolate_argv": ["/bin/c"],
+        "dsm_unisolate_argv": ["/bin/c"],
+        "dsm_open_service_steps": [{"name": "d", "argv": ["/bin/d"]}],
         "__discover_local": {"results": [{"__discover_program": "/bin/b", "rc": 127}]},
         "__discover_controller": {"results": [{"__discover_program": "/bin/c", "rc": 0}]},
     }

@@ -18,15 +18,15 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 GATES = {
     "dr_node": (
-        {"dr_node_hosts": ["another"], "dr_node_config_path": "/nonexistent"},
+        {"dr_node_hosts": ["another"], "dsm_config_path": "/nonexistent"},
         ["CONFIRM_MISSING", "HOST_NOT_DECLARED", "CLUSTER_UNKNOWN"],
     ),
     "dr_restore": (
-        {"dr_restore_store_path": "/nonexistent", "dr_restore_config_path": "/nonexistent"},
+        {"dsm_store_path": "/nonexistent", "dsm_config_path": "/nonexistent"},
         ["CONFIRM_MISSING", "STORE_UNREADABLE", "TEMPLATE_MISSING"],
     ),
     "open_service": (
-        {"open_service_store_path": "/nonexistent", "open_service_accepted_by": "somebody"},
+        {"dsm_store_path": "/nonexistent", "dsm_accepted_by": "somebody"},
         ["CONFIRM_MISSING", "NOT_RESTORED", "STORE_UNREADABLE", "TEMPLATE_MISSING"],
     ),
     "expand_cluster": ({"expand_cluster_candidates": ["another"]}, ["HOST_NOT_DECLARED", "NO_HEALTHY_MEMBER"]),

@@ -28,10 +28,10 @@ def test_settings_as_people_type_them(decide_all: Callable[..., list[dict[str, A
     ]
     cases = [
         {
-            "quorum_watch_references": references,
-            "quorum_watch_metrics": path,
-            "quorum_watch_notify_on": kinds,
-            "quorum_watch_ca": "",
+            "dsm_watch_references": references,
+            "dsm_watch_metrics": path,
+            "dsm_watch_notify_on": kinds,
+            "dsm_api_ca": "",
             "quorum_watch_heartbeat": "1d",
             "quorum_watch_interval": "1m",
             "quorum_watch_timeout": 10,
@@ -51,7 +51,7 @@ def test_a_mail_program_can_send_from_the_unit(decide: Callable[..., dict[str, A
     inputs = {
         "text": f"{{{{ lookup('ansible.builtin.template', '{template}') }}}}",
         "quorum_watch_directory": "/opt/kmsops/quorum-watch",
-        "quorum_watch_metrics": "/usr/local/node_exporter/dsm.prom",
+        "dsm_watch_metrics": "/usr/local/node_exporter/dsm.prom",
     }
     lines = decide("quorum_watch", inputs, "text")["text"].splitlines()
     confining = re.compile(r"(Protect|Private|Restrict|ReadWrite|NoNew|Capab|System|Kill)\w+=")

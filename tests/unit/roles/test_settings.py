@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A setting is the option of the role, else the variable of the host, else the default."""
+"""A setting is the variable of the host, else the default. test_role_check.py covers the variables of a role call."""
 
 from __future__ import annotations
 
@@ -11,41 +11,36 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import (
-    CALLING_ROLE,
-    OPTIONS,
-    SELECTION,
-    Settings,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import SELECTION, Settings
 
 
 def value(name: str, host: str | None, **places: Any) -> Any:
-    """Return a setting in a task for host ``own``. ``places``: its ``option``, and its value in ``play`` and hosts."""
+    """Return a setting in a task for host ``own``. ``places``: its value in the task (``play``) and on the hosts."""
     given = {place: {name: found} for place, found in places.items()}
     hostvars = {known: given.get(known, {}) for known in ("own", "other")}
     hostvars["localhost"] = {SELECTION: given.get("selection")}
-    task_vars = {**hostvars["own"], **given.get("play", {}), OPTIONS: given.get("option")}
-    task_vars.update({"inventory_hostname": "own", "hostvars": hostvars, CALLING_ROLE: "dr_node"})
+    task_vars = {**hostvars["own"], **given.get("play", {})}
+    task_vars.update({"inventory_hostname": "own", "hostvars": hostvars})
     return Settings(task_vars, lambda found: found).value_for(host, name)
 
 
 @pytest.mark.parametrize(
     ("name", "host", "places", "expected"),
     [
-        ("dsm_config_path", None, {"option": "/o", "play": "/p"}, "/o"),
+        ("dsm_config_path", None, {"play": "/p"}, "/p"),
         ("dsm_config_path", "own", {"play": "/p", "own": "/i"}, "/p"),
-        ("dsm_config_path", "other", {"option": "/o", "other": "/i"}, "/o"),
+        ("dsm_config_path", "other", {"own": "/o", "other": "/i"}, "/i"),
         ("dsm_config_path", "other", {"play": "/p"}, "/etc/dsm/config.yaml"),
         ("dsm_config_path", "stranger", {}, "/etc/dsm/config.yaml"),
-        ("dsm_serial", "own", {"option": "o", "own": "i"}, "o"),
-        ("dsm_serial", "other", {"option": "o", "own": "i"}, ""),
-        ("dsm_serial", "other", {"option": "o", "other": "i"}, "i"),
+        ("dsm_serial", "own", {"play": "o", "own": "i"}, "o"),
+        ("dsm_serial", "other", {"play": "o", "own": "i"}, ""),
+        ("dsm_serial", "other", {"play": "o", "other": "i"}, "i"),
         ("dsm_kubeconfig", "other", {"play": "/p", "other": "/i"}, "/i"),
         ("dsm_kubeconfig", "other", {"play": "/p"}, "/p"),
-        ("dsm_store_path", "own", {"play": "/p", "own": "/i"}, "/i"),
-        ("dsm_store_path", "other", {"option": "", "other": "/i"}, "/i"),
+        ("dsm_store_path", "own", {"play": "/p", "own": "/i"}, "/p"),
+        ("dsm_store_path", "other", {"own": "/o", "other": "/i"}, "/i"),
         ("dsm_store_path", "", {"play": "/p"}, "/p"),
-        ("dsm_api_key", None, {"option": "", "play": "key"}, ""),
+        ("dsm_api_key", None, {"play": "", "own": "key"}, ""),
         ("dsm_store_group", None, {"selection": "far"}, "far"),
         ("dsm_confirm", None, {"selection": "dr1"}, ""),
         ("dsm_keep", None, {"play": 0}, 0),
@@ -57,11 +52,6 @@ def value(name: str, host: str | None, **places: Any) -> Any:
 )
 def test_which_value_counts(name: str, host: str | None, places: dict[str, Any], expected: Any) -> None:
     assert value(name, host, **places) == expected
-
-
-def test_the_options_of_a_role_that_has_ended_do_not_count() -> None:
-    settings = Settings({OPTIONS: {"dsm_config_path": "/o"}, "dsm_config_path": "/p"}, lambda found: found)
-    assert settings.value_of_play("dsm_config_path") == "/p"
 
 
 def test_a_default_may_be_a_key_of_another_variable() -> None:

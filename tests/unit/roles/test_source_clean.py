@@ -95,14 +95,18 @@ def test_nothing_goes_at_the_source_of_a_copy_that_has_just_failed(
 
 
 def test_the_nightly_run_decides_nothing_about_what_goes() -> None:
-    """The role sets every option of the verification, except those that do not affect the verdict."""
+    """The role replaces every setting of the verification, except those that do not affect the verdict."""
     specs = yaml.safe_load((ROLES / "backup_verify" / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))
     options = set(specs["argument_specs"]["main"]["options"])
     tasks = yaml.safe_load((ROLES / "source_clean" / "tasks" / "main.yml").read_text(encoding="utf-8"))
     (verification,) = [
         task for block in tasks for task in block.get("block", []) if "backup_verify_ids" in task.get("vars", {})
     ]
-    assert options - set(verification["vars"]) == {"backup_verify_grace", "backup_verify_metrics"}
+    assert options - set(verification["vars"]) == set()
+    derived = yaml.safe_load((ROLES / "backup_verify" / "vars" / "main.yml").read_text(encoding="utf-8"))
+    assert set(derived) - set(verification["vars"]) == set()
+    read_directly = re.findall(r"'(dsm_\w+)'", (ROLES / "backup_verify" / "tasks" / "main.yml").read_text("utf-8"))
+    assert set(read_directly) == {"dsm_store_path", "dsm_run_id", "dsm_backup_grace", "dsm_store_metrics"}
 
 
 def test_only_what_was_read_again_at_the_store_goes(tmp_path: Path, drop: Path, clean: Clean) -> None:

@@ -25,11 +25,12 @@ def test_the_role_that_ships_hands_its_decisions_what_they_need(decide_all):
     source = dict(LANDING, port=2201)
     at = "[192.0.2.50]:2201"
     inputs = {
+        "backup_ship_store": "localhost",
         "backup_ship_members": ["landing"],
         "backup_ship_sources": [source, {"path": "/local/*"}],
-        "backup_ship_key_file": "/key",
-        "backup_ship_known_hosts": "/known",
-        "backup_ship_accept": [],
+        "dsm_store_key_file": "/key",
+        "dsm_store_known_hosts": "/known",
+        "dsm_accept": [],
         "backup_ship_golden_for": "dr1",
         "witnesses_member": "dc1-n1",
         "witnesses_cluster": {"fingerprint": "f", "nodes": [{"name": "dr1"}]},
@@ -83,7 +84,7 @@ def test_a_look_that_saw_nothing_is_another_one_than_none_at_all(decide_all):
 
 def test_the_transfer_does_not_wait_again_for_what_the_checksums_waited_for(decide_all):
     inputs = [
-        {"backup_ship_wait": 3600, "backup_ship_quiet": 60, "__backup_ship_expected": found}
+        {"backup_ship_wait": 3600, "dsm_backup_quiet": 60, "__backup_ship_expected": found}
         for found in ({}, {"backups": []})
     ]
     found = decide_all("backup_ship", inputs, "__backup_ship_patience")
@@ -92,20 +93,20 @@ def test_the_transfer_does_not_wait_again_for_what_the_checksums_waited_for(deci
 
 CLEANED = {
     "source_clean_store": "store",
-    "source_clean_older_than": 604800,
-    "source_clean_keep": 2,
+    "dsm_source_clean_older_than": 604800,
+    "dsm_source_clean_keep": 2,
     "source_clean_sources": [LANDING, {"path": "/local/*"}],
 }
 STRANGER = {"address": "192.0.2.51", "user": "x", "path": "/b/*"}
 NOT_CLEANED = {
     "allowed": ({}, []),
-    "nobody allowed it": ({"source_clean_older_than": 0}, ["CLEAN_NOT_ALLOWED"]),
+    "nobody allowed it": ({"dsm_source_clean_older_than": 0}, ["CLEAN_NOT_ALLOWED"]),
     "no host of the inventory": (
         {"source_clean_sources": [LANDING, STRANGER, dict(LANDING, name="elsewhere")]},
         ["SOURCE_NOT_MANAGED"],
     ),
     "everything at once": (
-        {"source_clean_older_than": 3599, "source_clean_keep": 0, "source_clean_sources": []},
+        {"dsm_source_clean_older_than": 3599, "dsm_source_clean_keep": 0, "source_clean_sources": []},
         ["CLEAN_NOT_ALLOWED", "KEEP_NOTHING", "SOURCE_MISSING"],
     ),
 }
@@ -134,10 +135,10 @@ KEY = "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"
 MADE_OF = f"config {'c' * 64} to {sha256(CERTIFICATE)}"
 KEPT = {
     "backup_parts_members": ["dc1-n1"],
-    "backup_parts_config_path": "/etc/dsm/config.yaml",
+    "dsm_config_path": "/etc/dsm/config.yaml",
     "backup_parts_directory": "/var/lib/kmsops/escrow",
-    "backup_parts_recipients": ["officer.pem"],
-    "backup_parts_secrets_bundle": "",
+    "dsm_escrow_recipients": ["officer.pem"],
+    "dsm_secrets_bundle": "",
     "witnesses_member": "dc1-n1",
     "__backup_parts_texts": {"officer.pem": CERTIFICATE},
     "__backup_parts_secrets_text": "",
@@ -145,7 +146,7 @@ KEPT = {
     "__backup_parts_bundle": {"stat": {"exists": True}},
     "__backup_parts_made": {"content": base64.b64encode(MADE_OF.encode()).decode()},
 }
-NO_CONFIG = {"backup_parts_recipients": [], "__backup_parts_texts": {}, "witnesses_member": ""}
+NO_CONFIG = {"dsm_escrow_recipients": [], "__backup_parts_texts": {}, "witnesses_member": ""}
 BUNDLES = {
     "the bundle is current": ({}, [], True),
     "never made": ({"__backup_parts_bundle": {"stat": {"exists": False}}, "__backup_parts_made": {}}, [], False),
@@ -157,7 +158,7 @@ BUNDLES = {
     ),
     "another person may open it": (
         {
-            "backup_parts_recipients": ["officer.pem", "second.pem"],
+            "dsm_escrow_recipients": ["officer.pem", "second.pem"],
             "__backup_parts_texts": {"officer.pem": CERTIFICATE, "second.pem": SECOND},
         },
         [],
@@ -169,13 +170,13 @@ BUNDLES = {
         False,
     ),
     "only a bundle of secrets": (
-        {**NO_CONFIG, "backup_parts_secrets_bundle": "s", "__backup_parts_secrets_text": "-----BEGIN CMS-----"},
+        {**NO_CONFIG, "dsm_secrets_bundle": "s", "__backup_parts_secrets_text": "-----BEGIN CMS-----"},
         [],
         None,
     ),
     "nothing is asked for": (NO_CONFIG, ["NOTHING_TO_ESCROW"], None),
     "no member, no bundle": (
-        {"witnesses_member": "", "__backup_parts_config": {"skipped": True}, "backup_parts_secrets_bundle": "s"},
+        {"witnesses_member": "", "__backup_parts_config": {"skipped": True}, "dsm_secrets_bundle": "s"},
         ["NO_HEALTHY_MEMBER", "BUNDLE_MISSING"],
         None,
     ),
@@ -183,7 +184,7 @@ BUNDLES = {
         {
             "__backup_parts_config": {"stat": {"exists": False}},
             "__backup_parts_texts": {"officer.pem": CERTIFICATE + KEY},
-            "backup_parts_secrets_bundle": "s",
+            "dsm_secrets_bundle": "s",
             "__backup_parts_secrets_text": "in the clear",
         },
         ["CONFIG_MISSING", "RECIPIENT_INVALID", "NOT_ENCRYPTED"],

@@ -74,8 +74,9 @@ READ_WITHOUT_DECLARATION = {
         *("dsm_readiness_metrics", "dsm_readiness_output"),
     },
 }
-#: Variables that an operation reads outside its sources: in role readiness, or as another variable's default.
-READ_INDIRECTLY = {UsedBy.FAILOVER: {"dsm_recovery_kit_days"}, UsedBy.SCHEDULING: {"dsm_backup"}}
+#: Variables that an operation reads outside its sources: in role readiness, in the modules' action plugin, or as
+#: another variable's default.
+READ_INDIRECTLY = {UsedBy.FAILOVER: {"dsm_recovery_kit_days", "dsm_node_api_ca"}, UsedBy.SCHEDULING: {"dsm_backup"}}
 #: The playbooks whose entries in docs/reference/playbooks.yml must list an operation's variables.
 PLAYBOOKS = {
     UsedBy.PRUNING: ("prune_backups", "list_backups"),
@@ -226,22 +227,21 @@ def test_each_variable_of_a_deletion_has_a_role_option(user: UsedBy) -> None:
     (role,) = SOURCES[user]
     documented = set(re.findall(r"dsm_\w+", (ROOT / role / "meta/argument_specs.yml").read_text("utf-8")))
 
-    assert sorted(set(variables.list_used_by(user)) - documented) == [], f"add an option to {role}"
+    assert sorted(set(variables.list_used_by(user)) - documented) == [], (
+        f"read the variable in {role}, and run make pages"
+    )
 
 
 @pytest.mark.parametrize("tasks", ["main.yml", "list.yml"])
 def test_pruning_and_its_preview_both_receive_every_pruning_variable(tasks: str) -> None:
     """Otherwise list_backups would show a different plan from the one that prune_backups carries out."""
     code = read_code(f"roles/backup_prune/tasks/{tasks}")
-    for option, default in yaml.safe_load(read_code("roles/backup_prune/defaults/main.yml")).items():
-        if re.search(rf"\b{option}\b", code):
-            code += f"\n{default}"
+    for private, definition in yaml.safe_load(read_code("roles/backup_prune/vars/main.yml")).items():
+        if re.search(rf"\b{private}\b", code):
+            code += f"\n{definition}"
     missing = [name for name in variables.list_used_by(UsedBy.PRUNING) if f"'{name}'" not in code]
 
-    assert missing == [], (
-        "make each variable the default of an option in roles/backup_prune/defaults/main.yml, "
-        f"and pass that option to the module in roles/backup_prune/tasks/{tasks}"
-    )
+    assert missing == [], f"pass each variable to the module in roles/backup_prune/tasks/{tasks}"
 
 
 def test_the_example_in_the_recipe_is_a_real_declaration() -> None:

@@ -5,33 +5,14 @@
 from __future__ import annotations
 
 import pytest
-from ansible.inventory.manager import InventoryManager
-from ansible.parsing.dataloader import DataLoader
-from ansible.vars import manager
-from ansible.vars.hostvars import HostVars
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.host_selection import read_host_selection
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import inventory_lines, inventory_options
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import inventory_lines
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
 OLD = "00000001-20260101T000000Z"
 VALUE_OF_TYPE = {"str": "chosen", "bool": True, "list": ["chosen"], "dict": {"by": "Ada"}}
-
-
-@pytest.fixture
-def read_hostvars(monkeypatch):
-    def read(stored, typed=(), facts=()):
-        monkeypatch.setattr(manager, "load_extra_vars", lambda loader: dict(typed))
-        loader = DataLoader()
-        inventory = InventoryManager(loader, parse=False)
-        inventory.add_host("dr1", group="all")
-        inventory.get_host("dr1").vars.update(stored)
-        merged = manager.VariableManager(loader=loader, inventory=inventory)
-        merged.set_nonpersistent_facts("dr1", dict(facts))
-        return HostVars(inventory=inventory, variable_manager=merged, loader=loader)
-
-    return read
 
 
 def look_up(hostvars, name):
@@ -86,15 +67,6 @@ CASES = {
     ),
     "confirmations": ({"dsm_confirm": "dr1", "dsm_rehearsal_host": "dr1"}, {}, []),
     "a line that -e hides": ({"dsm_backup_id": OLD}, {"dsm_backup_id": "latest"}, [("dsm_backup_id", OLD)]),
-    "a role option": ({"dr_restore_backup": OLD}, {}, [("dr_restore_backup", OLD)]),
-    "a typed variable overrides the role option": ({"dr_restore_backup": OLD}, {"dsm_backup_id": "latest"}, []),
-    "a dated override in a role option": ({"dr_restore_accept": ["NEWER_BACKUP:age:1:2026-01-01"]}, {}, []),
-    "another typed override": (
-        {"open_service_accept": ["NEWER_BACKUP"]},
-        {"dsm_accept": "IS_IT_OFF"},
-        [("open_service_accept", "NEWER_BACKUP")],
-    ),
-    "the same typed override": ({"open_service_accept": ["NEWER_BACKUP"]}, {"dsm_accept": "NEWER_BACKUP:age"}, []),
 }
 
 
@@ -102,5 +74,4 @@ CASES = {
 def test_only_the_inventory_is_reported(read_hostvars, stored, typed, expected):
     hostvars = read_hostvars(stored, typed, facts={"dsm_disaster_at": "2026-01-01T00:00:00Z"})
     choices = inventory_lines.list_inventory_decisions(hostvars, ["dr1"])
-    choices += inventory_options.list_inventory_options(hostvars, "dr1")
     assert [(choice.name, choice.value) for choice in choices] == expected

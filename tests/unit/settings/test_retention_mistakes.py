@@ -49,14 +49,14 @@ def test_a_variable_needs_a_unit(name: str, age: object) -> None:
 @pytest.mark.parametrize(
     ("module", "option", "holder"),
     [
-        ("backup_prune", "max_age", "backup_prune_max_age"),
+        ("backup_prune", "max_age", "dsm_max_age"),
         ("backup_prune", "keep_within", "dsm_keep_within"),
         ("backup_table", "max_age", "dsm_max_age"),
-        ("source_clean", "older_than", "source_clean_older_than"),
+        ("source_clean", "older_than", "dsm_source_clean_older_than"),
         ("source_clean", "older_than", "older_than"),
     ],
 )
-def test_a_role_or_module_option_needs_a_unit(module: str, option: str, holder: str) -> None:
+def test_a_module_option_needs_a_unit(module: str, option: str, holder: str) -> None:
     ages = MODULES[module].retention_ages
     for age in (*WITHOUT_UNIT, "6m"):
         converted, (reason,) = convert_duration_options({option: age}, {"forks": age, holder: age}, ages)
