@@ -21,6 +21,5 @@ __join_node_pending:
   - awaiting_approval
 __join_node_version_argv: "{{ ['dsm_version_argv' | kmsops.fortanix_dsm._setting(join_node_host)] | select | flatten(levels=1) }}"
 __join_node_down: "{{ [join_node_down] | select | flatten(levels=1) }}"
-# Play variables apply only to the play's own host.
 # Seconds until the next check of the join. The interval grows, because every check adds a level of included files.
 __join_node_turn: "{{ [5, __join_node_waited | int // 4] | max }}"
