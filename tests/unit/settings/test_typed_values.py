@@ -13,11 +13,13 @@ import pytest
 import yaml
 from ansible.errors import AnsibleError, AnsibleFilterError
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import check_retention_variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import VARIABLES
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import planner_observations
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import host_variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.retention_variables import (
+    check_retention_variables,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.role_options import read_typed_option
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.typed_values import TYPES
@@ -75,7 +77,7 @@ def test_a_value_that_does_not_fit_is_refused_by_name_and_not_quoted(variable):
 
 @pytest.mark.parametrize("value", [[{"daily": 14}], 14, True])
 def test_a_history_that_is_no_dictionary_is_refused_by_name(value):
-    (reason,) = check_retention_variables({"dsm_keep_history": value})
+    (reason,) = check_retention_variables({"dsm_keep_history": value}, ["dsm_keep_history"])
     assert reason["code"] == "VARIABLE_TYPE" and reason["message"].startswith("dsm_keep_history")
 
 
