@@ -246,7 +246,8 @@ def test_verification_judges_by_all_that_the_inventory_says(tmp_path, play_store
         "dsm_store_metrics": str(metrics),
     }
     codes = ["LATE", "STALE", "SHRUNK", "PROVENANCE", "INCOMPLETE"]
-    told = play_store("verify_backups", "-v", dsm_store_path=str(tmp_path / "store"), dsm_accept=codes, **wrong)
+    override = f"dsm_accept={','.join(codes)}"
+    told = play_store("verify_backups", "-v", "-e", override, dsm_store_path=str(tmp_path / "store"), **wrong)
     assert [code for code in codes if f'"code": "{code}"' not in told] == [], told
     assert "failed=0" in told and "changed=0" in told, told
     assert re.search(r"(?m)^0000000[12]-\w+ +\d+ +(whole|a part|nothing) +ok", told), told
