@@ -3,9 +3,9 @@
 ---
 # A disaster plan built from the roles. It uses the inventory from docs/first-day.md. Run one part at a time:
 #
-#   ansible-playbook -i inventory roles.yml --tags prepare -e dsm_confirm=oor-dsm1
-#   ansible-playbook -i inventory roles.yml --tags ship
-#   ansible-playbook -i inventory roles.yml --tags recover -e dsm_confirm=oor-dsm1 -e "dsm_accepted_by='YOUR-NAME'"
+#   ansible-playbook roles.yml -i inventory --tags prepare -e dsm_confirm=oor-dsm1
+#   ansible-playbook roles.yml -i inventory --tags ship
+#   ansible-playbook roles.yml -i inventory --tags recover -e dsm_confirm=oor-dsm1 -e "dsm_accepted_by='YOUR-NAME'"
 
 - name: Set up the backup store
   hosts: dsm_store

@@ -251,6 +251,7 @@ Other refusals and errors:
     If the store has held backups, mount its disk or correct `dsm_store_path`. For a new store, list its host in `dsm_store` and run `ship_backups`.
   STORE_NOT_WRITABLE: Check the store's disk and its mount options.
   TRUNCATED: Check the delivery host's disk, and take a new backup.
+  VARIABLE_UNKNOWN: Correct the name. If an `-e` option sets a variable of your own, use the override that the message shows.
   VARIABLE_UNREADABLE: >-
     Define the missing variable, or pass the setting with `-e`. If the value is in a vault, add `--ask-vault-pass`. If the vault password is lost, pass each
     secret with `-e`, or pass empty values: `-e vault_dsm_api_key= -e vault_dsm_recovery_scp_password=`. If you leave a secret empty, the playbook prints

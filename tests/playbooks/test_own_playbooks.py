@@ -26,7 +26,7 @@ def test_the_example_runs_a_whole_disaster_with_the_printed_commands(site):
     page = (ROOT / "docs/options/own-playbooks.md").read_text("utf-8")
     assert re.search(r"(?s)```yaml\n(.*?)```", page)[1] in EXAMPLE.read_text("utf-8")
     shutil.copy(EXAMPLE, site.top)
-    commands = re.findall(r"(?m)^ansible-playbook -i inventory (roles\.yml .*)", page)
+    commands = [f"roles.yml {line}" for line in re.findall(r"(?m)^ansible-playbook roles.yml -i inventory (.*)", page)]
     prepare, ship, recover = (
         shlex.split(line.replace("oor-dsm1", "dr1").replace("YOUR-NAME", "Ada")) for line in commands
     )

@@ -16,6 +16,8 @@ from dataclasses import dataclass
 FULL = "full"
 READ_ONLY = "read_only"
 DOWN = "down"
+#: The number of members per cluster, and of replicas per data centre, needed to survive the loss of one
+ENOUGH = 3
 
 
 def count_quorum_size(size: int) -> int:

@@ -10,7 +10,7 @@ import typing as t
 
 from .._base.output.playbook_commands import format_command, format_rehearse_command
 from .._cluster.event_log import EventLog
-from .._plan.facts.replica_count import ENOUGH
+from .._cluster.quorum import ENOUGH
 from .fact_harm import rate_fact
 from .readiness_types import AT_RISK, GOOD, OBSERVED, ReadinessFact, ReadinessInput
 from .second_stores import list_second_stores

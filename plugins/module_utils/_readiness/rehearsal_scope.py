@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._plan.facts.replica_count import ENOUGH
+from .._cluster.quorum import ENOUGH
 
 Drill = t.Mapping[str, t.Any]
 #: The names of the two parts among a record's steps

@@ -14,7 +14,6 @@ argument_specs:
       - 'C(dsm_backup_now_argv): The vendor''s command for starting a backup on a cluster member.'
       - 'C(dsm_api_key): The API key of the DSM app that owns the canary keys.'
       - 'C(dsm_api_host): The host that sends DSM API requests.'
-      - 'C(dsm_nodes_group): The inventory group of production nodes.'
       - 'C(dsm_appliance): The ways in which your appliances differ from the collection''s assumptions.'
       - 'C(dsm_kubeconfig): The path of the kubeconfig file on the nodes.'
       - 'C(dsm_api_ca): The CA file on the controller that is used to verify the DSM API''s certificates.'
@@ -136,4 +135,3 @@ argument_specs:
         description: Directories to which production delivers its backups.
         type: list
         elements: dict
-        default: []

@@ -70,8 +70,8 @@
 - name: Fail if no cluster was specified
   ansible.builtin.fail:
     msg: >-
-      CLUSTER_UNKNOWN: backup_ship_members is empty, so no member was queried. Fix: list the production nodes in the group
-      {{ 'dsm_nodes_group' | kmsops.fortanix_dsm._setting }}, or pass backup_ship_members to the role.
+      CLUSTER_UNKNOWN: backup_ship_members is empty, so no member was queried. Fix: list the production nodes in the inventory,
+      or pass them to the role.
   no_log: false
   when: __backup_ship_whose.cluster.fingerprint | length == 0 and __backup_ship_members | length == 0
 

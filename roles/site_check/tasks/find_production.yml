@@ -14,6 +14,7 @@
   run_once: true
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   # Required with run_once. Otherwise an unreachable host ends the play.
   ignore_errors: true
   vars:
@@ -38,6 +39,7 @@
   run_once: true
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
     __dsm_node_options: true
     __dsm_recorded: "{{ __site_check_compared.unlisted if __dsm_tells_production | default(false) else __site_check_compared.clusters }}"
@@ -60,6 +62,7 @@
   run_once: true
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   ignore_errors: true
   vars:
     __dsm_node_options: true

@@ -18,7 +18,11 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 GATES = {
     "dr_node": (
-        {"dr_node_hosts": ["another"], "dsm_config_path": "/nonexistent"},
+        {
+            "dr_node_hosts": ["another"],
+            "dr_node_backup_sources": [{"path": "/nonexistent/*"}],
+            "dsm_config_path": "/nonexistent",
+        },
         ["CONFIRM_MISSING", "HOST_NOT_DECLARED", "CLUSTER_UNKNOWN"],
     ),
     "dr_restore": (

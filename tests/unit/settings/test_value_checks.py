@@ -87,7 +87,8 @@ def test_null_and_empty_text_are_not_set_and_zero_and_false_are_values() -> None
 def test_every_optional_variable_may_be_left_empty() -> None:
     """``default(...)`` alone keeps null, the value of an empty survey answer and of a variable without a value."""
     plain = re.compile(
-        r"(?<!options\.)\bdsm_[a-z0-9_]+ \| default\((?:[^()]|\([^()]*\))*\)(?:\s*\| kmsops\.fortanix_dsm\._default_if_blank)?"
+        r"(?<!options\.)\bdsm_[a-z0-9_]+ \| default\((?:[^()]|\([^()]*\))*\)"
+        r"(?:\s*\| kmsops\.fortanix_dsm\._default_if_blank)?"
     )
     files = [path for folder in ("playbooks", "roles") for path in (ROOT / folder).rglob("*.yml")]
     found = [one for path in files for one in plain.findall(path.read_text("utf-8"))]

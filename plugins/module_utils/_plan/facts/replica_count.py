@@ -16,8 +16,6 @@ from ..._cluster import quorum
 
 #: The data centre name for a keyspace that spreads its replicas over all nodes (SimpleStrategy)
 ANYWHERE = "*"
-#: The number of members per cluster, and of replicas per data centre, needed to survive the loss of one
-ENOUGH = 3
 
 
 class Keyspace(t.NamedTuple):
@@ -61,7 +59,7 @@ class ReplicaLayout(t.NamedTuple):
         for keyspace in self._by_datacenter():
             named = keyspace.named.get(datacenter, 0)
             each_node_has_one = named >= size
-            if named < min(size, ENOUGH) or (each_node_has_one and node not in keyspace.holders):
+            if named < min(size, quorum.ENOUGH) or (each_node_has_one and node not in keyspace.holders):
                 return True
         return False
 

@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 from ..._base.output.command_lines import AnsibleCommand
+from ..._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
 from ..facts.cluster_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, ClusterOverview
-from ..facts.replica_count import ENOUGH
 from ..messages.remedies import Remedy, RemedyAction
 from ..plan_types import Goal
 from ..planner import build_plan

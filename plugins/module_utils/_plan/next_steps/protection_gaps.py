@@ -11,8 +11,8 @@ from __future__ import annotations
 
 from ..._base.filesystem.full_store import DISK_IS_FULL
 from ..._base.output.playbook_commands import format_command
+from ..._cluster.quorum import ENOUGH
 from ..facts.missing_backups import BackupCause, BackupObstacle, find_backup_obstacle
-from ..facts.replica_count import ENOUGH
 from ..facts.site_facts import find_current_recovery
 from ..messages.backup_wording import explain_backup_obstacle
 from ..site import Cluster, Site

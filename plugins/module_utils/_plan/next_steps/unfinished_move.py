@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.playbook_commands import YOUR_NAME
+from ..._cluster.quorum import ENOUGH
 from ..facts.goal_facts import MoveSides, find_move_sides
-from ..facts.replica_count import ENOUGH
 from ..messages.move_wording import clients_have_moved
 from ..plan_types import Goal, Plan, join_names
 from ..planner import build_plan

@@ -14,11 +14,11 @@ import typing as t
 from ..._base.names import may_be_same_node
 from ..._base.output.playbook_commands import format_command
 from ..._base.output.rerun_offers import build_offer
+from ..._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, has_another_backup
 from ..facts.client_facts import is_seen_to_serve
 from ..facts.goal_facts import find_broken_member, find_move_sides, is_given_up, may_leave
 from ..facts.newer_data import build_loss_refusal, find_data_loss, omits_noted_choice
-from ..facts.replica_count import ENOUGH
 from ..facts.site_facts import (
     find_current_recovery,
     find_replaced_production,

@@ -8,9 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._cluster.quorum import is_majority, survives_removal
+from ..._cluster.quorum import ENOUGH, is_majority, survives_removal
 from ..facts.new_members import is_half_joined
-from ..facts.replica_count import ENOUGH
 from ..messages.remedies import Remedy, RemedyAction
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Step, join_names
 from ..site import Cluster, Site

@@ -17,7 +17,7 @@ from ....module_utils._base.output.rerun_offers import build_offer
 from ....module_utils._base.reasons import Reason
 from ....module_utils._base.releases import describe_ansible_upgrade
 from ....module_utils._cluster.parsers.versions import is_older
-from ....module_utils._plan.facts.replica_count import ENOUGH
+from ....module_utils._cluster.quorum import ENOUGH
 from ....module_utils._plan.observe.host_reports import Result
 
 
