@@ -13,7 +13,7 @@
     catalogue: "{{ __carry_out_event.kind == 'restored' }}"
     kind: "{{ __carry_out_event.kind }}"
     subject: "{{ __carry_out_event.subject | default(__carry_out_step.node) }}"
-    data: "{{ __carry_out_event.data | default({}) | combine({'login': __carry_out_event_login}) }}"
+    data: "{{ __carry_out_event.data | default({}) | combine({'login': __carry_out_operator}) }}"
     run_id: "{{ carry_out_run_id }}"
   delegate_to: "{{ __carry_out_store_host }}"
   when: __carry_out_event | length > 0 and carry_out_plan.log | length > 0
@@ -23,5 +23,3 @@
   any_errors_fatal: false
   vars:
     __dsm_skip_if_silent: "{{ __carry_out_traits.goes_on_unrecorded }}"
-    # A container or a service may set neither USER nor LOGNAME. Without an account name, id prints the number and fails.
-    __carry_out_event_login: "{{ __carry_out_operator or lookup('ansible.builtin.pipe', 'id -un 2>/dev/null || true') }}"
