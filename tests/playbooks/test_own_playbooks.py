@@ -80,6 +80,12 @@ def test_a_node_joins_production_by_default_only_if_it_is_confirmed(site):
     [
         ("spare1", "dr_restore", {"dsm_confirm": "spare1"}, "HOST_NOT_DECLARED"),
         ("dr1", "dr_restore", {"dsm_confirm": "dr1", "dsm_disaster_at": "yesterday"}, "TIME_INVALID"),
+        (
+            "dr1",
+            "dr_restore",
+            {"dsm_confirm": "dr1", "dsm_backupid": "before:2026-01-01T00:00:00Z"},
+            "VARIABLE_UNKNOWN",
+        ),
         ("dc1-n1", "label_datacenters", {}, "VARIABLE_MISSING"),
         ("store1", "backup_prune", {"dsm_max_age": "1d", "dsm_kep": 50}, "VARIABLE_UNKNOWN"),
         ("store1", "source_clean", {"dsm_source_keep": 50}, "VARIABLE_UNKNOWN"),
@@ -93,3 +99,13 @@ def test_a_role_makes_the_checks_of_its_playbook(prepared, host, role, variables
 def test_no_backup_is_pruned_while_the_inventory_lists_the_former_production(replaced):
     played = call(replaced, "store1", "backup_prune")
     assert "INVENTORY_OUTDATED" in played.output and not played.ran("backup_prune"), played.output
+
+
+def test_a_mistyped_restore_point_on_an_imported_playbook_is_refused(prepared):
+    imported = {
+        "import_playbook": "kmsops.fortanix_dsm.fail_over",
+        "vars": {"dsm_backupid": "before:2026-01-01T00:00Z"},
+    }
+    (prepared.top / "own.yml").write_text(json.dumps([imported]))
+    played = prepared.play("own.yml", dsm_confirm="dr1")
+    assert "VARIABLE_UNKNOWN" in played.codes and not played.calls, played.output

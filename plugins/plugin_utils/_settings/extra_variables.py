@@ -4,29 +4,50 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Checks the names of a run's extra variables: those from ``-e``, from ``-e @file`` and from AWX."""
+"""Checks the names of a run's extra variables: those from ``-e``, from ``-e @file`` and from AWX.
+
+The decisions that a play or a role call sets are checked too.
+"""
 
 from __future__ import annotations
 
 import typing as t
 
+import jinja2
+
 from ...module_utils._base.reasons import parse_accepted_codes
-from . import host_variables, mistyped_names, value_origins
+from . import host_variables, mistyped_names, setting_lookup, value_origins
 from .retention_mistakes import STRAY_WORDS
 
 
+@setting_lookup.reads_undefined
+@jinja2.pass_context
+def check_variable_names(context: t.Any, nodes: t.Sequence[str], **options: t.Any) -> list[dict[str, t.Any]]:
+    """Return :func:`check_extra_variables` for a task, including the variables of its play and its role call."""
+    hostvars = context["hostvars"]
+    names = value_origins.list_playbook_names(hostvars)
+    return check_extra_variables(hostvars, nodes, of_playbook=names, task_vars=context, **options)
+
+
 def check_extra_variables(
-    hostvars: t.Any, nodes: t.Sequence[str], accepted: str | t.Iterable[str] | None = (), deletes_backups: bool = False
+    hostvars: t.Any,
+    nodes: t.Sequence[str],
+    accepted: str | t.Iterable[str] | None = (),
+    deletes_backups: bool = False,
+    *,
+    of_playbook: t.Collection[str] = (),
+    task_vars: t.Any = None,
 ) -> list[dict[str, t.Any]]:
     """Return the reasons to refuse a run that would ignore some of its options.
 
     :param nodes: the hosts whose variables a failover would read. The first one stands for all of them.
     :param accepted: the run's overrides
+    :param of_playbook: the names of the variables that the playbook sets, whose values are in ``task_vars``
     """
     known = value_origins.hide_inventory_decisions(hostvars, nodes[0] if nodes else "localhost")
 
     def read(name: str) -> t.Any:
-        return host_variables.evaluate_variables(known, [name]).get(name)
+        return host_variables.evaluate_variables(task_vars if name in of_playbook else known, [name]).get(name)
 
     typed = value_origins.list_typed_names(hostvars)
     # YAML reads {name:value}, without a space, as a name that has no value.
@@ -37,8 +58,9 @@ def check_extra_variables(
 
     found = mistyped_names.find_mistyped_options(typed, read, deletes_backups)
     found += mistyped_names.find_mistyped_choices([str(name) for name in known if name not in typed], read)
+    found += mistyped_names.find_mistyped_decisions([name for name in of_playbook if name not in typed], read)
     overrides = parse_accepted_codes(accepted)
-    standing = [one for one in found if one.token not in overrides]
+    standing = [one for one in dict.fromkeys(found) if one.token not in overrides]
     if not standing:
         return []
     reason = mistyped_names.explain_mistyped_names(standing)

@@ -20,6 +20,7 @@ from ...module_utils._base.reasons import Reason
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check
 from ...module_utils._plan.facts.backup_requests import TIME_FORM, asks_for_older_backup, parse_zoned_time
+from .removed_option_table import find_removed_options
 
 #: Returns a variable's value, or None if it is unset or unreadable. Reading a value may run a lookup, so it is only
 #: called for names that resemble the collection's.
@@ -29,6 +30,7 @@ CODE = "VARIABLE_UNKNOWN"
 _BACKUP = "dsm_backup_id"
 _DISASTER_TIME = "dsm_disaster_at"
 _PREFIX = "dsm"
+_RESTORE_ROLE = "dr_restore_"
 #: Other products use these prefixes too, so they only count before the name of a decision.
 _MISTYPED_PREFIXES = ("dms", "sdm", "dsn")
 #: Compared without the prefix, this tells ``open_servce`` from ``open_service``, but not ``app_key`` from ``api_key``.
@@ -42,6 +44,10 @@ _GUESSES = {
 }
 #: Endings that suggest a backup if the name has the collection's prefix
 _BACKUP_ENDING = re.compile(r"((?<!not)before|(?<!valid)until|(backup|restore|recovery)(id|point|time|to))$")
+#: Declared variables that are easily taken for the choice of a backup, but hold DSM's backup settings
+_BACKUP_SETTINGS = ("dsm_backup", "dsm_recovery_backup")
+#: Switches of several words, such as ``back_out``, are unlikely to be the user's own even without the prefix.
+_SWITCHES = tuple(one.name for one in variables.VARIABLES if one.type == "bool" and one.name.count("_") > 1)
 #: The beginning of a ``before:`` request, a date or a backup ID, even if the rest is wrong
 _BACKUP_OR_DATE = re.compile(r"(?i)before\b|\d{4}-\d\d-\d\d|\d{8}")
 _TIME_OF_DAY = re.compile(r"\d\d?:\d\d")
@@ -69,7 +75,7 @@ def find_mistyped_options(names: t.Iterable[str], read: ReadValue, deletes_backu
         common to stop any other run.
     """
     found = []
-    for name in _select_unknown_names(names):
+    for name in _select_doubtful_names(names):
         mistyped = _find_ignored_choice(name, read) or _find_misspelling(name, read, deletes_backups)
         if mistyped:
             found.append(mistyped)
@@ -78,12 +84,21 @@ def find_mistyped_options(names: t.Iterable[str], read: ReadValue, deletes_backu
 
 def find_mistyped_choices(names: t.Iterable[str], read: ReadValue) -> list[MistypedName]:
     """Return the mistyped names of a backup or a disaster time in an inventory, which other teams may share."""
-    ours = [name for name in _select_unknown_names(names) if name.lower().startswith((_PREFIX, "disaster"))]
+    ours = [name for name in _select_doubtful_names(names) if name.lower().startswith((_PREFIX, "disaster"))]
     return list(filter(None, (_find_ignored_choice(name, read) for name in ours)))
 
 
-def _select_unknown_names(names: t.Iterable[str]) -> list[str]:
-    return [name for name in names if _NAME.fullmatch(name) and name not in variables.BY_NAME]
+def find_mistyped_decisions(names: t.Iterable[str], read: ReadValue) -> list[MistypedName]:
+    """Return the mistyped decisions among the variables of a play or a role call, most of which are the user's own."""
+    ours = [name for name in names if name.lower().startswith((_PREFIX, _RESTORE_ROLE))]
+    return [one for one in find_mistyped_options(ours, read) if one.meant in variables.COMMAND_ONLY]
+
+
+def _select_doubtful_names(names: t.Iterable[str]) -> list[str]:
+    """Return the names that may have been meant as another. The roles refuse their removed options themselves."""
+    given = [name for name in names if _NAME.fullmatch(name)]
+    removed = {option.name for option in find_removed_options(given)}
+    return [name for name in given if name in _BACKUP_SETTINGS or not (name in variables.BY_NAME or name in removed)]
 
 
 def _squeeze(name: str) -> str:
@@ -96,7 +111,8 @@ def _find_ignored_choice(name: str, read: ReadValue) -> MistypedName | None:
     meant = _guess_choice(name)
     if not meant or read(meant):
         return None
-    value = str(read(name) or "").strip()
+    given = read(name)
+    value = "" if isinstance(given, t.Mapping) else str(given or "").strip()
     # A company's backup_time or recovery_time may well have this form.
     is_before_a_time_of_day = "before" in name.lower() and _TIME_OF_DAY.match(value)
     if not _BACKUP_OR_DATE.match(value) and not is_before_a_time_of_day:
@@ -106,6 +122,10 @@ def _find_ignored_choice(name: str, read: ReadValue) -> MistypedName | None:
 
 def _guess_choice(name: str) -> str:
     """Return the variable for a backup or a disaster time that a name suggests, or an empty string."""
+    if name in _BACKUP_SETTINGS:
+        return _BACKUP
+    if name.startswith(_RESTORE_ROLE):
+        name = f"{_PREFIX}_{name.removeprefix(_RESTORE_ROLE)}"
     letters = _squeeze(name)
     has_prefix = letters.startswith((_PREFIX, *_MISTYPED_PREFIXES))
     stem = letters[len(_PREFIX) :] if has_prefix else letters
@@ -148,6 +168,10 @@ def _find_misspelling(name: str, read: ReadValue, deletes_backups: bool) -> Mist
 
 def _guess_spelling(name: str, deletes_backups: bool) -> str:
     """Return the declared variable that is spelled most like a name, or an empty string if none is close."""
+    if name in variables.BY_NAME:
+        return ""
+    if f"{_PREFIX}_{name}" in _SWITCHES:
+        return f"{_PREFIX}_{name}"
     letters = _squeeze(name)
     stem = letters[len(_PREFIX) :]
     candidates: t.Iterable[str] = ()

@@ -25,7 +25,8 @@ _KEEPING = variables.list_with_check(Check.MISTYPED_NAME)
 _PERIODS = ("daily", "weekly", "monthly")
 #: Names from other backup tools, and their equivalents in this collection
 _FOREIGN_NAMES = {
-    "dsm_keep_last": "dsm_keep",
+    **{f"dsm_keep_{things}": "dsm_keep" for things in ("last", "backups", "copies", "count")},
+    "dsm_keep_days": "dsm_keep_within",
     "dsm_source_keep": "dsm_source_clean_keep",
     **{f"dsm_keep_{period}": HISTORY for period in ("hourly", *_PERIODS, "yearly")},
 }

@@ -77,6 +77,13 @@ def is_set_by_playbook(hostvars: t.Any, host: str, name: str) -> bool:
     return False
 
 
+def list_playbook_names(hostvars: t.Any) -> list[str]:
+    """Return the names of the running task's variables that belong to no host, such as those of its play."""
+    if worker.current_worker is None or not isinstance(hostvars, HostVars):
+        return []
+    return [str(name) for name in _read_playbook_variables(hostvars._variable_manager, worker.current_worker._task)]
+
+
 @functools.lru_cache(maxsize=1)
 def _read_playbook_variables(manager: VariableManager, task: t.Any) -> Variables:
     return t.cast(Variables, manager.get_vars(play=task.get_play(), task=task))

@@ -6,9 +6,7 @@
   run_once: true
   vars:
     __dsm_typos: >-
-      {{ hostvars | kmsops.fortanix_dsm._check_extra_variables(
-           groups['dsm_nodes_group' | kmsops.fortanix_dsm._setting] | default([])
-           + groups['dsm_dr_nodes_group' | kmsops.fortanix_dsm._setting] | default([]),
+      {{ ('nodes' | kmsops.fortanix_dsm._site + 'dr_nodes' | kmsops.fortanix_dsm._site) | kmsops.fortanix_dsm._check_variable_names(
            accepted='dsm_accept' | kmsops.fortanix_dsm._setting,
            deletes_backups=__dsm_deletes_backups | default(false)) }}
   block:

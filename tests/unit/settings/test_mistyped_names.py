@@ -48,6 +48,11 @@ def check(monkeypatch):
         ("dsm_kep", "30", "rename dsm_kep to dsm_keep."),
         ("dsm_backupid", BEFORE, f"-e dsm_backup_id={BEFORE}"),
         ("DSM_backup-id", ID, f"-e dsm_backup_id={ID}"),
+        ("dsm_backup", ID, f"-e dsm_backup_id={ID}"),
+        ("dsm_recovery_backup", BEFORE, f"-e dsm_backup_id={BEFORE}"),
+        ("dr_restore_bakup", BEFORE, f"-e dsm_backup_id={BEFORE}"),
+        ("back_out", "true", "-e dsm_back_out=true"),
+        ("rehearsal_expand", False, "-e dsm_rehearsal_expand=false"),
         ("dsm_backup_no", ID, f"-e dsm_backup_id={ID}"),
         ("backup_id", ID, f"-e dsm_backup_id={ID}"),
         ("bakup_id", BEFORE, f"-e dsm_backup_id={BEFORE}"),
@@ -79,6 +84,7 @@ def test_a_mistyped_option_is_refused_with_its_correction(check, name, value, fi
         {"awx_job_id": 7, "tower_user_name": "ada", "kmsops_verdict": "x", "__dsm_after_restore": True},
         {"backup_id": ID, "dsm_backup_id": ID},
         {"DSM_API_KEY": "x", "dsm_api_key": "x"},
+        {"dsm_backup": {"cron_schedule": "0 * * * *"}, "dr_restore_push_user": "ada", "dr_restore_backup": ID},
         {"_raw_params": "Lovelace"},
     ],
 )
@@ -98,6 +104,15 @@ def test_an_unanswered_survey_question_does_not_excuse_a_typo(check):
 def test_a_retention_variable_without_its_prefix_stops_deletion(check):
     (reason,) = check({"keep": 100}, deletes_backups=True)
     assert "rename keep to dsm_keep" in reason["remedy"]
+
+
+def test_only_a_mistyped_decision_counts_in_a_playbook(check):
+    def check_play(**given):
+        return check({}, of_playbook=list(given), task_vars=given)
+
+    assert check_play(dsm_backupid=BEFORE) and check_play(dsm_open_servce=True) and check_play(dsm_backup=ID)
+    assert check_play(backup_id=ID, back_out=True, dsm_store_pth="/srv") == []
+    assert check_play(dsm_restore_point=BEFORE, dsm_backup_id="{{ dsm_restore_point }}") == []
 
 
 def test_only_a_mistyped_choice_counts_in_the_inventory(check):
