@@ -293,10 +293,10 @@ def plan_source_hashes(
             files.setdefault(host, []).append(to_hash)
     for source in managed:
         if "backups" not in look and source["address"] not in files:
+            # The module's msg also has the fixes, which the transfer's own error prints.
+            why = " ".join(reason["message"] for reason in look.get("reasons") or ()) or look.get("msg")
             reasons.append(
-                _build_no_hash_reason(
-                    source, "was not queried, because the sources could not be listed", look.get("msg")
-                )
+                _build_no_hash_reason(source, "was not queried, because the sources could not be listed", why)
             )
     for answer in answers or ():
         source = answer["__backup_ship_host"]
