@@ -86,3 +86,11 @@ def test_a_node_that_the_inventory_does_not_have_gets_no_label(site: Site) -> No
     assert played.code == 0, played.output
     assert "in the inventory): dc3-n1" in played.summary
     assert site.world.clusters[site.production].labels == {"dc1-n1": "dc1", "dc2-n1": "dc1"}
+
+
+def test_no_command_runs_after_one_has_failed(site: Site) -> None:
+    labelled(site, dc2_n1="madrid")
+    site.variables["dsm_relabel_steps"] = [{"name": "drain the node", "argv": ["complain", "{node}"]}, STEP]
+    played = site.play("label_datacenters")
+    assert "COMMAND_FAILED" in played.codes and "drain the node" in played.output, played.output
+    assert not played.ran("move-database")

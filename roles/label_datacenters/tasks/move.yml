@@ -14,26 +14,12 @@
   vars:
     __dsm_node_options: true
 
-- name: Move the database
-  block:
-    - name: Run the commands that move the database
-      kmsops.fortanix_dsm.lenient_command:
-        argv: "{{ __label_datacenters_step.argv }}"
-      loop: "{{ __label_datacenters_move.steps }}"
-      loop_control:
-        loop_var: __label_datacenters_step
-      delegate_to: "{{ witnesses_member }}"
-      changed_when: true
-      # Any argument may be a secret.
-      no_log: true
-  rescue:
-    - name: Fail because a relabel command failed
-      ansible.builtin.fail:
-        msg: >-
-          COMMAND_FAILED: a step in dsm_relabel_steps failed for {{ __label_datacenters_move.node }}.
-          {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands(__label_datacenters_move.steps) }}
-          Fix: correct the cause, then rerun.
-      no_log: false
+# A loop on the command itself would continue after a failure. The items are positions, because arguments may be secrets.
+- name: Run the commands that move the database, until one fails
+  ansible.builtin.include_tasks: run_step.yml
+  loop: "{{ range(__label_datacenters_move.steps | length) | list }}"
+  loop_control:
+    loop_var: __label_datacenters_position
 
 - name: Wait until all nodes are healthy after the move
   ansible.builtin.include_tasks:
