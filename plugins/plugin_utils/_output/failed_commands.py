@@ -35,7 +35,14 @@ def describe_step_failure(result: Data, task: Data) -> str:
     is_foreign = "error_code" not in result
     if is_foreign and task.get("no_log"):
         return f"The task '{task.get('name')}' failed: {quote_output(said)}"
-    return " Fix: ".join(filter(None, (said, result.get("remedy"))))
+    return said if lists_its_fixes(result) else " Fix: ".join(filter(None, (said, result.get("remedy"))))
+
+
+def lists_its_fixes(result: Data) -> bool:
+    """Return whether a module's message already has every fix in its ``remedy``."""
+    reasons = result.get("reasons") or () if "error_code" in result else ()
+    fixes = dict.fromkeys(str(reason.get("remedy") or "") for reason in reasons)
+    return result.get("remedy") == " ".join(fixes) and all(fix in str(result.get("msg")) for fix in fixes)
 
 
 def describe_failed_commands(result: Data, steps: t.Sequence[Data]) -> str:

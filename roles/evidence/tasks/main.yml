@@ -46,6 +46,6 @@
   rescue:
     - name: Fail if a signature is required
       ansible.builtin.fail:
-        msg: "{{ ansible_failed_result.msg | default('') }} {{ ansible_failed_result.remedy | default('') }}"
+        msg: "{{ ansible_failed_result | kmsops.fortanix_dsm._describe_step_failure({}) }}"
       no_log: false
       when: "'evidence_required' | kmsops.fortanix_dsm._option"

@@ -45,8 +45,8 @@ __readiness_second_holds:
 __readiness_unknown:
   fails: true
   line: >-
-    Not ready: no restorable backup is known on {{ readiness_store }}: {{ __readiness_first.msg | default('no response') }}
-    {{ __readiness_first.remedy | default('') }}
+    Not ready: no restorable backup is known on {{ readiness_store }}:
+    {{ __readiness_first | kmsops.fortanix_dsm._describe_step_failure({'name': 'no response'}) }}
   problem: >-
-    Cannot query {{ readiness_store }} for restorable backups: {{ __readiness_first.msg | default('no response') }}
-    {{ __readiness_first.remedy | default('') }}
+    Cannot query {{ readiness_store }} for restorable backups:
+    {{ __readiness_first | kmsops.fortanix_dsm._describe_step_failure({'name': 'no response'}) }}
