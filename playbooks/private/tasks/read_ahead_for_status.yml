@@ -9,6 +9,7 @@
     rolespec_validate: false
   vars:
     cluster_status_nodes: "{{ __dsm_nodes }}"
+    cluster_status_store: ''
     __cluster_status_decided: "{{ __dsm_ahead }}"
     __cluster_status_has_observed: true
 
