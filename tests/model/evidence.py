@@ -28,6 +28,15 @@ def is_led_unseen(world: World, store: str, production: str, reads_canary: bool)
     return observation(world, store, Tried()).reports == observation(other, store, Tried()).reports
 
 
+def is_only_target_unseen(world: World, store: str, node: str) -> bool:
+    """Return whether a load balancer uses only this node, although the evidence fits one that uses all members."""
+    if BALANCER not in world.traits or world.service != {node} or not world.used():
+        return False
+    other = world._replace(service=world.clusters[world.used()].members)
+    has_same_canary = canary(world, SERVICE) == canary(other, SERVICE)
+    return has_same_canary and observation(world, store, Tried()).reports == observation(other, store, Tried()).reports
+
+
 def leads_to_unknown_nodes(world: World, store: str) -> bool:
     """Return whether the service name points only to nodes that neither a report nor the event log mentions."""
     known = {*world.inventory.values(), *list_recorded_nodes(world, store)}

@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from model.evidence import is_only_target_unseen
 from model.world import BALANCER, NO_BALANCER, WALLED, Host, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
@@ -220,7 +221,10 @@ def harmful(
     # No run can see past a load balancer that does not answer it. The token says that clients have left that cluster.
     is_hidden = BALANCER in before.traits and NO_BALANCER in before.failing
     is_said_to_be_unused = is_wiped and is_hidden and (TOKEN, used) in accepted
-    if step.kind.name != "redirect" and used and not now and not is_pointed_back and not is_said_to_be_unused:
+    # No run sees that people have pointed a load balancer at a guest alone.
+    removes_guest = removes_target and goal.kind in ("prepare", "back_out")
+    is_unseen = is_pointed_back or (removes_guest and is_only_target_unseen(before, store, step.subject))
+    if step.kind.name != "redirect" and used and not now and not is_unseen and not is_said_to_be_unused:
         yield Finding("serving", f"{step.kind.name} {step.subject} ends the service")
     is_member = bool(host and used and here == used and host.name in before.clusters[used].members)
     # A member whose database is down serves nobody, so a person may give it up.

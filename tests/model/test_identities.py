@@ -194,3 +194,9 @@ def test_the_judge_excuses_a_load_balancer_only_while_it_hides_where_clients_are
     assert evidence.is_led_unseen(world, "store", "c2", reads_canary=False)
     assert not evidence.is_led_unseen(world, "store", "c2", reads_canary=True)
     assert not evidence.is_led_unseen(play("power lost at A", world), "store", "c2", reads_canary=False)
+
+
+def test_a_guest_that_alone_has_the_clients_is_excused_only_behind_a_load_balancer():
+    joined, _outcome = tell(beginning(), "prepare d1 cut after join_as_guest")
+    assert evidence.is_only_target_unseen(play(f"{BALANCER}; clients led to d1", joined), "store", "d1")
+    assert not evidence.is_only_target_unseen(play("clients led to d1", joined), "store", "d1")

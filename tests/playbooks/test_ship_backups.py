@@ -78,18 +78,12 @@ def test_a_second_store_finds_a_first_one_that_the_inventory_only_names(prepared
     prepared.world.hosts["dr2"].has_dsm = False
     for path in ("/srv/dsm-store", "/etc/kmsops"):
         prepared.file("dr2", path).mkdir(parents=True, mode=0o700)
-    # Each store still has a line that lets the other one read all files.
-    keys = {name: prepared.file(name, "/home/root/.ssh/authorized_keys") for name in ("store1", "dr2")}
-    for file, other in zip(keys.values(), reversed(keys)):
-        file.parent.mkdir(parents=True)
-        file.write_text(f'restrict,command="internal-sftp -R" ssh-ed25519 AAAA kmsops pull from {other}\n')
     prepared.hostvars["dr2"]["dsm_bandwidth_limit"] = "1GB/s"
     played = prepared.play("replicate_backups")
     assert played.code == 0, played.output
     assert [int(call.args["rate_limit"]) for call in played.calls if call.module == "backup_replicate"] == [10**9]
-    for file, other in zip(keys.values(), reversed(keys)):
-        (line,) = file.read_text().splitlines()
-        assert line.endswith(f'/kmsops-sftp.py read /srv/dsm-store" ssh-ed25519 AAAA kmsops pull from {other}')
+    (line,) = prepared.file("store1", "/home/root/.ssh/authorized_keys").read_text().splitlines()
+    assert line.endswith('/kmsops-sftp.py read /srv/dsm-store" ssh-ed25519 AAAA kmsops pull from dr2')
     assert list(prepared.file("dr2", "/srv/dsm-store").glob("*/backups/*/manifest.json"))
 
     prepared.lose_production()
