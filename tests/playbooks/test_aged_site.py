@@ -30,6 +30,7 @@ def count_events_and_files(site: GuideSite) -> Counter[tuple[str, ...]]:
     return Counter(events + files)
 
 
+@pytest.mark.slow(reason="checks the simulator, not the collection")
 @pytest.mark.parametrize("backups", [1, HOURLY])
 def test_a_generated_day_equals_a_day_of_the_playbooks(
     just_prepared: GuideSite, tmp_path_factory: pytest.TempPathFactory, backups: int

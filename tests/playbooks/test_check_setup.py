@@ -36,6 +36,7 @@ def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
     assert {call.module for call in played.calls if not call.check} <= {*READING, "health_info", sys.executable}
 
 
+@pytest.mark.slow(reason="checks only that a harmless setup is not reported")
 def test_a_destination_that_configure_backup_has_yet_to_write_blocks_nothing(site: Site) -> None:
     for name in NODES:
         config = site.file(name, "/etc/dsm/config.yaml")

@@ -62,7 +62,9 @@ def checkout(tmp_path: Path) -> Path:
     return target
 
 
-@pytest.mark.parametrize("way", ["checkout", "tarball", "git"])
+@pytest.mark.parametrize(
+    "way", ["checkout", "tarball", pytest.param("git", marks=pytest.mark.slow(reason="clones the history"))]
+)
 def test_an_installed_collection_is_complete_and_has_nothing_of_development(
     checkout: Path, tmp_path: Path, way: str
 ) -> None:

@@ -82,6 +82,7 @@ def play_disaster(site: GuideSite) -> dict[str, object]:
     }
 
 
+@pytest.mark.slow(reason="checks the simulator by running a failover twice")
 def test_both_ways_give_the_same_output_and_the_same_site(prepared: GuideSite, tmp_path_factory, monkeypatch) -> None:
     results = []
     for switch in "01":

@@ -9,4 +9,4 @@
   no_log: false
   vars:
     __dsm_just_observed: true
-  register: __dsm_planned  # noqa: var-naming[no-role-prefix]
+  register: __dsm_planned
