@@ -16,7 +16,6 @@ from playbook_site import STORE, STORE_HOST
 
 #: Each run replaces these two, so they are not generated.
 NOTES_OF_PRUNING = ("expiry.json", "retention.json")
-HOURLY = pytest.param(24, marks=pytest.mark.slow(reason="it takes 51 runs; CI plays a day with one backup"))
 
 
 def count_events_and_files(site: GuideSite) -> Counter[tuple[str, ...]]:
@@ -31,7 +30,7 @@ def count_events_and_files(site: GuideSite) -> Counter[tuple[str, ...]]:
 
 
 @pytest.mark.slow(reason="checks the simulator, not the collection")
-@pytest.mark.parametrize("backups", [1, HOURLY])
+@pytest.mark.parametrize("backups", [1, 24])
 def test_a_generated_day_equals_a_day_of_the_playbooks(
     just_prepared: GuideSite, tmp_path_factory: pytest.TempPathFactory, backups: int
 ) -> None:
