@@ -83,3 +83,13 @@ def test_other_plays_run_without_our_login_if_tags_leave_ours_out(tmp_path: Path
     (tmp_path / "site.yml").write_text(SITE_YML)
     played = site.play("site.yml", "--tags", "web")
     assert (played.code, played.calls) == (0, []) and "become is 0" in played.output, played.output
+
+
+def test_a_role_selects_the_cluster_of_its_host(tmp_path: Path) -> None:
+    site = CompanySite(tmp_path)
+    site.create_store_directories()
+    site.variables["dsm_node_name"] = "{{ inventory_hostname_short }}"
+    role = "{role: kmsops.fortanix_dsm.dr_node, vars: {dsm_confirm: dr1}}"
+    (site.top / "own.yml").write_text(f"- {{hosts: dr1{DOMAIN}, gather_facts: false, roles: [{role}]}}")
+    planned = paste(site, "ansible-playbook -i inventory own.yml --check")
+    assert f"join dr1{DOMAIN}" in planned.output, planned.output
