@@ -60,7 +60,13 @@ def read_role_site(context: t.Any, role: str) -> dict[str, t.Any]:
         groups[settings.value_of_play("dsm_nodes_group")] = [members] if isinstance(members, str) else list(members)
     own_store = context["inventory_hostname"] if role == "backup_store" else context.get(f"{role}_store")
     store = own_store or next(iter(settings.list_hosts("dsm_store_group")), "")
-    return {**needs._asdict(), "store": store, "groups": groups}
+    return {
+        "if_outdated": needs.if_outdated,
+        "must_continue": needs.must_continue,
+        "deletes_backups": needs.deletes_backups,
+        "store": store,
+        "groups": groups,
+    }
 
 
 @setting_lookup.reads_undefined
