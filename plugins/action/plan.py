@@ -14,7 +14,8 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext, build_module_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.awx_launch import AFTER_RESTORE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, parse_accepted_codes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import parse_accepted_codes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import ACCEPTED_BY_NAME
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
@@ -41,7 +42,7 @@ def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
     ]
     if wrong:
         remedy = "See ansible-doc kmsops.fortanix_dsm.plan."
-        reasons = [Reason("BAD_ARGUMENT", text, remedy) for text in wrong]
+        reasons = [Problem("BAD_ARGUMENT", text, remedy) for text in wrong]
         raise Refused("The module arguments are invalid. Nothing was planned.", "BAD_ARGUMENTS", reasons=reasons)
     return dict(checked.validated_parameters)
 

@@ -10,18 +10,16 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.modules import refuse
 
 
 class ActionModule(ActionBase):
     TRANSFERS_FILES = False
-    _VALID_ARGS = frozenset(["reasons", "accepted", "notes"])
+    _VALID_ARGS = frozenset(refuse.ARGUMENT_SPEC)
     _requires_connection = False
     _supports_check_mode = True
 
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        options = self._task.args
-        reasons = list(options["reasons"])
-        refused = build_refusal_result(reasons, options.get("accepted"), options.get("notes") or ())
-        return {**result, "changed": False, "failed": bool(reasons), **refused}
+        refused = refuse.build_result(self._task.args)
+        return {**result, "changed": False, "failed": bool(refused["reasons"]), **refused}

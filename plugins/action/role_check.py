@@ -40,7 +40,7 @@ class ActionModule(ActionBase):
             findings.refusals.extend(role_calls.check_batch_size(role, known["ansible_play_hosts_all"], serial))
 
         if findings.refusals:
-            reasons = [{**reason.as_dict(), "token": reason.token} for reason in findings.refusals]
+            reasons = [reason.as_dict() for reason in findings.refusals]
             return {**result, "failed": True, **reason_wording.build_refusal_result(reasons, accepted)}
         if not findings.warnings:
             return result

@@ -10,8 +10,9 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_fields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
-    format_progress_text,
+    SummaryFields,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import show
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
@@ -33,7 +34,8 @@ class ActionModule(ActionBase):
         shown = show.build_message_result(self._task.args)
         # That callback prints the result itself.
         if shown["msg"] and not self._task.no_log and not stdout_owner.is_steps_callback_active():
-            stdout_owner.print_message(format_progress_text(shown))
+            lines = [*format_fields(SummaryFields.from_result(shown["fields"])), *shown["details"]]
+            stdout_owner.print_message("\n".join(lines))
         if (task_vars or {}).get(DETAILS_ARE_EXTRA):
             result["details_are_extra"] = True
         if (task_vars or {}).get(SHOWS_AT_ONCE):

@@ -34,8 +34,9 @@ import typing as t
 
 from ansible.plugins.callback.default import CallbackModule as UsualOutput
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_fields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
-    format_progress_text,
+    SummaryFields,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.terminal import format_terminal_diff
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
@@ -70,7 +71,8 @@ class CallbackModule(UsualOutput):
         ):
             found = read_returned_values(result)
             for one in found.get("results") or [found]:
-                if text := format_progress_text(one):
+                lines = [*format_fields(SummaryFields.from_result(one.get("fields") or {})), *one.get("details", ())]
+                if text := "\n".join(lines):
                     self._display.display(text)
         self._pass_on("v2_runner_on_ok", result)
 

@@ -200,8 +200,8 @@ import stat
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config import config_yaml
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config.config_file import ConfigFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_config_rules
@@ -291,7 +291,7 @@ def configure_backups(context: module.ModuleContext) -> module.ModuleOutcome:
     )
 
 
-def _build_apply_command(params: dict[str, t.Any]) -> tuple[list[str], list[Reason]]:
+def _build_apply_command(params: dict[str, t.Any]) -> tuple[list[str], list[Problem]]:
     """Return the command that applies the file, and any errors in its template."""
     try:
         values = {"config": params["path"]}
@@ -321,7 +321,7 @@ def _apply_config(context: module.ModuleContext, argv: list[str], hidden: list[s
         )
 
 
-def _plan_config_edit(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, list[Reason]]:
+def _plan_config_edit(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, list[Problem]]:
     """Return the current blocks, the desired blocks, the new text, and a reason if all other settings are missing."""
     try:
         now = {key: config_yaml.read_block(text, key) for key in backup_config_rules.BLOCKS.values()}

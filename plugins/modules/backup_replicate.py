@@ -217,6 +217,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     build_accept_spec,
     run_module,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import list_ways
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.replicate import replicate_store
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
@@ -246,10 +247,10 @@ def argument_spec() -> dict[str, t.Any]:
 
 def advise_pruning_this_store(error: Refused, store_group: str) -> None:
     """Replace the usual fix for a full store, which prunes the first store."""
-    remedy = advise_freeing_space(dsm_store_group=store_group)
-    error.reasons = tuple(replace(one, remedy=remedy) if one.code == STORE_FULL else one for one in error.reasons)
+    remedy = list_ways(advise_freeing_space(dsm_store_group=store_group))
+    error.reasons = tuple(replace(one, ways=remedy) if one.code == STORE_FULL else one for one in error.reasons)
     if error.code == STORE_FULL:
-        error.remedy = remedy
+        error.ways = remedy
 
 
 def run_replication(context: ModuleContext) -> ModuleOutcome:

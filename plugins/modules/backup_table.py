@@ -118,7 +118,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import check_rotation_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import (
     build_site_from_store,
@@ -212,7 +212,7 @@ def build_backup_table(context: ModuleContext) -> ModuleOutcome:
     policy = RetentionPolicy(**{name: params[name] for name in RetentionPolicy._fields if name in params})
     if (policy.max_age or 0) <= 0:
         policy = policy._replace(max_age=None)
-    unclear = [Reason(reason["code"], reason["message"], "") for reason in params["unclear"]]
+    unclear = [Problem(reason["code"], reason["message"], "") for reason in params["unclear"]]
     # Operators need the IDs in a disaster, so invalid variables only remove the column that depends on them.
     wrong_time = check_rotation_time(policy.rotated_at)
     wrong = [*unclear, *convert_to_reasons(policy.problems(), ""), *wrong_time]

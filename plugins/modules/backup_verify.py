@@ -221,7 +221,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     CronError,
     parse_cron_schedule,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problems
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
     list_reasons_to_keep,
 )
@@ -260,7 +260,7 @@ def argument_spec() -> dict[str, t.Any]:
 
 def build_verification_request(params: dict[str, t.Any]) -> VerifyOptions:
     """Build the request. Raises :class:`Refused` with all invalid options."""
-    reasons = Reasons()
+    reasons = Problems()
     match = re.fullmatch(r"(?:auto|0*([1-9][0-9]{0,3}))/([0-9]{1,4})", params["slice"] or "1/1")
     turn, turns = (int(match[1] or 0), int(match[2])) if match else (0, 0)
     if turns < max(turn, 1):

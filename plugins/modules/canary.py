@@ -197,7 +197,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     ModuleOutcome,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Problems
 
 ARGUMENT_SPEC = dict(
     build_api_login_spec(),
@@ -294,9 +294,9 @@ def _build_diff_state(keys: CanaryKeys) -> dict[str, t.Any]:
     return {"keys": dict(keys.ids), "sequence": keys.marker.sequence if keys.marker else None}
 
 
-def _check_options(params: dict[str, t.Any]) -> list[Reason]:
+def _check_options(params: dict[str, t.Any]) -> list[Problem]:
     """Return the errors in the options that do not depend on the cluster."""
-    reasons = Reasons()
+    reasons = Problems()
     if params["reference_time"]:
         try:
             canary_rules.parse_iso_time(params["reference_time"])

@@ -136,7 +136,7 @@ endpoints:
       type: str
       sample: full
     reason:
-      description: Reason for the state, in one sentence.
+      description: Problem for the state, in one sentence.
       type: str
       sample: all replicas respond
     answers:

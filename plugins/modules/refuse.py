@@ -11,16 +11,27 @@ short_description: (Private) Fail with all reasons
 version_added: 0.3.0
 description:
   - Fails like M(ansible.builtin.fail), with one line per reason. If there are no reasons, the task succeeds.
-  - It also returns the command-line options that the reasons suggest, which the run's summary turns into commands.
+  - The result also has the reasons and their commands as data, which the summary of the run prints.
   - Always runs on the controller.
 options:
   reasons:
     description: >-
-      The reasons for the refusal. Each has a C(code), a C(message) and a C(remedy), and may have C(hard), C(token) and
-      C(offers).
+      The reasons for the refusal. Each has a C(code), a C(message) and either a C(remedy) or C(ways), and may have a
+      C(subject), a C(risk) and a C(scope). A way is a sentence, or has a C(text) and a C(command) or C(shell) commands.
     type: list
     elements: dict
-    required: true
+    default: []
+  after:
+    description: The results of earlier failures that a rescue passes on. Their reasons come first.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.8.0
+  is_refusal:
+    description: Whether the run stops before it has tried something. Otherwise, the summary says that it has failed.
+    type: bool
+    default: true
+    version_added: 0.8.0
   accepted:
     description: The codes that this run already overrides, as a list or a string.
     type: raw
@@ -49,12 +60,18 @@ msg:
   description: The notes and the reasons.
   returned: always
   type: str
-refusal:
-  description: The C(notes) and the C(reasons) as data, for the summary of the run.
+reasons:
+  description: The reasons as data, for the summary of the run.
   returned: always
-  type: dict
-  version_added: 0.7.0
+  type: list
+  elements: dict
+is_refusal:
+  description: Whether the task and all the failures that it passes on are refusals.
+  returned: always
+  type: bool
 """
+
+import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
     ModuleContext,
@@ -64,16 +81,28 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
 
 ARGUMENT_SPEC = {
-    "reasons": {"type": "list", "elements": "dict", "required": True},
+    "reasons": {"type": "list", "elements": "dict", "default": []},
+    "after": {"type": "list", "elements": "dict", "default": []},
+    "is_refusal": {"type": "bool", "default": True},
     "accepted": {"type": "raw"},
     "notes": {"type": "list", "elements": "str", "default": []},
 }
 
 
+def build_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the refusal as text and as data."""
+    return build_refusal_result(
+        options.get("reasons") or (),
+        options.get("accepted"),
+        options.get("notes") or (),
+        options.get("after") or (),
+        options.get("is_refusal", True),
+    )
+
+
 def build_refusal_outcome(context: ModuleContext) -> ModuleOutcome:
     """Return the refusal text. Only this module's action plugin fails the task with it."""
-    options = context.params
-    return ModuleOutcome(False, **build_refusal_result(options["reasons"], options["accepted"], options["notes"]))
+    return ModuleOutcome(False, **build_result(context.params))
 
 
 def main() -> None:

@@ -99,7 +99,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Problems
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_cleanup import (
     SourceFile,
     plan_source_cleanup,
@@ -126,7 +126,7 @@ def argument_spec() -> dict[str, t.Any]:
 
 def require_valid_root(params: dict[str, t.Any]) -> str:
     """Return the directory below which files may be removed. Raises :class:`Refused` with all invalid options."""
-    reasons = Reasons()
+    reasons = Problems()
     root: str = os.path.realpath(params["root"])
     if root.count("/") < 2 or not os.path.isdir(root):
         message = f"root is {params['root']!r}, which is not a directory or is too close to the file system root."
@@ -171,7 +171,7 @@ def delete_shipped_deliveries(context: ModuleContext) -> ModuleOutcome:
     removed: list[str] = []
     stays: list[dict[str, t.Any]] = []
     going: list[SourceFile] = []
-    failures = Reasons()
+    failures = Problems()
     for delivery, files, reasons_to_keep in plan_source_cleanup(context.params, root, time.time()):
         objections = reasons_to_keep
         if not objections:
@@ -181,7 +181,7 @@ def delete_shipped_deliveries(context: ModuleContext) -> ModuleOutcome:
             objections = [] if context.check_mode else delete_delivery_files(delivery["name"], states, root)
         if objections:
             stays.append({**delivery, "reasons": [problem._asdict() for problem in objections]})
-            failures += [Reason(code, f"{why}.", remedy) for code, why in objections if code == "REMOVE_FAILED"]
+            failures += [Problem(code, f"{why}.", remedy) for code, why in objections if code == "REMOVE_FAILED"]
         elif states:
             removed.append(delivery["id"])
 

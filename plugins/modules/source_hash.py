@@ -87,7 +87,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     ModuleOutcome,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import hash_source_file
 
 
@@ -105,7 +105,7 @@ def hash_delivered_files(context: ModuleContext) -> ModuleOutcome:
     """Hash each file that still has the given size and modification time."""
     files = context.params["files"]
     reasons = [
-        Reason("BAD_PATH", f"{file['path']!r} is not an absolute path.", "Use the path that backup_ship returned.")
+        Problem("BAD_PATH", f"{file['path']!r} is not an absolute path.", "Use the path that backup_ship returned.")
         for file in files
         if not os.path.isabs(file["path"])
     ]

@@ -295,7 +295,7 @@ def calls_of(name: str) -> Iterator[tuple[str, ast.Call]]:
 
 
 def test_every_reason_says_what_to_do_next() -> None:
-    found = list(calls_of("Reason"))
+    found = list(calls_of("Problem"))
     silent = [
         where
         for where, call in found

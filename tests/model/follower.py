@@ -21,16 +21,12 @@ from model.playbooks import WAITS, Pasted, list_open_work, list_outright_refusal
 from model.story import ATTESTED, Outcome
 from model.world import BALANCER, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import OLDER_DATA, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
-    Action,
-    ManualStep,
-    Way,
-    Work,
-    select_next_work,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import OLDER_DATA, Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Work, select_next_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
 
 #: The rules that advice can break

@@ -13,13 +13,13 @@ from model.playbooks import WAITS, update_inventory
 from model.safety import Lost, list_restartable_clusters
 from model.world import PRODUCTION, Groups, Host, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import (
     Action,
     Condition,
     ManualStep,
-    Way,
     When,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
 
 #: The events that repair the backup store and the path to it

@@ -18,16 +18,11 @@ from model.safety import find_exposure
 from model.search import GROWN, OPEN, SAVED, Search, try_tell
 from model.world import BALANCER, NEXT, PRODUCTION, REDIRECT_FAILS, RESTORE_FAILS, WORDLESS, Groups, World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import open_work
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
-    Action,
-    Blocker,
-    Kind,
-    ManualStep,
-    Way,
-    Work,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, Work
 
 FAILED_OVER = f"{SAVED}; power lost at A; {OPEN}"
 UPGRADED = "prepare d1; production upgraded; upgrade d1"
@@ -279,7 +274,7 @@ def preparing_a_spare_node(_work: Work) -> list[Way]:
 
 
 def blocked(work: Work) -> list[Way]:
-    return [way._replace(blocked=(Blocker("VERSION", ""),)) for way in work.ways]
+    return [way._replace(blocked=(Problem("VERSION", ""),)) for way in work.ways]
 
 
 def powering_off_production(_work: Work) -> list[Way]:

@@ -27,7 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.rete
     "given", [{"dsm_max_age": "6m"}, {"dsm_max_age": 30}, {"dsm_max_age": "2d", "dsm_keep_within": "7d"}]
 )
 def test_an_age_that_may_be_meant_to_be_longer_is_unclear(given):
-    assert [(reason.code, reason.hard) for reason in check_retention_ages(given)] == [("RETENTION_UNCLEAR", True)]
+    assert [(reason.code, reason.is_hard) for reason in check_retention_ages(given)] == [("RETENTION_UNCLEAR", True)]
 
 
 def test_a_restore_skips_backups_that_are_too_late_or_have_another_master_key():

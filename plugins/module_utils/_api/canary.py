@@ -11,7 +11,7 @@ from datetime import datetime, timezone
 from typing import Any, Iterable, Mapping
 
 from .._base.errors import DsmError
-from .._base.reasons import Reason, Reasons
+from .._base.problems import Problem, Problems
 from . import canary_rules
 from .client import ApiClient
 
@@ -92,9 +92,9 @@ class CanaryKeys:
         """
         if expected is not None:
             self._expect(expected)
-        reasons = Reasons(
+        reasons = Problems(
             [
-                Reason("CANARY_KEY_MISSING", f"the key {self._name(kind)['name']} was not found", _NO_KEY)
+                Problem("CANARY_KEY_MISSING", f"the key {self._name(kind)['name']} was not found", _NO_KEY)
                 for kind in self.missing
             ]
         )
@@ -108,7 +108,7 @@ class CanaryKeys:
         elif not reasons and self.marker is not None:
             proofs = self._proofs(self.marker)
             reasons.extend(
-                Reason("CANARY_NOT_PROVED", f"the {proof} check failed", _OTHER_BACKUP)
+                Problem("CANARY_NOT_PROVED", f"the {proof} check failed", _OTHER_BACKUP)
                 for proof in canary_rules.list_failed_proofs(proofs)
             )
             if minimum_sequence is not None and self.marker.sequence < minimum_sequence:

@@ -25,7 +25,7 @@ from typing import Any, Mapping, NamedTuple, Sequence
 from .._base import names
 from .._base.errors import DsmError, list_error_reasons
 from .._base.parsers import certificate, pem
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from . import health
 
 
@@ -74,7 +74,7 @@ class ApiError(DsmError):
         kind: str,
         status: int | None = None,
         remedy: str = "",
-        reasons: Sequence[Reason] = (),
+        reasons: Sequence[Problem] = (),
         connected: bool = True,
     ) -> None:
         code = kind.upper()
@@ -197,7 +197,7 @@ class ApiClient:
         finally:
             connection.close()
 
-    def _distrust(self, error: ssl.SSLCertVerificationError) -> list[Reason]:
+    def _distrust(self, error: ssl.SSLCertVerificationError) -> list[Problem]:
         """Return the reasons why the certificate could not be verified."""
         wanted = self.endpoint.host or self.endpoint.address
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
-from .._base.reasons import Reason
+from .._base.problems import Problem
 
 #: The three health checks, name -> query string. No others are ever sent.
 QUESTIONS = {"plain": "", "quorum": "?consistency=quorum", "all": "?consistency=all"}
@@ -42,7 +42,7 @@ class HealthAnswer(NamedTuple):
     status: int | None
     failure: str | None = None
     seconds: float = 0.0
-    reasons: tuple[Reason, ...] = ()
+    reasons: tuple[Problem, ...] = ()
     connected: bool = True
     between: str | None = None
     unsteady: bool = False

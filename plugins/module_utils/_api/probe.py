@@ -14,7 +14,7 @@ import time
 from typing import Any, Mapping, NamedTuple
 
 from .._base.errors import DsmError, Refused
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from . import probe_objects, probe_rules
 from .client import ApiError
 from .probe_objects import ProbeObjects, ProbeStateFile
@@ -194,7 +194,7 @@ class ProbeRunner:
         unseen = {OBJECTS[purpose].who for purpose in self._record.objects} - set(self._access.sessions)
         if unseen:
             lacking = [
-                Reason("CREDENTIAL_NEEDED", CREDENTIALS[who], "Use the same options as in the prepare phase.")
+                Problem("CREDENTIAL_NEEDED", CREDENTIALS[who], "Use the same options as in the prepare phase.")
                 for who in unseen
             ]
             raise Refused("Nothing was deleted: some probe objects need another credential.", reasons=lacking)

@@ -15,7 +15,7 @@ from typing import Any, Mapping, NamedTuple
 
 from .._base.errors import Unreadable
 from .._base.filesystem import atomic_write
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from . import probe_rules
 from .client import ApiError
 from .probe_operations import ACCOUNTS, APP, KINDS, OBJECTS, PREFIX, USER, ProbeRequest
@@ -168,7 +168,7 @@ def find_probe_settings(access: ProbeSessions) -> dict[str, dict[str, list[str]]
     return {who: body for who, body in found.items() if body}
 
 
-def delete_probe_objects(access: ProbeSessions, found: list[LeftoverObject]) -> list[Reason]:
+def delete_probe_objects(access: ProbeSessions, found: list[LeftoverObject]) -> list[Problem]:
     """Delete probe objects, and return the reasons for any failures."""
     reasons = []
     for leftover in found:
@@ -176,11 +176,11 @@ def delete_probe_objects(access: ProbeSessions, found: list[LeftoverObject]) -> 
             path = KINDS[leftover.kind].by_id.replace("{id}", leftover.id)
             access.sessions[leftover.who].call("DELETE", path, allow=(404,))
         except ApiError as error:
-            reasons.append(Reason("LEFT_BEHIND", f"{leftover.kind} {leftover.name}: {error.message}", error.remedy))
+            reasons.append(Problem("LEFT_BEHIND", f"{leftover.kind} {leftover.name}: {error.message}", error.remedy))
     return reasons
 
 
-def delete_probe_settings(access: ProbeSessions, found: Mapping[str, Mapping[str, list[str]]]) -> list[Reason]:
+def delete_probe_settings(access: ProbeSessions, found: Mapping[str, Mapping[str, list[str]]]) -> list[Problem]:
     """Remove the entries found by :func:`find_probe_settings`, and return the reasons for any failures."""
     reasons = []
     for who, body in found.items():
@@ -189,5 +189,5 @@ def delete_probe_settings(access: ProbeSessions, found: Mapping[str, Mapping[str
             access.sessions[who].call("PATCH", f"/sys/v1/accounts/{account}", body)
         except ApiError as error:
             message = f"{PREFIX} in the settings of account {account}: {error.message}"
-            reasons.append(Reason("LEFT_BEHIND", message, error.remedy))
+            reasons.append(Problem("LEFT_BEHIND", message, error.remedy))
     return reasons

@@ -10,7 +10,7 @@ import socket
 from typing import Any, Iterator, Mapping
 
 from .._base.errors import DsmError, Refused, list_error_reasons
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from . import health, probe_rules
 from .client import ApiClient, ApiEndpoint, ApiError, ApiResponse
 from .probe_operations import APP, SYSTEM, SYSTEM_ACCOUNT, USER, ProbeRequest
@@ -87,33 +87,33 @@ class ProbeSessions:
         if found == THERE:
             problem = f"{self.label} has its global quorum, so it is not in read-only mode"
             remedy = "Run the probe while the global quorum is lost. Until then, use prepare."
-            raise Refused(message, reasons=[Reason("NOT_READ_ONLY", problem, remedy)])
+            raise Refused(message, reasons=[Problem("NOT_READ_ONLY", problem, remedy)])
         problem = f"{self.label} has lost its global quorum and cannot accept writes"
-        raise Refused(message, reasons=[Reason("NO_QUORUM", problem, "Rerun once the quorum is restored.")])
+        raise Refused(message, reasons=[Problem("NO_QUORUM", problem, "Rerun once the quorum is restored.")])
 
-    def _health_reasons(self, found: health.HealthAnswer) -> list[Reason]:
+    def _health_reasons(self, found: health.HealthAnswer) -> list[Problem]:
         """Explain why a health check confirms neither normal operation nor read-only mode."""
         if found.status is None:
             return list(found.reasons)
         if found.status >= 500:
             problem = f"{self.label} is not serving requests: its health check returned {found.status}"
-            return [Reason("SERVICE_DOWN", problem, "Check the nodes with the cluster_status playbook first.")]
+            return [Problem("SERVICE_DOWN", problem, "Check the nodes with the cluster_status playbook first.")]
         problem = f"the health check on {self.label} returned {found.status}, which is neither 204 nor a DSM error"
         remedy = "Connect directly to a node: another service may be responding at this address."
-        return [Reason("HEALTH_UNKNOWN", problem, remedy)]
+        return [Problem("HEALTH_UNKNOWN", problem, remedy)]
 
     def log_in(self, probing: bool = False) -> None:
         """Open a session for each credential. Raise a single :class:`DsmError` covering all failed logins.
 
         If ``probing`` is set, a login that the service cannot process counts as a result rather than an error.
         """
-        reasons: list[Reason] = []
+        reasons: list[Problem] = []
         for who in self.credentials:
             try:
                 self._log_in(who, probing)
             except DsmError as error:
                 reasons.extend(
-                    Reason(reason.code, f"{CREDENTIALS[who]}: {reason.message}", reason.remedy)
+                    Problem(reason.code, f"{CREDENTIALS[who]}: {reason.message}", reason.remedy)
                     for reason in list_error_reasons(error)
                 )
         if reasons:

@@ -17,7 +17,7 @@ import typing as t
 from dataclasses import asdict, dataclass, field, replace
 
 from .._base import names
-from .._base.reasons import Reason, Reasons
+from .._base.problems import Problem, Problems
 
 #: What to do next, by state.
 NEXT_STEPS = {
@@ -118,10 +118,10 @@ def parse_reference_host(text: str) -> tuple[str, int] | None:
     return match["bracketed"] or match["host"], int(match["port"])
 
 
-def check_reference_hosts(references: t.Iterable[t.Any]) -> list[Reason]:
+def check_reference_hosts(references: t.Iterable[t.Any]) -> list[Problem]:
     """Return a reason for each reference that is not a valid ``address:port``."""
     return [
-        Reason(
+        Problem(
             "BAD_REFERENCE",
             f"dsm_watch_references: {given} must be written as address:port",
             f"use {_suggest_reference(str(given).strip())}, with a port that accepts connections on that host",
@@ -143,7 +143,7 @@ def _suggest_reference(text: str) -> str:
     return f"{match[1] if match else '192.0.2.1'}:22"
 
 
-def check_metrics_path(name: str, path: str) -> list[Reason]:
+def check_metrics_path(name: str, path: str) -> list[Problem]:
     """Return a reason if the node exporter would ignore this file: it only reads .prom files in one directory."""
     if not path or (path.startswith("/") and path.endswith(".prom")):
         return []
@@ -151,17 +151,17 @@ def check_metrics_path(name: str, path: str) -> list[Reason]:
     example = f"{directory}/{file.rpartition('.')[0]}.prom" if "." in file[1:] else f"{path.rstrip('/')}/dsm.prom"
     if not path.startswith("/"):
         example = "/var/lib/prometheus/node-exporter/dsm.prom"
-    return Reasons.of(
+    return Problems.of(
         "BAD_METRICS",
         f"{name}: {path} is not an absolute path ending in .prom, so the Prometheus node exporter would not read it",
         f"use a file in the exporter's textfile directory, for example {example}",
     )
 
 
-def check_report_kinds(kinds: t.Iterable[t.Any]) -> list[Reason]:
+def check_report_kinds(kinds: t.Iterable[t.Any]) -> list[Problem]:
     """Return a reason for each unknown kind of report."""
     return [
-        Reason(
+        Problem(
             "BAD_NOTIFY_ON",
             f"dsm_watch_notify_on: {kind} is not a valid report type",
             f"use one or more of {', '.join(REPORTS)}",

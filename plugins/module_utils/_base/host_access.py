@@ -14,7 +14,8 @@ import re
 import shlex
 import typing as t
 
-from .output.playbook_commands import escape_command_lookalikes, format_prepare_command
+from .output.playbook_commands import AnsibleCommand, escape_command_lookalikes, format_prepare_command
+from .problems import Way
 
 Result = t.Mapping[str, t.Any]
 AccessKind = t.Literal["silent", "jump host", "host key", "login", "module", "new store", "lost store"]
@@ -44,6 +45,9 @@ class AccessProblem(t.NamedTuple):
         return f"{host} {'is not responding' if self.is_silence else 'could not be queried'}: {self.why}"
 
 
+#: The code of a problem that states why its subject could not be queried
+UNREACHABLE = "HOST_UNREACHABLE"
+CHECK_CONTROLLER = Way("check this controller's network connection, including any VPN")
 START = "start any hosts that are down, or check ansible_host, the network and SSH"
 _CHECK_LOGIN = "check the user (-u) and the SSH key (--private-key)"
 _CHECK_HOST_KEY = "verify the fingerprint on the host's console, then add its key to known_hosts"
@@ -176,8 +180,8 @@ def quote_program_failure(result: Result) -> str:
     return _quote(_list_telling_lines("\n".join(printed))[-1:])
 
 
-def format_login_test(hosts: t.Sequence[str]) -> str:
-    return f"To test the connection: ansible -i inventory -m ping {shlex.quote(','.join(hosts))}"
+def build_login_test(hosts: t.Sequence[str]) -> Way:
+    return Way("to test the connection", AnsibleCommand("", ad_hoc=f"-m ping {shlex.quote(','.join(hosts))}"))
 
 
 def _list_telling_lines(said: str) -> list[str]:

@@ -7,10 +7,10 @@
 from __future__ import annotations
 
 from .names import normalise_name
-from .reasons import Reason
+from .problems import Problem
 
 
-def check_hostname(host: str, node_name: str, hostname: str) -> list[Reason]:
+def check_hostname(host: str, node_name: str, hostname: str) -> list[Problem]:
     """Check that the modules that create and wipe clusters will recognise a host by its name.
 
     :param host: the host's inventory name
@@ -30,4 +30,4 @@ def check_hostname(host: str, node_name: str, hostname: str) -> list[Reason]:
         remedy = (
             f"check that ansible_host points to the right machine. If it does, set dsm_node_name: {hostname} for {host}"
         )
-    return [Reason("CONFIRM_MISMATCH", message, remedy)]
+    return [Problem("CONFIRM_MISMATCH", message, remedy)]

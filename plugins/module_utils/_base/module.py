@@ -27,9 +27,10 @@ zip_import.install_source_importer()
 from . import names
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .parsers import secret_trimming
+from .problems import Problem, Problems
 from .process.runner import DetachedOperations, ProcessSettings, Runner
 from .process.site_commands import HIDDEN, HIDDEN_OUTPUT, redact_texts
-from .reasons import Reason, Reasons, parse_accepted_codes
+from .reasons import parse_accepted_codes
 from .releases import describe_ansible_upgrade
 from .settings import appliance
 
@@ -170,7 +171,7 @@ class ModuleContext:
             on_loopback=tuple(on_loopback),
         )
 
-    def check_confirmed_host(self, host: LocalHostIdentity) -> list[Reason]:
+    def check_confirmed_host(self, host: LocalHostIdentity) -> list[Problem]:
         """Check ``host`` against the ``confirm``, ``expected_addresses`` and ``expected_serial`` options."""
         wanted = self.params
         return check_host_identity(host, wanted["confirm"], wanted["expected_addresses"], wanted["expected_serial"])
@@ -203,14 +204,14 @@ def _apply_appliance_defaults(params: dict[str, t.Any], settings: appliance.Appl
 
 def check_host_identity(
     host: LocalHostIdentity, confirm: str | None, expected_addresses: t.Sequence[str], expected_serial: str | None
-) -> list[Reason]:
+) -> list[Problem]:
     """Return any reasons why this may be the wrong host. No side effects.
 
     :param confirm: must exactly match the hostname or the Kubernetes node name
     :param expected_addresses: must all be present on this host (an address may include a prefix length)
     :param expected_serial: must match the serial number from ``dmidecode``; not compared if None
     """
-    reasons = Reasons()
+    reasons = Problems()
     if confirm not in (host.hostname, host.name):
         reasons.add(
             "CONFIRM_MISMATCH",
@@ -246,7 +247,7 @@ def check_host_identity(
 
 def check_reported_identity(
     host: t.Mapping[str, t.Any], name: str = "", address: str = "", serial: t.Any = None
-) -> list[Reason]:
+) -> list[Problem]:
     """Check a host's identity using the ``host`` result from ``cluster_info``."""
     identity = LocalHostIdentity(
         hostname=host.get("name") or "",
@@ -299,7 +300,7 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
         if "error_code" not in result:
             checked = getattr(self, "validation_result", None)
             wrong = list(getattr(checked, "error_messages", ())) or [msg]
-            reasons = [Reason("BAD_ARGUMENT", text, _choose_argument_remedy(text)) for text in wrong]
+            reasons = [Problem("BAD_ARGUMENT", text, _choose_argument_remedy(text)) for text in wrong]
             refusal = Refused(
                 "Invalid module arguments. No changes were made.", "BAD_ARGUMENTS", reasons=reasons
             ).as_result()
@@ -315,13 +316,13 @@ def _choose_argument_remedy(text: str) -> str:
     return "See ansible-doc for this module's options."
 
 
-def check_ansible_version(version: str | None) -> list[Reason]:
+def check_ansible_version(version: str | None) -> list[Problem]:
     """Check that an ansible-core version is supported. An unknown version (0.0) is accepted. No side effects."""
     match = re.match(r"(?!0\.0\b)(\d+)\.(\d+)", version or "")
     if match is None or (int(match.group(1)), int(match.group(2))) >= OLDEST_ANSIBLE:
         return []
     oldest = ".".join(map(str, OLDEST_ANSIBLE))
-    return Reasons.of(
+    return Problems.of(
         "ANSIBLE_TOO_OLD",
         f"ansible-core {version} is too old; this collection requires {oldest} or newer.",
         describe_ansible_upgrade(oldest),
@@ -349,7 +350,7 @@ def run_module(
     context = ModuleContext(params, module.check_mode, warn=module.warn, no_log=module.no_log)
     try:
         unfit = check_ansible_version(getattr(module, "ansible_version", None))
-        wrong = [reason for reason in appliance.check_appliance_keys(params.get("appliance")) if reason.hard]
+        wrong = [reason for reason in appliance.check_appliance_keys(params.get("appliance")) if reason.is_hard]
         refuse_unless_accepted([*unfit, *wrong], (), "No changes were made.")
         result = build_module_result(body(context), context)
     except DsmError as error:

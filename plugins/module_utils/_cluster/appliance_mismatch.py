@@ -11,7 +11,7 @@ start.
 from __future__ import annotations
 
 from .._base.output.playbook_commands import format_command
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from .._base.settings.appliance import Appliance, format_appliance_keys
 from . import quorum
 from .cluster_model import BACKEND, DATABASE, ClusterReading, Member
@@ -25,7 +25,7 @@ def describe_appliance_remedy(*keys: str) -> str:
     return f"set {format_appliance_keys(*keys)}. To find the correct value, run: {format_command('check_appliance')}"
 
 
-def check_pod_settings(cluster: ClusterReading, settings: Appliance) -> list[Reason]:
+def check_pod_settings(cluster: ClusterReading, settings: Appliance) -> list[Problem]:
     """Return any reasons why a cluster's pods or database cannot be read."""
     found = _check_database_pods(cluster, settings)
     if not cluster.pods_of(BACKEND):
@@ -33,11 +33,11 @@ def check_pod_settings(cluster: ClusterReading, settings: Appliance) -> list[Rea
             f"no pod{_describe_namespace(settings)} has the label {settings.backend_label}, "
             "so no node counts as healthy"
         )
-        found.append(Reason("BACKEND_PODS_UNKNOWN", message, _describe_pod_remedy("backend_label", settings)))
+        found.append(Problem("BACKEND_PODS_UNKNOWN", message, _describe_pod_remedy("backend_label", settings)))
     return found
 
 
-def _check_database_pods(cluster: ClusterReading, settings: Appliance) -> list[Reason]:
+def _check_database_pods(cluster: ClusterReading, settings: Appliance) -> list[Problem]:
     """Return the first reason why the database cannot be read, if there is one."""
     pods = cluster.pods_of(DATABASE)
     ready_nodes = sum(bool(member.ready) for member in cluster.members)
@@ -46,16 +46,16 @@ def _check_database_pods(cluster: ClusterReading, settings: Appliance) -> list[R
         which = "most nodes have no pod" if pods else "there is no pod"
         where = _describe_namespace(settings)
         message = f"{which}{where} named {settings.database_pods}, so the database cannot be read"
-        return [Reason("DATABASE_PODS_UNKNOWN", message, _describe_pod_remedy("database_pods", settings))]
+        return [Problem("DATABASE_PODS_UNKNOWN", message, _describe_pod_remedy("database_pods", settings))]
     namespaces = sorted({pod.namespace for pod in pods})
     if len(namespaces) > 1:
         message = f"the namespaces {' and '.join(namespaces)} each contain what appear to be database pods"
-        return [Reason("NAMESPACE_AMBIGUOUS", message, describe_appliance_remedy("namespace"))]
+        return [Problem("NAMESPACE_AMBIGUOUS", message, describe_appliance_remedy("namespace"))]
     if not cluster.ring_known and any(pod.ready for pod in pods):
         problem = cluster.ring_problem or "no response"
         keys = pod_roles.find_keys_causing_error(problem) or _NODETOOL_KEYS
         return [
-            Reason(
+            Problem(
                 "NODETOOL_FAILS", f"nodetool fails in every database pod: {problem}", describe_appliance_remedy(*keys)
             )
         ]
@@ -72,13 +72,13 @@ def _describe_pod_remedy(key: str, settings: Appliance) -> str:
     return describe_appliance_remedy(key, "namespace") if settings.namespace else describe_appliance_remedy(key)
 
 
-def check_api_port(member: Member | None, port: int, is_connected: bool) -> list[Reason]:
+def check_api_port(member: Member | None, port: int, is_connected: bool) -> list[Problem]:
     """Return a reason if a node's back end is ready but nothing is listening on its API port."""
     is_ready = member is not None and member.has_ready_pod(BACKEND)
     if is_connected or not is_ready:
         return []
     return [
-        Reason(
+        Problem(
             "API_PORT_CLOSED",
             f"its back end is ready, but port {port} is closed",
             describe_appliance_remedy("api_port"),

@@ -17,8 +17,8 @@ from .._api.client import ApiClient, ApiEndpoint, ApiError
 from .._base import names
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, Unreadable
 from .._base.module import DEFAULT_KUBECONFIG, ModuleContext
+from .._base.problems import UNCHECKED, Problem, Problems
 from .._base.process.runner import CompletedCommand, DetachedOperations, Runner
-from .._base.reasons import Reason, Reasons
 from .._base.settings.appliance import ASSUMED, Appliance
 from . import own_membership
 from .cluster_model import DATABASE, ClusterReading, Member, NodeIdentity, Pod, RingNode, build_members
@@ -283,15 +283,15 @@ def _is_former_node(member: Member, name: str, aliases: t.Iterable[str]) -> bool
     return member.answers_to(aliases) and (not member.in_kubernetes or names.may_be_same_node(member.name, name))
 
 
-def check_unknown_node_name(cluster: ClusterReading, name: str, former: Former) -> list[Reason]:
+def check_unknown_node_name(cluster: ClusterReading, name: str, former: Former) -> list[Problem]:
     """Return a reason if no former node had this name, since it may be a typo rather than a removed node."""
     if any(names.find_matching_names(name, known) for known in former):
         return []
-    return Reasons.of(
+    return Problems.of(
         "NODE_NAME_UNKNOWN",
         f"no current or former node is named {name}. Nodes: {', '.join(member.name for member in cluster.members)}.",
         "Use the name shown by kubectl get nodes. If the node has already left the cluster, override this check.",
-        hard=False,
+        risk=UNCHECKED,
     )
 
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from .._base import names
 from .._base.output.playbook_commands import format_command, format_prepare_command
-from .._base.reasons import Reason, Reasons
+from .._base.problems import UNCHECKED, Problem, Problems
 from . import quorum
 from .cluster_model import MEMBER_APPS, ClusterReading, Member
 from .database import replication
@@ -45,14 +45,14 @@ class LabelPlan:
     after: dict[str, str | None]
     change: dict[str, str]
     overwrite: tuple[str, ...]
-    reasons: tuple[Reason, ...]
+    reasons: tuple[Problem, ...]
 
 
 def plan_labels(cluster: ClusterReading, labels: t.Mapping[str, str]) -> LabelPlan:
     """Return the labels to set. Relabelling a node that holds data requires an override."""
     nodes = {member.name: member for member in cluster.members if member.in_kubernetes}
     wanted, unclear = _match_labels_to_nodes(labels, nodes)
-    reasons = Reasons(unclear)
+    reasons = Problems(unclear)
     reasons += check_label_syntax(labels.values())
     present = {member.datacenter for member in nodes.values() if member.datacenter}
     reasons += check_label_case(set(labels.values()) | present)
@@ -65,7 +65,7 @@ def plan_labels(cluster: ClusterReading, labels: t.Mapping[str, str]) -> LabelPl
                 "RELABEL",
                 f"{name} holds data in {nodes[name].datacenter!r} and would move to {change[name]!r}.",
                 "Follow the vendor's article on data centre labelling, because this will change replica placement.",
-                hard=False,
+                risk=UNCHECKED,
             )
     before = {name: member.datacenter for name, member in sorted(nodes.items())}
     after = {name: wanted.get(name, datacenter) for name, datacenter in before.items()}
@@ -75,14 +75,14 @@ def plan_labels(cluster: ClusterReading, labels: t.Mapping[str, str]) -> LabelPl
             "PARTIAL_LABELS",
             f"these nodes would have no data centre label: {', '.join(bare)}.",
             "Label all nodes. Unlabelled nodes are placed in a default data centre, which breaks local quorum.",
-            hard=False,
+            risk=UNCHECKED,
         )
     return LabelPlan(before, after, change, overwrite, tuple(reasons))
 
 
 def _match_labels_to_nodes(
     labels: t.Mapping[str, str], nodes: t.Collection[str]
-) -> tuple[dict[str, str], list[Reason]]:
+) -> tuple[dict[str, str], list[Problem]]:
     """Return the labels keyed by Kubernetes node name, and a reason for each unknown or ambiguous name."""
     wanted: dict[str, str] = {}
     unknown = []
@@ -93,7 +93,7 @@ def _match_labels_to_nodes(
             unknown.append(name)
         elif len(found) > 1 or wanted.setdefault(found[0], datacenter) != datacenter:
             unclear.append(f"{name} ({', '.join(found)})")
-    reasons = Reasons()
+    reasons = Problems()
     if unknown:
         reasons.add(
             "NODE_NAME_UNKNOWN",
@@ -132,25 +132,25 @@ def is_member_healthy(member: Member) -> bool:
     )
 
 
-def check_label_syntax(names: t.Iterable[str]) -> list[Reason]:
+def check_label_syntax(names: t.Iterable[str]) -> list[Problem]:
     """Check that the names are valid Kubernetes label values."""
     invalid = sorted({name for name in names if not _LABEL.match(name)})
     if not invalid:
         return []
-    return Reasons.of(
+    return Problems.of(
         "NAME_INVALID",
         f"these names are not valid labels: {', '.join(map(repr, invalid))}.",
         "Use at most 63 letters, digits, hyphens, dots and underscores.",
     )
 
 
-def check_label_case(names: t.Iterable[str]) -> list[Reason]:
+def check_label_case(names: t.Iterable[str]) -> list[Problem]:
     """Check for names that differ only in case, which the database treats as different data centres."""
     folded: dict[str, set[str]] = {}
     for name in names:
         folded.setdefault(name.casefold(), set()).add(name)
     return [
-        Reason(
+        Problem(
             "NAME_SPELLING",
             f"the same data centre is spelled in several ways: {', '.join(sorted(group))}.",
             "Use one spelling for each data centre, matching the existing node labels.",

@@ -11,7 +11,7 @@ from typing import Any, Iterable, Iterator, Mapping, Sequence
 
 from .._base import names
 from .._base.parsers import cron
-from .._base.reasons import Reason, Reasons
+from .._base.problems import UNCHECKED, Problem, Problems
 from .._cluster.config.config_yaml import SECRET
 from .._cluster.parsers import versions
 
@@ -60,11 +60,11 @@ def build_desired_block(current: Mapping[str, Any] | None, option: Mapping[str, 
     return block
 
 
-def check_other_settings(path: str, others: Sequence[str]) -> list[Reason]:
+def check_other_settings(path: str, others: Sequence[str]) -> list[Problem]:
     """Return a reason if the file has no top-level keys (``others``) apart from the two backup blocks."""
     if others:
         return []
-    return Reasons.of(
+    return Problems.of(
         "CONFIG_EMPTIED",
         f"{path} contains no cluster settings: it is empty or has only backup sections. Applying it could erase the "
         "cluster's configuration",
@@ -75,14 +75,14 @@ def check_other_settings(path: str, others: Sequence[str]) -> list[Reason]:
 
 def check_backup_blocks(
     blocks: Mapping[str, Mapping[str, Any] | None], version: str | None = None, exposed: bool = False
-) -> list[Reason]:
+) -> list[Problem]:
     """Validate the two backup blocks together and return all problems.
 
     :param blocks: the proposed ``backup`` and ``auditBackup`` blocks
     :param version: the cluster's DSM version, if known
     :param exposed: whether the file currently contains a password and is readable by other users
     """
-    reasons = Reasons(
+    reasons = Problems(
         [reason for key, block in blocks.items() if block is not None for reason in _check_block(key, block, version)]
     )
     backup = blocks.get("backup")
@@ -91,7 +91,7 @@ def check_backup_blocks(
             "AUDIT_LOG_LOST",
             "exclude_auditlog excludes the audit log from the backup, and no auditBackup is configured for it",
             "Configure audit_backup, or override this check if a restored cluster does not need its audit history.",
-            hard=False,
+            risk=UNCHECKED,
         )
     if exposed:
         reasons.add(
@@ -99,7 +99,7 @@ def check_backup_blocks(
             "the file contains a password and is readable by other users",
             "Change the password at the backup destination, then override this check. The file mode will be set to "
             "0600.",
-            hard=False,
+            risk=UNCHECKED,
         )
     return reasons
 
@@ -131,11 +131,11 @@ def find_shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str
     )
 
 
-def check_audit_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Reason]:
+def check_audit_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Problem]:
     """Return a reason if audit log backups would be mistaken for database backups."""
     directory = find_shared_directory(blocks)
     message = f"auditBackup also delivers to {directory}, where its files would be mistaken for database backups"
-    return [Reason(MIXED, message, SEPARATE, hard=False)] if directory else []
+    return [Problem(MIXED, message, SEPARATE, risk=UNCHECKED)] if directory else []
 
 
 def list_codes_to_accept(exclude: Any, sources: Iterable[Mapping[str, Any]]) -> list[str]:
@@ -211,8 +211,8 @@ def _hide_secret_parts(text: str, mark: str = HIDDEN) -> str:
     return _SECRET_PARTS.sub(mark, text)
 
 
-def _check_block(key: str, block: Mapping[str, Any], version: str | None) -> list[Reason]:
-    reasons = Reasons()
+def _check_block(key: str, block: Mapping[str, Any], version: str | None) -> list[Problem]:
+    reasons = Problems()
     schedule = block.get("cron_schedule")
     try:
         cron.parse_cron_schedule("" if schedule is None else str(schedule))
@@ -225,7 +225,7 @@ def _check_block(key: str, block: Mapping[str, Any], version: str | None) -> lis
             "CRON_TIME_ZONE",
             f"{key}.cron_schedule specifies a time zone, which Kubernetes 1.29 (DSM 4.31 and newer) rejects",
             "Write the schedule in UTC, without TZ= or CRON_TZ=.",
-            hard=bool(version),
+            risk=None if bool(version) else UNCHECKED,
         )
     if not isinstance(block.get("exclude_auditlog", False), bool):
         reasons.add("EXCLUDE_INVALID", f"{key}.exclude_auditlog is neither true nor false", "Set it to true or false.")

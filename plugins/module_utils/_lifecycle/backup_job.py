@@ -15,8 +15,8 @@ from datetime import timedelta
 from .._base.errors import CommandFailed, DsmError, TimedOut, list_error_reasons, refuse_unless_accepted
 from .._base.module import ModuleContext, ModuleOutcome
 from .._base.parsers.json_documents import format_utc_time
+from .._base.problems import Problem
 from .._base.process.runner import fill_argv_template
-from .._base.reasons import Reason
 from .._cluster.cluster_model import ClusterReading
 from .._cluster.cluster_reader import build_cluster_reader, poll_until_met
 from .._cluster.config import backup_schedule
@@ -44,7 +44,7 @@ class StartedBackup:
     attached: bool = False
 
     @property
-    def changed_reason(self) -> Reason | None:
+    def changed_reason(self) -> Problem | None:
         """The reason to distrust the backup if the schema changed while it was starting, otherwise None."""
         before = self.schema_before
         after = self.schema_after
@@ -72,7 +72,7 @@ class BackupTrigger:
         self._params = context.params
         self._reader = build_cluster_reader(context)
         self._silent = "an earlier call started the backup and did not record them"
-        self._accepted: list[Reason] = []
+        self._accepted: list[Problem] = []
         self._waited_for: set[str] = set()
         #: start times of earlier backups that were discarded because the schema changed
         self._discarded: list[str] = []

@@ -18,7 +18,7 @@ from .._base.filesystem.atomic_write import write_atomic
 from .._base.module import ModuleContext, ModuleOutcome, read_prefix_length
 from .._base.output.playbook_commands import format_prepare_command
 from .._base.parsers.json_documents import format_utc_time
-from .._base.reasons import Reason, Reasons
+from .._base.problems import Problem, Problems, list_ways
 from .._base.settings.appliance import format_appliance_keys
 from .._cluster import appliance_mismatch, local_node, topology
 from .._cluster.cluster_model import Member, NodeIdentity
@@ -69,7 +69,7 @@ class ClusterCreation:
         self._observations = require_peer_results(context.params)
         self._source = context.appliance.config_of_recovery or self._params["config"]
         self._derived: derived_config.DerivedConfig | None = None
-        self._accepted: list[Reason] = []
+        self._accepted: list[Problem] = []
         #: advice on the settings that could explain why the cluster was incomplete at the last check
         self._hint = ""
         if not _RUN_ID.match(self._params["run_id"]):
@@ -107,7 +107,7 @@ class ClusterCreation:
             self._start_and_wait()
         except (CommandFailed, TimedOut) as error:
             if local_node.select_paths_with_files([local_node.ISOLATED_MARKER]):
-                error.remedy = f"{_IF_ISOLATED} {error.remedy or error.default_remedy}"
+                error.ways = list_ways(f"{_IF_ISOLATED} {error.remedy or error.default_remedy}")
             raise
         self._command_seconds = time.monotonic() - started
         return self._settle(marker or {}, before, None)
@@ -144,14 +144,14 @@ class ClusterCreation:
             reasons, params["accept"], f"No cluster was created on {self._host.name}."
         )
 
-    def _argument_reasons(self) -> list[Reason]:
+    def _argument_reasons(self) -> list[Problem]:
         """Check the arguments against the commands' help text. For a rehearsal, also check ``reset``."""
         given = {OPERATION: self._context.appliance.create_args}
         if self._params["purpose"] == "drill":
             given["reset"] = self._context.appliance.reset_args
         return vendor_command.check_required_arguments(self._context, given)
 
-    def _config_reasons(self) -> list[Reason]:
+    def _config_reasons(self) -> list[Problem]:
         params = self._params
         path = self._source
         try:
@@ -159,15 +159,15 @@ class ClusterCreation:
             self._derived = derived_config.derive_config(text, params["drop_directory"])
         except (Refused, Unreadable) as error:
             if error.code == "CONFIG_MISSING" and self._context.appliance.derives_config:
-                error.remedy = f"Prepare the DR node to generate it: {format_prepare_command(self._host.name)}"
+                error.ways = list_ways(f"Prepare the DR node to generate it: {format_prepare_command(self._host.name)}")
             elif error.code == "CONFIG_MISSING" and path != params["config"]:
-                error.remedy = (
+                error.ways = list_ways(
                     "Copy the restored cluster's config.yaml to that path, or correct "
                     f"{format_appliance_keys('recovery_config_path')}."
                 )
             return list_error_reasons(error)
         except ConfigTextError as error:
-            return Reasons.of(
+            return Problems.of(
                 "CONFIG_INVALID",
                 f"{path}, line {error.line}: {error.problem}.",
                 "Correct the file. Indent with spaces and use each key only once.",
@@ -178,7 +178,7 @@ class ClusterCreation:
         )
         return reasons + self._address_reasons(self._derived.text)
 
-    def _address_reasons(self, text: str) -> list[Reason]:
+    def _address_reasons(self, text: str) -> list[Problem]:
         in_config = config_addresses.list_distinct_addresses(text)
         isolation = self._params["isolation"]
         if not in_config or not self._context.appliance.virtual_address:
@@ -303,10 +303,10 @@ class ClusterCreation:
         )
 
 
-def check_self_address(self_address: str, own: t.Sequence[str]) -> list[Reason]:
+def check_self_address(self_address: str, own: t.Sequence[str]) -> list[Problem]:
     """Check that ``self_address`` belongs to this host and includes the prefix length required by ``--self``."""
     if "/" not in self_address:
-        return Reasons.of(
+        return Problems.of(
             "SELF_WITHOUT_MASK",
             f"self_address {self_address!r} has no prefix length.",
             "Add the network's prefix length, for example 192.0.2.11/24.",
@@ -314,13 +314,13 @@ def check_self_address(self_address: str, own: t.Sequence[str]) -> list[Reason]:
     try:
         address = str(ipaddress.ip_interface(self_address).ip)
     except ValueError:
-        return Reasons.of(
+        return Problems.of(
             "SELF_MALFORMED",
             f"self_address {self_address!a} is not an address with a prefix length.",
             "Retype the value, for example 192.0.2.11/24. Pasted text may contain a typographic dash.",
         )
     if address not in own:
-        return Reasons.of(
+        return Problems.of(
             "SELF_NOT_HERE",
             f"{address} is not one of this host's addresses ({', '.join(own) or 'none'}).",
             "Check that this is the right host.",

@@ -15,7 +15,7 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from .._base.reasons import Reason, Reasons
+from .._base.problems import UNCHECKED, Problem, Problems
 from .._cluster.config.config_yaml import parse_top_level_blocks, read_block, write_block
 
 BACKUP_BLOCKS = ("backup", "auditBackup")
@@ -58,10 +58,10 @@ def derive_config(text: str, drop_directory: str | None) -> DerivedConfig:
 
 def check_derived_config(
     derived: DerivedConfig, drop_directory: str | None, forbidden: t.Iterable[str]
-) -> list[Reason]:
+) -> list[Problem]:
     """Return any reasons not to create a cluster from this file, such as a reference to a production path."""
     paths = [path.rstrip("/") or "/" for path in forbidden if path]
-    reasons = Reasons(_check_forbidden_paths(derived, paths) or _check_drop_directory(drop_directory, paths))
+    reasons = Problems(_check_forbidden_paths(derived, paths) or _check_drop_directory(drop_directory, paths))
     keys = [block.key for block in parse_top_level_blocks(derived.text)]
     unknown = [key for key in keys if "backup" in key.lower() and key not in BACKUP_BLOCKS]
     if unknown:
@@ -70,29 +70,29 @@ def check_derived_config(
             f"the file contains unknown keys that may configure backup delivery: {', '.join(unknown)}.",
             "Remove these keys. If they do not send anything to production's backup destinations, you can override "
             "this check instead.",
-            hard=False,
+            risk=UNCHECKED,
         )
     return reasons
 
 
-def _check_forbidden_paths(derived: DerivedConfig, forbidden: t.Sequence[str]) -> list[Reason]:
+def _check_forbidden_paths(derived: DerivedConfig, forbidden: t.Sequence[str]) -> list[Problem]:
     """Return a reason if the file refers to a forbidden path outside its comments."""
     content = _QUOTED_OR_COMMENT.sub(lambda found: found["quoted"] or "", derived.text)
     named = ", ".join(sorted({path for path in forbidden if path != "/" and path in content}))
     if not named:
         return []
     if derived.redirected:
-        return Reasons.of(
+        return Problems.of(
             "FORBIDDEN_PATH", f"the derived configuration refers to {named}.", "Use a different drop_directory."
         )
-    return Reasons.of(
+    return Problems.of(
         "FORBIDDEN_PATH",
         f"the derived configuration still refers to {named}.",
         "These are production's backup destinations. Remove them from the file.",
     )
 
 
-def _check_drop_directory(drop_directory: str | None, forbidden: t.Sequence[str]) -> list[Reason]:
+def _check_drop_directory(drop_directory: str | None, forbidden: t.Sequence[str]) -> list[Problem]:
     """Return a reason if the drop directory is inside a forbidden path."""
     if not drop_directory:
         return []
@@ -101,4 +101,4 @@ def _check_drop_directory(drop_directory: str | None, forbidden: t.Sequence[str]
     if not parents:
         return []
     message = f"drop_directory is inside {', '.join(parents)}."
-    return Reasons.of("FORBIDDEN_PATH", message, "Use a directory dedicated to this run.")
+    return Problems.of("FORBIDDEN_PATH", message, "Use a directory dedicated to this run.")

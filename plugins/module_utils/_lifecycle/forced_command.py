@@ -12,7 +12,7 @@ import sys
 
 from .._base.errors import CommandFailed, TimedOut, refuse_unless_accepted
 from .._base.module import ModuleContext
-from .._base.reasons import Reason
+from .._base.problems import UNCHECKED, Problem
 
 
 def _can_run_python(context: ModuleContext, user: str) -> bool:
@@ -31,12 +31,12 @@ def choose_forced_command(context: ModuleContext, server: str) -> str:
     user, store = context.params["user"], context.params["readable"]
     directory = store or context.params["staging"]
     if not _can_run_python(context, user):
-        reason = Reason(
+        reason = Problem(
             "NOT_CONFINED",
             f"{user} cannot run {sys.executable}, so the store's key would not be confined to {directory}. It could "
             "access all of that user's files over SFTP",
             "give the user a shell that can start this Python interpreter",
-            hard=False,
+            risk=UNCHECKED,
         )
         refuse_unless_accepted([reason], context.params["accept"], "The store's key was not authorised.")
         return "internal-sftp -R" if store else "internal-sftp"

@@ -16,9 +16,9 @@ from .._base.errors import Refused, TimedOut, refuse_unless_accepted
 from .._base.module import ModuleContext, ModuleOutcome
 from .._base.output.rerun_offers import build_offer
 from .._base.parsers.json_documents import parse_utc_time
+from .._base.problems import Problem, Problems, list_ways
 from .._base.process.runner import OperationResult
 from .._base.process.site_commands import check_argv_characters
-from .._base.reasons import Reason, Reasons
 from .._cluster import topology
 from .._cluster.cluster_model import GUEST_LABEL, ClusterReading, Member, NodeIdentity
 from .._cluster.cluster_reader import ClusterUnavailable, build_cluster_reader, poll_until_met
@@ -48,7 +48,7 @@ class NodeJoin:
         self._me = NodeIdentity(name, (self._host.name, *self._host.addresses))
         self._reader = build_cluster_reader(context, timeout=20.0)
         self._peer = names.normalise_name(self._params["peer"])
-        self._accepted: list[Reason] = []
+        self._accepted: list[Problem] = []
         self._half_done_since: float | None = None
         self._before = "absent"
         self._changed = False
@@ -130,7 +130,7 @@ class NodeJoin:
         params = self._params
         mine = names.normalise_names([*self._me.names, "localhost", "127.0.0.1", "::1"])
         members = list(map(names.normalise_name, params["members"]))
-        reasons = Reasons(self._context.check_confirmed_host(self._host))
+        reasons = Problems(self._context.check_confirmed_host(self._host))
         token = params["token"]
         # In check mode, there may be no token yet.
         checked = None if token is None and self._context.check_mode else token or ""
@@ -148,7 +148,7 @@ class NodeJoin:
             reasons += self._reasons_to_begin(standing, why, {reason.code for reason in reasons})
         self._accepted = refuse_unless_accepted(reasons, params["accept"], "This host did not join.")
 
-    def _reasons_to_begin(self, standing: str, why: str, known: set[str]) -> list[Reason]:
+    def _reasons_to_begin(self, standing: str, why: str, known: set[str]) -> list[Problem]:
         """Return any reasons not to start a join.
 
         The peer is not contacted if ``known`` shows that it is invalid.
@@ -158,7 +158,7 @@ class NodeJoin:
         unparsed = (
             said if versions.is_same_release(said, params["cluster_version"]) else self._context.quote_output(said)
         )
-        reasons = Reasons(
+        reasons = Problems(
             membership_guards.check_dsm_versions(
                 versions.find_version_in_output(said) or unparsed, params["cluster_version"]
             )
@@ -187,7 +187,7 @@ class NodeJoin:
             )
         return reasons + vendor_command.check_conflicting_operations(self._context, OPERATION)
 
-    def _argument_reasons(self) -> list[Reason]:
+    def _argument_reasons(self) -> list[Problem]:
         """Check the arguments against the commands' help text. For a guest, also check ``remove`` and ``reset``."""
         settings = self._context.appliance
         given = {OPERATION: [*settings.join_args, *self._params["extra_args"]]}
@@ -232,7 +232,7 @@ class NodeJoin:
             status = self._context.operations.status(OPERATION)
             if status is not None and status.running and self._wants_approval(status):
                 return self._outcome("awaiting_approval", words=status.output_tail)
-            error.remedy = (
+            error.ways = list_ways(
                 "Rerun to attach to the running join; a second join will not be started. If the join makes no "
                 "progress, find out why the new node's database is down (kubectl get pods)."
             )
@@ -296,7 +296,7 @@ class NodeJoin:
             " ".join([remedy, *(offer.text for offer in offers)]),
             node=member.as_dict(),
         )
-        error.offers = offers
+        error.ways += tuple(offers)  # LEGACY
         raise error
 
     def _is_joining_trial(self) -> bool:

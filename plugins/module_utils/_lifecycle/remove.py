@@ -10,8 +10,8 @@ import typing as t
 
 from .._base import errors, module
 from .._base.names import normalise_name, normalise_names
+from .._base.problems import Problem
 from .._base.process import site_commands
-from .._base.reasons import Reason
 from .._cluster import cluster_reader, peer_results, topology
 from .._cluster.cluster_model import (
     ClusterReading,
@@ -32,7 +32,7 @@ def build_diff_state(cluster: ClusterReading) -> dict[str, list[str]]:
 
 def require_safe_removal(
     context: module.ModuleContext, cluster: ClusterReading, target: Member, host: module.LocalHostIdentity
-) -> list[Reason]:
+) -> list[Problem]:
     """Run the removal checks and return the overridden reasons. Raise :class:`Refused` if any are not overridden."""
     params = context.params
     observations = peer_results.require_peer_results(params)

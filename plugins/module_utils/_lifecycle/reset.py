@@ -7,8 +7,8 @@
 from __future__ import annotations
 
 from .._base import errors, module
+from .._base.problems import Problem
 from .._base.process import site_commands
-from .._base.reasons import Reason
 from .._base.settings import appliance
 from .._cluster import cluster_reader, local_node
 from .._cluster.cluster_model import NodeIdentity, Pod
@@ -57,7 +57,7 @@ def read_reset_case(context: module.ModuleContext, host: module.LocalHostIdentit
     return case, tuple(member.pods) if member else ()
 
 
-def require_safe_reset(context: module.ModuleContext, host: module.LocalHostIdentity, case: ResetCase) -> list[Reason]:
+def require_safe_reset(context: module.ModuleContext, host: module.LocalHostIdentity, case: ResetCase) -> list[Problem]:
     """Run the reset checks and return the overridden reasons. Raise :class:`Refused` if any are not overridden."""
     params = context.params
     reasons = context.check_confirmed_host(host)
@@ -91,7 +91,7 @@ def run_reset_command(context: module.ModuleContext, note: dict[str, str]) -> No
     vendor_command.warn_of_exit_code(context, "reset", ended, "this node is clean")
 
 
-def copy_and_wipe_node(context: module.ModuleContext, keeper: DatabaseKeeper, under_way: bool) -> list[Reason]:
+def copy_and_wipe_node(context: module.ModuleContext, keeper: DatabaseKeeper, under_way: bool) -> list[Problem]:
     """Check the node, copy its database and reset it, or attach to a running reset. Return the overridden reasons."""
     host = context.read_host_identity()
     accepted = []

@@ -19,8 +19,9 @@ from .._base.filesystem.atomic_write import read_json, write_json
 from .._base.filesystem.disk import read_in_chunks
 from .._base.output.rerun_offers import Offer, build_offer
 from .._base.parsers.json_documents import format_utc_time
+from .._base.problems import Problem, Problems
 from .._base.process.runner import DetachedOperations, fill_argv_template
-from .._base.reasons import TYPED_LENGTH, Reason, Reasons, split_by_acceptance
+from .._base.reasons import TYPED_LENGTH, split_by_acceptance
 from .._base.settings import appliance
 from .._cluster.database import kept_copies
 from .._store.backups.manifest_entries import FileEntry, compute_tree_digest
@@ -71,7 +72,7 @@ def build_restore_steps(params: Mapping[str, Any], candidate: RestoreCandidate) 
     return filled
 
 
-def check_restore_commands(params: Mapping[str, Any], candidates: Sequence[RestoreCandidate]) -> list[Reason]:
+def check_restore_commands(params: Mapping[str, Any], candidates: Sequence[RestoreCandidate]) -> list[Problem]:
     """Return any problems with the operator's steps that would affect every candidate backup."""
     try:
         for candidate in candidates[:1]:
@@ -83,7 +84,7 @@ def check_restore_commands(params: Mapping[str, Any], candidates: Sequence[Resto
 
 def choose_staged_backup(
     candidates: Sequence[RestoreCandidate], host: restore_rules.RestoreTarget, params: Mapping[str, Any]
-) -> tuple[RestoreCandidate | None, list[Reason], list[dict[str, Any]]]:
+) -> tuple[RestoreCandidate | None, list[Problem], list[dict[str, Any]]]:
     """Return the first usable candidate, its overridden reasons, and the candidates that were skipped."""
     passed_over: list[dict[str, Any]] = []
     ledger = (params["testimony"] or {}).get("ledger") or {}
@@ -105,7 +106,7 @@ def build_no_candidate_error(
     """Return the error to raise when :func:`choose_staged_backup` finds no usable candidate."""
     # Another backup would not help if only the host's version is unknown, because its certificate is not trusted.
     message = f"None of the candidate backups ({len(passed_over)}) can be restored onto {host.name}."
-    reasons = [Reason.from_dict(reason) for entry in passed_over for reason in entry["reasons"]]
+    reasons = [Problem.from_dict(reason) for entry in passed_over for reason in entry["reasons"]]
     code = "NO_CANDIDATE"
     remedy = ""
     answer = health.HealthAnswer(None) if host.version else api.ask_health("plain")
@@ -130,17 +131,17 @@ def apply_appliance_settings(params: dict[str, Any], settings: appliance.Applian
         params["data_path"] = settings.database_path
 
 
-def check_staged_backup(candidate: RestoreCandidate, data_path: str, factor: float, kept_path: str) -> list[Reason]:
+def check_staged_backup(candidate: RestoreCandidate, data_path: str, factor: float, kept_path: str) -> list[Problem]:
     """Check that a staged backup matches the verified backup and that there is enough space to restore it.
 
     This reads the entire backup. The returned reasons cannot be overridden.
     """
     if not os.path.exists(candidate.path):
-        return [Reason("NOT_STAGED", f"{candidate.id}: {candidate.path} does not exist", "Stage it again.")]
+        return [Problem("NOT_STAGED", f"{candidate.id}: {candidate.path} does not exist", "Stage it again.")]
     size, hashes = _hash_staged_backup(candidate.path)
     if size == 0:
-        return [Reason("EMPTY", f"{candidate.id}: {candidate.path} is empty", "Stage it again.")]
-    reasons = Reasons()
+        return [Problem("EMPTY", f"{candidate.id}: {candidate.path} is empty", "Stage it again.")]
+    reasons = Problems()
     if candidate.sha256 not in hashes:
         reasons.add(
             "HASH",
@@ -153,7 +154,7 @@ def check_staged_backup(candidate: RestoreCandidate, data_path: str, factor: flo
         what = f"cannot determine the free space on {data_path}: {error.strerror}"
         return [
             *reasons,
-            Reason(
+            Problem(
                 "NO_SPACE",
                 what,
                 f"Set data_path or {appliance.format_appliance_keys('database_path')} to the database's location.",
@@ -329,7 +330,7 @@ def _build_not_serving_error(api: ApiClient, answer: health.HealthAnswer, timeou
         f"decrypted, let fail_over wipe this restore and {give_up.text}.",
         last_state=answer.as_dict(),
     )
-    error.offers = (again, give_up)
+    error.ways += (again, give_up)  # LEGACY
     return error
 
 

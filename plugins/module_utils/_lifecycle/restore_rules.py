@@ -14,8 +14,8 @@ from .._base import names
 from .._base.filesystem import text_encoding
 from .._base.output.playbook_commands import YOUR_NAME
 from .._base.output.rerun_offers import build_offer
+from .._base.problems import UNCHECKED, Problem, Problems
 from .._base.process.site_commands import PLACEHOLDER
-from .._base.reasons import Reason, Reasons
 from .._cluster.log_records import (
     BackupRecord,
     SealRecord,
@@ -39,7 +39,7 @@ _AGAIN = (
     f"{_START_OVER.text}. If you use your own playbook, reset this host (cluster_reset with 'because: own_trial') "
     "and recreate the cluster."
 )
-NO_CANDIDATE = Reason("NO_CANDIDATE", "no backup was specified", "Copy a backup from the backup store first.")
+NO_CANDIDATE = Problem("NO_CANDIDATE", "no backup was specified", "Copy a backup from the backup store first.")
 #: Matches a Kubernetes Secret or SecretList in YAML or JSON
 _SECRET = re.compile(r"""\bkind["']?\s*:\s*["']?Secret(List)?\b""")
 #: Patterns for files that are commonly mistaken for the secrets file, each with a description
@@ -62,9 +62,9 @@ def describe_wrong_secrets_file(data: bytes) -> str:
     return next((problem for pattern, problem in _MISTAKEN if re.search(pattern, text, re.MULTILINE)), "")
 
 
-def check_restore_steps(steps: Sequence[Mapping[str, Any]]) -> list[Reason]:
+def check_restore_steps(steps: Sequence[Mapping[str, Any]]) -> list[Problem]:
     """Return any reasons why the operator's steps could not restore a backup."""
-    reasons = Reasons()
+    reasons = Problems()
     used = {name for step in steps for word in step["argv"] for name in PLACEHOLDER.findall(str(word))}
     if used.isdisjoint({"archive", "directory"}):
         reasons.add(
@@ -134,19 +134,19 @@ def read_candidate(option: Mapping[str, Any]) -> RestoreCandidate:
     )
 
 
-def check_restore_target(host: RestoreTarget, observations: PeerResults | None) -> list[Reason]:
+def check_restore_target(host: RestoreTarget, observations: PeerResults | None) -> list[Problem]:
     """Return any reasons why this host cannot be used as a restore target.
 
     :param observations: other hosts' reports, supplied by the action plugin; None if the plugin was bypassed
     """
     if observations is None:
-        return Reasons.of(
+        return Problems.of(
             "TESTIMONY_MISSING",
             "no other host reported its state in this play",
             "Call the module by its fully qualified name in a task, so that its action plugin can collect the state "
             "of the other hosts.",
         )
-    reasons = Reasons()
+    reasons = Problems()
     if host.role not in ROLES:
         reasons.add(
             "NOT_A_DR_HOST",
@@ -169,14 +169,14 @@ def check_restore_target(host: RestoreTarget, observations: PeerResults | None) 
             "production's fingerprint was not read from the event log in this play",
             "First run the 'ledger' module with 'state: read' on the backup store. If the store is lost, override "
             "this check.",
-            hard=False,
+            risk=UNCHECKED,
         )
     return reasons
 
 
 def check_candidate(
     candidate: RestoreCandidate, host: RestoreTarget, expected_version: str | None, cluster_id: str | None = None
-) -> list[Reason]:
+) -> list[Problem]:
     """Return any reasons not to restore a candidate backup on this host.
 
     All of them can be overridden, because trying a backup on an empty node is harmless. Missing details about a sealed
@@ -220,14 +220,14 @@ def check_candidate(
     return reasons
 
 
-def check_restore_journal(journal: Mapping[str, Any] | None, ids: Sequence[str], steps: Sequence[str]) -> list[Reason]:
+def check_restore_journal(journal: Mapping[str, Any] | None, ids: Sequence[str], steps: Sequence[str]) -> list[Problem]:
     """Check this restore against the journal of an earlier restore into the same cluster."""
     if journal is None:
         return []
     state = journal.get("state")
     done = journal.get("candidate")
     if state == FAILED:
-        return Reasons.of(
+        return Problems.of(
             "HALF_DONE",
             f"a restore of {done} stopped in step {journal.get('step')!r}, and its result is unknown",
             _AGAIN,
@@ -235,21 +235,21 @@ def check_restore_journal(journal: Mapping[str, Any] | None, ids: Sequence[str],
     if done not in ids:
         word = "was restored" if state in (DONE, RESTORED) else "is being restored"
         return [
-            Reason(
+            Problem(
                 "ALREADY_RESTORED", f"{done} {word} on this host, but it is not one of the candidate backups", _AGAIN
             )
         ]
     if state != RESTORED and list(journal.get("steps") or ()) != list(steps):
         message = f"a restore of {done} that used different steps was interrupted"
-        return [Reason("HALF_DONE", message, _AGAIN, offers=(_START_OVER,))]
+        return [Problem("HALF_DONE", message, [_AGAIN, *(_START_OVER,)])]
     return []
 
 
-def _check_target_cluster(host: RestoreTarget) -> list[Reason]:
-    reasons = Reasons()
+def _check_target_cluster(host: RestoreTarget) -> list[Problem]:
+    reasons = Problems()
     if host.fingerprint is None or not host.nodes:
         return [
-            Reason("NO_CLUSTER", f"no cluster is responding on {host.name}", "Create one first with cluster_create.")
+            Problem("NO_CLUSTER", f"no cluster is responding on {host.name}", "Create one first with cluster_create.")
         ]
     if set(host.nodes) != {host.name}:
         reasons.add(
@@ -268,8 +268,8 @@ def _check_target_cluster(host: RestoreTarget) -> list[Reason]:
     return reasons
 
 
-def _build_soft_reason(code: str, message: str) -> Reason:
-    return Reason(code, message, f"Choose another backup, or override {code} to try this one anyway.", hard=False)
+def _build_soft_reason(code: str, message: str) -> Problem:
+    return Problem(code, message, f"Choose another backup, or override {code} to try this one anyway.", risk=UNCHECKED)
 
 
 def _convert_to_utc(text: Any) -> str | None:

@@ -18,8 +18,8 @@ import typing as t
 
 from .._base.filesystem import text_encoding
 from .._base.filesystem.atomic_write import delete_file, write_atomic
+from .._base.problems import UNCHECKED, Problem, Problems
 from .._base.process.runner import DetachedOperations
-from .._base.reasons import Reason, Reasons
 from .._cluster import local_node
 from .._store.bundle_rules import LARGEST, is_encrypted
 from . import restore_rules
@@ -40,7 +40,7 @@ def choose_secrets_path(params: Params) -> str:
     return local_node.LENT_SECRETS if params.get("secrets_content") else str(params["secrets_path"])
 
 
-def check_restore_secrets(params: Params, entry: Params | None, host: str) -> list[Reason]:
+def check_restore_secrets(params: Params, entry: Params | None, host: str) -> list[Problem]:
     """If the remaining steps need the secrets, return any reasons why the secrets cannot be used.
 
     :param entry: the journal entry for this restore, if it has started
@@ -54,8 +54,8 @@ def check_restore_secrets(params: Params, entry: Params | None, host: str) -> li
         data = _read_secrets_file(choose_secrets_path(params))
         mode = os.stat(choose_secrets_path(params)).st_mode
     except OSError as error:
-        return [Reason("SECRETS_MISSING", f"{where} cannot be read: {error.strerror}", _HOW_TO_GET_THEM)]
-    found = Reasons()
+        return [Problem("SECRETS_MISSING", f"{where} cannot be read: {error.strerror}", _HOW_TO_GET_THEM)]
+    found = Problems()
     if mode & 0o077:
         remedy = f"Run chmod 600 {shlex.quote(choose_secrets_path(params))} on that host."
         found.add("SECRETS_EXPOSED", f"other users can access {where}", remedy)
@@ -84,27 +84,27 @@ def _steps_use_secrets(steps: t.Iterable[Params]) -> bool:
     return any("{secrets}" in str(word) for step in steps for word in step["argv"])
 
 
-def _check_secrets_content(data: bytes, where: str, remedy: str) -> list[Reason]:
+def _check_secrets_content(data: bytes, where: str, remedy: str) -> list[Problem]:
     if not data.strip():
-        return [Reason("SECRETS_MISSING", f"{where} is empty", remedy)]
+        return [Problem("SECRETS_MISSING", f"{where} is empty", remedy)]
     if is_encrypted(data):
         message = f"{where} is still encrypted"
         return [
-            Reason(
+            Problem(
                 "SECRETS_ENCRYPTED",
                 message,
                 f"{remedy} If a restore step decrypts it, override this check.",
-                hard=False,
+                risk=UNCHECKED,
             )
         ]
     if wrong := restore_rules.describe_wrong_secrets_file(data):
         message = f"{where} contains no Kubernetes secrets: it {wrong}"
         return [
-            Reason(
+            Problem(
                 "SECRETS_INVALID",
                 message,
                 f"{remedy} If a restore step can read this format, override this check.",
-                hard=False,
+                risk=UNCHECKED,
             )
         ]
     return []

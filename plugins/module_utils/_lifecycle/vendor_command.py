@@ -14,9 +14,9 @@ import typing as t
 
 from .._base.errors import CommandFailed, DsmError
 from .._base.module import ModuleContext, read_prefix_length
+from .._base.problems import UNCHECKED, Problem
 from .._base.process.runner import OperationResult
 from .._base.process.site_commands import SiteCommand
-from .._base.reasons import Reason
 from .._base.settings import appliance
 from .survey import vendor_help
 
@@ -82,7 +82,7 @@ def read_command_help(context: ModuleContext, *command: str) -> str:
     return done.stdout + done.stderr
 
 
-def check_required_arguments(context: ModuleContext, given: t.Mapping[str, t.Sequence[str]]) -> list[Reason]:
+def check_required_arguments(context: ModuleContext, given: t.Mapping[str, t.Sequence[str]]) -> list[Problem]:
     """Return a reason for each command that is missing a required argument. Use only on a host without a cluster.
 
     :param given: the extra arguments configured for each command
@@ -94,7 +94,7 @@ def check_required_arguments(context: ModuleContext, given: t.Mapping[str, t.Seq
             message = f"according to its help text, sdkms-cluster {name} needs {', '.join(map(str, lacking))}."
             to_add = " ".join(option.word or str(option) for option in lacking)
             remedy = f"Add {to_add} to {appliance.format_appliance_keys(f'{name}_args')}."
-            reasons.append(Reason("ARGUMENT_MISSING", message, remedy, hard=False))
+            reasons.append(Problem("ARGUMENT_MISSING", message, remedy, risk=UNCHECKED))
     return reasons
 
 
@@ -116,10 +116,10 @@ def run_vendor_command(context: ModuleContext, argv: t.Sequence[str], **options:
     return context.operations.start_or_attach(argv[1], argv, excludes=EXCLUDES[argv[1]], **options)
 
 
-def check_conflicting_operations(context: ModuleContext, name: str) -> list[Reason]:
+def check_conflicting_operations(context: ModuleContext, name: str) -> list[Problem]:
     """Return a reason for each running operation on this host that conflicts with ``name``."""
     return [
-        Reason("OPERATION_CONFLICT", f"'{other}' is running on this host.", "Wait for it to finish.")
+        Problem("OPERATION_CONFLICT", f"'{other}' is running on this host.", "Wait for it to finish.")
         for other in EXCLUDES[name]
         if context.operations.running(other)
     ]

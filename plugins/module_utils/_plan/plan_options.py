@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.output.playbook_commands import YOUR_NAME, format_extra_var, is_name_placeholder
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from . import planner
 from .facts.backup_requests import check_rotation_time, parse_backup_choice
 from .facts.goal_facts import name_recovery_in_progress
@@ -25,7 +25,7 @@ from .steps.registry import STEP_KINDS
 from .steps.store_steps import BACK_UP
 
 
-def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Reason]:
+def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Problem]:
     """Return the problems with the names and timestamps that a goal depends on."""
     if not GOAL_TRAITS[goal].is_carried_out:
         return []
@@ -35,15 +35,15 @@ def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Reason]:
     for variable, name in (("dsm_accepted_by", people.accepted_by), ("dsm_attested_by", people.attested_by)):
         if is_name_placeholder(name):
             remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {format_extra_var(variable, YOUR_NAME)}"
-            found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is a placeholder", remedy))
+            found.append(Problem("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is a placeholder", remedy))
     fence: object = people.fence_attested
     if not isinstance(fence, t.Mapping):
         found.append(
-            Reason("VARIABLE_TYPE", "dsm_fence_attested must be a dictionary", "set the keys 'by' and 'reason'")
+            Problem("VARIABLE_TYPE", "dsm_fence_attested must be a dictionary", "set the keys 'by' and 'reason'")
         )
     elif is_name_placeholder(fenced_by := str(fence.get("by") or "")):
         why = f"dsm_fence_attested.by is {fenced_by}, which is a placeholder"
-        found.append(Reason("NAME_IS_PLACEHOLDER", why, "enter the name of the person who stopped production"))
+        found.append(Problem("NAME_IS_PLACEHOLDER", why, "enter the name of the person who stopped production"))
     return found
 
 

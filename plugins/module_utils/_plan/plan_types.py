@@ -10,17 +10,12 @@ import enum
 import typing as t
 from dataclasses import dataclass
 
+from .._base.problems import Risk
 from .._base.reasons import TYPED_LENGTH
 from .facts.backup_requests import NEWEST, BackupChoice
 from .goal_traits import GOAL_TRAITS, GoalKind, GoalTraits
 from .messages.remedies import Remedy
 from .site import NONE, UNKNOWN_CLUSTER, Cluster, Purpose, Site
-
-#: What an operator risks by overriding a refusal
-Risk = t.Literal["lost", "older", "time"]
-DATA_LOSS: t.Final = "lost"
-OLDER_DATA: t.Final = "older"  # clients are temporarily without the newest data
-DELAY: t.Final = "time"
 
 #: Refusals that can be overridden only with the full dated token, which old commands and job templates cannot contain
 ACCEPTED_BY_TOKEN = frozenset({"WAS_OPENED"})

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from .execution.run_facts import RunSettings
 from .facts.readiness_facts import InventoryFacts
 from .observe.host_reports import ModuleReports
@@ -17,7 +17,7 @@ from .observe.observed_cluster import RunIdentity
 from .site import InventoryHost
 
 #: A variable name and a problem with its value
-VariableProblem = t.Tuple[str, Reason]
+VariableProblem = t.Tuple[str, Problem]
 
 
 class PlannerInput(t.NamedTuple):
@@ -41,4 +41,4 @@ class PlannerInput(t.NamedTuple):
     redirects_by_tasks: bool
     unset: t.Sequence[str]
     unreadable: tuple[VariableProblem, ...]
-    recovery_backup_problems: tuple[Reason, ...]
+    recovery_backup_problems: tuple[Problem, ...]

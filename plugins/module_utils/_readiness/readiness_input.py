@@ -17,7 +17,7 @@ from .._base.filesystem import disk
 from .._base.output.playbook_commands import format_prepare_command
 from .._base.parsers import cron
 from .._base.parsers.json_documents import parse_utc_time
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from .._cluster.event_log import EventLog
 from .._plan.observe.observed_store import list_reasons_to_keep
 from .._report.retention_notes import describe_history, explain_hold
@@ -109,7 +109,7 @@ def _plan_without_expiry(store: ClusterStore, entries: t.Sequence[BackupEntry], 
     return plan_pruning(store, entries, keep_all, list_reasons_to_keep, DiskSpace())
 
 
-def _list_holds(store: ClusterStore, seen: ReadinessInput) -> list[Reason]:
+def _list_holds(store: ClusterStore, seen: ReadinessInput) -> list[Problem]:
     """Return a cluster's postponed bulk deletions in this store and in the second store."""
     own = read_expiry_record(store)
     second = seen.surroundings.get("second_store") or {}

@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.parsers.json_documents import DocumentProblem
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from .._base.settings.variables import TARGET_WITHOUT_SCHEDULE
 from .._cluster.event_log import EventLog
 from .._cluster.log_records import (
@@ -95,7 +95,7 @@ class ReadinessInput:
     unwritable: str = ""
     history: str = ""
     stored_secrets: t.Mapping[str, str] = field(default_factory=dict)
-    retention_risks: t.Sequence[Reason] = ()
+    retention_risks: t.Sequence[Problem] = ()
 
     @property
     def event_log(self) -> EventLog:

@@ -14,7 +14,7 @@ import typing as t
 
 from .._base.output.playbook_commands import YOUR_NAME, format_command, is_name_placeholder
 from .._base.parsers.json_documents import format_utc_time
-from .._base.reasons import Reason
+from .._base.problems import UNCHECKED, Problem
 from .._cluster.parsers import versions
 from . import delivery_tries
 from .readiness_types import AT_RISK, ATTESTED, GOOD, UNKNOWN, ReadinessFact, ReadinessInput, Result
@@ -34,7 +34,7 @@ def describe_attestation(attested: t.Iterable[Result], release: str) -> str:
     return ""
 
 
-def build_protocol_reason(evidence: str, release: str, now: float) -> Reason:
+def build_protocol_reason(evidence: str, release: str, now: float) -> Problem:
     """Return the risk with both of its fixes.
 
     :param evidence: what is known about the account and the nodes
@@ -46,7 +46,9 @@ def build_protocol_reason(evidence: str, release: str, now: float) -> Reason:
         f"If it does, add this entry to dsm_attested in the inventory: {entry}. "
         f"Otherwise, change the account's sshd rule ({SECTION}). Then: {format_command('check_setup')}"
     )
-    return Reason(CODE, f"a restored cluster might not be able to deliver its backups: {evidence}", remedy, hard=False)
+    return Problem(
+        CODE, f"a restored cluster might not be able to deliver its backups: {evidence}", remedy, risk=UNCHECKED
+    )
 
 
 def build_protocol_facts(known: ReadinessInput) -> list[ReadinessFact]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.filesystem.full_store import STORE_FULL, advise_freeing_space
-from .._base.reasons import Reason
+from .._base.problems import UNCHECKED, Problem
 from .._report.formatting import format_count, format_size
 from .._store.metrics import read_last_policy
 from .._store.retention.expiry_hold import read_expiry_record
@@ -21,7 +21,7 @@ from .._store.store import ClusterStore
 _LASTING_FIX = "Set or lower dsm_max_age or dsm_max_copies, and check that prune_backups runs daily."
 
 
-def check_store_space(store: ClusterStore, items: t.Sequence[RetentionItem], now: float) -> list[Reason]:
+def check_store_space(store: ClusterStore, items: t.Sequence[RetentionItem], now: float) -> list[Problem]:
     """Return a risk if the store will be full within a week, despite the pruning that it has been getting.
 
     :param items: the stored backups, oldest first
@@ -35,5 +35,5 @@ def check_store_space(store: ClusterStore, items: t.Sequence[RetentionItem], now
         f"{store.root}, and new backups take more space than pruning frees"
     )
     if days:
-        return [Reason(STORE_FULL, message, f"{_LASTING_FIX} Alternatively, enlarge the file system.", hard=False)]
-    return [Reason(STORE_FULL, message, f"{_LASTING_FIX} {advise_freeing_space()}", hard=False)]
+        return [Problem(STORE_FULL, message, f"{_LASTING_FIX} Alternatively, enlarge the file system.", risk=UNCHECKED)]
+    return [Problem(STORE_FULL, message, f"{_LASTING_FIX} {advise_freeing_space()}", risk=UNCHECKED)]

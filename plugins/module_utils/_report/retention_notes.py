@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from .._base.output.playbook_commands import format_command
 from .._base.parsers.json_documents import format_utc_time
-from .._base.reasons import Reason
+from .._base.problems import UNCHECKED, Problem
 from .._store.retention.large_expiry import LARGE_EXPIRY, ExpiryRecord
 from .._store.retention.retention_policy import RetentionPlan
 from .formatting import format_count, format_seconds, format_time
@@ -30,7 +30,7 @@ def describe_history(plan: RetentionPlan, now: float) -> str:
     return f"{line}."
 
 
-def explain_hold(record: ExpiryRecord, second_store_group: str = "") -> list[Reason]:
+def explain_hold(record: ExpiryRecord, second_store_group: str = "") -> list[Problem]:
     """Explain why expired backups are on hold and the two ways to end the hold. Empty if none are held."""
     if not record.held:
         return []
@@ -46,10 +46,10 @@ def explain_hold(record: ExpiryRecord, second_store_group: str = "") -> list[Rea
         "and prune again. Timers pick up the change at the next ship_backups or replicate_backups run. If the "
         f"settings are correct, you can delete the held backups now: {delete}"
     )
-    return [Reason(LARGE_EXPIRY, message, remedy, hard=False)]
+    return [Problem(LARGE_EXPIRY, message, remedy, risk=UNCHECKED)]
 
 
-def format_warnings(reasons: list[Reason]) -> list[str]:
+def format_warnings(reasons: list[Problem]) -> list[str]:
     return [f"{reason.code}: {reason.message}. Fix: {reason.remedy}" for reason in reasons]
 
 

@@ -14,7 +14,7 @@ import typing as t
 
 from .._base.errors import Refused
 from .._base.parsers.json_documents import SHA256, parse_utc_time
-from .._base.reasons import Reason
+from .._base.problems import Problem
 from .._sftp.endpoint import LocalEndpoint, LocalSession, SftpEndpoint, TransferEndpoint
 from .._sftp.ssh import SshTarget, require_python
 from .._store.backups.manifest import check_relative_path
@@ -49,7 +49,7 @@ def require_valid_options(options: Options, logins: t.Mapping[str, Options], mor
         if login["host"] and not login["user"]:
             found.append(f"{name} has a host, but no user")
     if found:
-        reasons = [Reason("BAD_OPTION", f"{mistake}.", "See ansible-doc for the valid values.") for mistake in found]
+        reasons = [Problem("BAD_OPTION", f"{mistake}.", "See ansible-doc for the valid values.") for mistake in found]
         raise Refused("Invalid module options.", "BAD_OPTION", reasons=reasons)
 
 

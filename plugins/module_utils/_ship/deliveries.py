@@ -233,7 +233,7 @@ class DeliveryCollector:
             if delivery.identity(delivery.items) in self.history.complete:
                 delivery.key = delivery.identity(delivery.items)
             largest = self._largest(source.endpoint.host, delivery.name, delivery.size)
-            if not any(reason.hard for reason in delivery.reasons):
+            if not any(reason.is_hard for reason in delivery.reasons):
                 delivery.refuse_small({delivery.name: delivery.size}, largest)
             if source.layout == "per_node" and delivery.parts < (members := self._count_members(delivery)):
                 delivery.refuse(

@@ -207,7 +207,7 @@ class DeliveryHistory:
     def find_backup_of_remains(self, delivery: Delivery) -> str:
         """If a delivery is the remnant of a backup partly deleted at its source, return that backup's ID, else ""."""
         is_one_file = any(item.source == delivery.name for item in delivery.items)
-        is_fully_listed = not any(reason.hard for reason in delivery.reasons)
+        is_fully_listed = not any(reason.is_hard for reason in delivery.reasons)
         if is_one_file or not is_fully_listed or delivery.key in self.complete:
             return ""
         for backup_id, record in self._past.list_shipped_from(delivery.source.endpoint.host, delivery.name).items():

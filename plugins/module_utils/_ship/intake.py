@@ -19,7 +19,8 @@ from pathlib import Path
 from .._base.errors import DsmError, Refused, list_error_reasons
 from .._base.filesystem import disk
 from .._base.parsers.json_documents import InvalidDocumentError, parse_json_object
-from .._base.reasons import Reason, Reasons, split_by_acceptance
+from .._base.problems import UNCHECKED, Problem, Problems
+from .._base.reasons import split_by_acceptance
 from .._report.formatting import format_count
 from .._sftp.endpoint import ReconnectingLink, TransferFile
 from .._sftp.meter import TransferMeter
@@ -55,8 +56,8 @@ class IntakeRun:
         self.meter = TransferMeter(build_progress_logger(module), options["rate_limit"])
         self.backups: list[dict[str, t.Any]] = []
         self.notes: list[str] = []
-        self.reasons = Reasons()
-        self.accepted = Reasons()
+        self.reasons = Problems()
+        self.accepted = Problems()
 
     def begin(self, copied: t.Callable[[list[Manifest]], t.Mapping[str, Options]] = lambda _all: {}) -> None:
         """Clean up after an interrupted run. ``copied`` supplies extra event data for backups, keyed by ID."""
@@ -65,7 +66,7 @@ class IntakeRun:
         if chain.problems:
             what = f"This store's event log is damaged after {chain.count} events."
             remedy = f"{self.store.ledger.remedy} Until then, backups will be transferred but not recorded."
-            self.passes([Reason("LEDGER_BROKEN", what, remedy, hard=False)])
+            self.passes([Problem("LEDGER_BROKEN", what, remedy, risk=UNCHECKED)])
         if self.write:
             with self.attempt():
                 self.store.undo_partial_publications()
@@ -78,7 +79,7 @@ class IntakeRun:
                 ("shipped", manifest.id, {**events.build_shipped_data(manifest), **origins.get(manifest.id, {})})
             )
 
-    def passes(self, reasons: t.Sequence[Reason]) -> bool:
+    def passes(self, reasons: t.Sequence[Problem]) -> bool:
         """Record reasons, and return whether all of them have been overridden."""
         standing, accepted = split_by_acceptance(list(dict.fromkeys(reasons)), self.options["accept"])
         self.reasons += standing
@@ -93,9 +94,7 @@ class IntakeRun:
         except (DsmError, OSError) as caught:
             error = self._disk_failure(caught) if isinstance(caught, OSError) else caught
             for reason in list_error_reasons(error):
-                self.reasons.append(
-                    replace(reason, message=about + reason.message, remedy=reason.remedy or error.remedy)
-                )
+                self.reasons.append(replace(reason, message=about + reason.message, ways=reason.remedy or error.remedy))
 
     @contextlib.contextmanager
     def warning_unless(self, is_required: bool) -> t.Iterator[None]:

@@ -24,7 +24,7 @@ from .._base.filesystem.disk import (
     remove_tree,
 )
 from .._base.parsers.json_documents import InvalidDocumentError, format_utc_time
-from .._base.reasons import Reason
+from .._base.problems import UNCHECKED, Problem
 from .._cluster.log_records import (
     BackupRecord,
 )
@@ -134,7 +134,9 @@ class Replication(IntakeRun):
         self.log = opened.enter_context(other_log.fetch_other_log(self.other, store.path if write else None))
         with open_log(store.other_log_path) as seen:
             self.chain, self.doubts = other_log.check_other_event_log(seen, self.log)
-        reasons = [Reason(doubt.code, f"{doubt.message}.", _REMEDIES[doubt.code], hard=False) for doubt in self.doubts]
+        reasons = [
+            Problem(doubt.code, f"{doubt.message}.", _REMEDIES[doubt.code], risk=UNCHECKED) for doubt in self.doubts
+        ]
         self.accepted += refuse_unless_accepted(reasons, options["accept"], "The other store was not replicated.")
         records = self.chain.summary.state.backups
         #: the other store's backups, each with its record from that store's event log
@@ -433,14 +435,14 @@ class Replication(IntakeRun):
 
     def _leave(self, name: str, code: str, why: str) -> None:
         """Report a backup that cannot be copied or repaired. A failed copy at the other site produces only a note."""
-        reason = Reason(code, f"{name}: {why}.", _REMEDIES.get(code, ""))
+        reason = Problem(code, f"{name}: {why}.", _REMEDIES.get(code, ""))
         self._report(name, "leave", [reason])
         if code == "OTHER_FAILED":
             self.notes.append(reason.message)
         else:
             self.reasons.append(reason)
 
-    def _report(self, name: str, action: str, reasons: t.Sequence[Reason], size: int = 0) -> None:
+    def _report(self, name: str, action: str, reasons: t.Sequence[Problem], size: int = 0) -> None:
         described = [{"code": reason.code, "message": reason.message} for reason in reasons]
         published = action != "leave" and name not in self.lacking
         self.backups.append({"id": name, "action": action, "bytes": size, "published": published, "reasons": described})

@@ -15,7 +15,7 @@ import typing as t
 from pathlib import Path
 
 from .._base.filesystem.disk import make_directory, read_in_chunks, write_to_store
-from .._base.reasons import Reasons
+from .._base.problems import Problems
 from .._sftp.endpoint import ReconnectingLink, TransferFile
 from .._store.archives import sidecar_files
 from .sources import Delivery
@@ -30,7 +30,7 @@ _REMEDY = (
 
 def check_source_checksums(
     delivery: Delivery, files: t.Sequence[TransferFile], data: Path, sha256: t.Mapping[str, str]
-) -> tuple[Reasons, dict[str, bytes]]:
+) -> tuple[Problems, dict[str, bytes]]:
     """Compare the copy in ``data`` with the delivery's ``hashes`` and the checksum ``files``.
 
     ``sha256`` holds the copy's hashes by path. Returns the mismatches, and the backup's sidecar files by name.
@@ -38,7 +38,7 @@ def check_source_checksums(
     """
     paths = {item.source: item.path for item in delivery.items if item.path in sha256 and item not in files}
     all_claims = [("The source", file, {("sha256", value)}) for file, value in delivery.hashes.items() if file in paths]
-    reasons = Reasons()
+    reasons = Problems()
     kept: dict[str, bytes] = {}
     for item in sorted(files, key=lambda item: item.source):
         name = posixpath.basename(item.path)

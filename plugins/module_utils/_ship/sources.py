@@ -20,7 +20,7 @@ from dataclasses import dataclass, field
 from .._base.errors import DsmError, Refused
 from .._base.output.playbook_commands import escape_command_lookalikes, reads_like_a_command
 from .._base.parsers.json_documents import hash_json
-from .._base.reasons import Reason
+from .._base.problems import UNCHECKED, Problem
 from .._sftp.endpoint import ReadSession, ReconnectingLink, TransferEndpoint, TransferFile, build_source_read_error
 from .._sftp.sftp import FileAttributes, FilePiece
 from .._store.archives import sidecar_files, sstable
@@ -207,7 +207,7 @@ class Delivery:
         self._directories: set[str] = set()
         self.listed = time.monotonic()
         self.items: list[TransferFile] = []
-        self.reasons: list[Reason] = []
+        self.reasons: list[Problem] = []
         self._collect(matches)
         self.items.sort(key=lambda item: item.path)
         self.size = sum(item.attributes.size for item in self.items)
@@ -232,7 +232,7 @@ class Delivery:
         files = [[item.path, item.attributes.size, item.attributes.mtime] for item in items]
         return hash_json({"host": self.source.endpoint.place, "name": self.name, "files": files})
 
-    def check_merged_backups(self) -> list[Reason]:
+    def check_merged_backups(self) -> list[Problem]:
         """Return a reason if this looks like several backups that the source path fails to separate."""
         if len(self.core) < 2:
             return []
@@ -270,7 +270,12 @@ class Delivery:
     def refuse(self, code: str, message: str) -> None:
         """Add a reason to refuse this backup."""
         self.reasons.append(
-            Reason(code, f"{escape_command_lookalikes(message)}.", _HARD.get(code) or _SOFT[code], code in _HARD)
+            Problem(
+                code,
+                f"{escape_command_lookalikes(message)}.",
+                _HARD.get(code) or _SOFT[code],
+                risk=None if code in _HARD else UNCHECKED,
+            )
         )
 
     def refuse_small(self, sizes: t.Mapping[str, int], largest: int) -> None:
@@ -365,7 +370,7 @@ class Delivery:
         for item in self.items:
             if item.source in self._directories:
                 self.refuse("LISTED_TWICE", f"{item.source} is both a file and a directory")
-        if not self.core and not any(reason.hard for reason in self.reasons):
+        if not self.core and not any(reason.is_hard for reason in self.reasons):
             self.reasons.clear()
             self.refuse("EMPTY_DIRECTORY", f"{self.name} contains no files{' except checksums' if self.items else ''}")
         elif self.items and not self.size:

@@ -21,7 +21,7 @@ from .._base.parsers.json_documents import (
     parse_json_object,
     parse_utc_time,
 )
-from .._base.reasons import Reason
+from .._base.problems import Problem
 
 SCHEMA = 1
 
@@ -139,8 +139,8 @@ def require_conditions(what: str, *conditions: tuple[object, str, str]) -> None:
         raise InvalidDocumentError(failed)
 
 
-def convert_to_reasons(found: t.Iterable[DocumentProblem], remedy: str = "") -> list[Reason]:
-    return [Reason(problem.code, problem.message, remedy) for problem in found]
+def convert_to_reasons(found: t.Iterable[DocumentProblem], remedy: str = "") -> list[Problem]:
+    return [Problem(problem.code, problem.message, remedy) for problem in found]
 
 
 class DocumentFormat(t.NamedTuple):

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import unreadable_variables, variables
 from ...module_utils._ship import recovery_places
 from .._settings import derived_variables, host_variables
@@ -27,8 +27,8 @@ ByHost = t.Mapping[str, Known]
 class RecoveryBackupFindings(t.NamedTuple):
     """Problems with a restored cluster's backup settings."""
 
-    refused: t.Sequence[Reason] = ()  # a failover would stop at them
-    risks: t.Sequence[Reason] = ()
+    refused: t.Sequence[Problem] = ()  # a failover would stop at them
+    risks: t.Sequence[Problem] = ()
     directories: t.Sequence[str] = ()  # directories that must exist; only the store can check them
     notes: t.Sequence[str] = ()  # for the operator during a failover
     destination: str = ""  # the delivery location, as named by the delivery test; likewise for ``pulls``

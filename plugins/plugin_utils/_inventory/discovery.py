@@ -15,7 +15,7 @@ from ...module_utils._base import host_access, names
 from ...module_utils._base.output.rerun_offers import build_offer
 from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.parsers import certificate
-from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._base.problems import Problem, Problems
 from ...module_utils._base.settings import variables
 from ...module_utils._cluster.config import config_yaml
 from ...module_utils._cluster.parsers import ca_fingerprint
@@ -190,11 +190,11 @@ def select_groups_to_read(
 
 def check_discovered_hosts(
     seen: t.Sequence[DiscoveredHost], production: str, successor: NewProduction | None = None
-) -> list[Reason]:
+) -> list[Problem]:
     """Return the reasons why an inventory cannot be written."""
     asked = _select_production_hosts(seen, production, successor)
     if not asked:
-        return Reasons.of(
+        return Problems.of(
             "NO_MEMBER",
             "none of the inventory hosts is a member of the current production cluster",
             "add a production node to the inventory (for example, as a DR node) and rerun discover",
@@ -203,7 +203,7 @@ def check_discovered_hosts(
     if len(found) == 1:
         return []
     if found:
-        return Reasons.of(
+        return Problems.of(
             "SEVERAL_CLUSTERS",
             f"{' and '.join(found.values())} are members of different clusters",
             "specify nodes from one cluster only",
@@ -632,7 +632,7 @@ def _remove_overridden_proposals(text: str) -> str:
     return text
 
 
-def check_file_conflicts(foreign: t.Mapping[str, str], directory: str) -> list[Reason]:
+def check_file_conflicts(foreign: t.Mapping[str, str], directory: str) -> list[Problem]:
     """Return a reason if existing files would be replaced.
 
     :param foreign: the reason why each file cannot be kept, keyed by path
@@ -643,7 +643,7 @@ def check_file_conflicts(foreign: t.Mapping[str, str], directory: str) -> list[R
     elsewhere = build_offer("write to another directory with", dsm_discover_directory=f"{directory.rstrip('/')}-new")
     replacing = build_offer("or replace the files (keeping a copy of each) with", dsm_discover_replace="true")
     message = f"nothing was written, because {' and '.join(foreign)} would be replaced ({why})"
-    return [Reason("FILE_EXISTS", message, f"{elsewhere.text}, {replacing.text}", offers=(elsewhere, replacing))]
+    return [Problem("FILE_EXISTS", message, [f"{elsewhere.text}, {replacing.text}", *(elsewhere, replacing)])]
 
 
 def format_manual_changes(
@@ -739,7 +739,7 @@ def _select_production_hosts(
     return [host for host in seen if production in host.groups] or list(seen)
 
 
-def _explain_unread_cluster(host: DiscoveredHost) -> Reason:
+def _explain_unread_cluster(host: DiscoveredHost) -> Problem:
     """Return the reason why a host did not report its cluster."""
     result = host.cluster
     if not result or host_access.diagnose_result(result):
@@ -747,14 +747,14 @@ def _explain_unread_cluster(host: DiscoveredHost) -> Reason:
     if "membership" not in result:
         message = str(result.get("msg") or "module cluster_info failed").strip()
         remedy = str(result.get("remedy") or "rerun with -vvv")
-        return Reason(str(result.get("error_code") or "NOT_READ"), f"{host.name}: {message}", remedy)
+        return Problem(str(result.get("error_code") or "NOT_READ"), f"{host.name}: {message}", remedy)
     if result["membership"] == "none" or result.get("marker"):
-        return Reason(
+        return Problem(
             "NO_MEMBER",
             f"{host.name}: not a member of production",
             "specify a node of the cluster that is serving clients",
         )
-    return Reason(
+    return Problem(
         "CLUSTER_SILENT",
         f"{host.name}: cannot read the cluster: "
         f"{result.get('membership_why') or 'its control plane is not responding'}",

@@ -19,7 +19,7 @@ import jinja2
 
 from ...module_utils._base.names import normalise_name
 from ...module_utils._base.output.rerun_offers import build_offer
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
 from ...module_utils._base.settings.unreadable_variables import build_unreadable_reason
@@ -224,7 +224,7 @@ def _invert(of_hosts: dict[str, t.Any]) -> dict[str, str]:
     return {str(value): host for host, value in reversed(of_hosts.items())}
 
 
-def _check_unreadable_groups(names: t.Collection[str], hosts: t.Iterable[t.Mapping[str, t.Any]]) -> list[Reason]:
+def _check_unreadable_groups(names: t.Collection[str], hosts: t.Iterable[t.Mapping[str, t.Any]]) -> list[Problem]:
     """Return a reason for each unreadable group name. The default group may contain another cluster's hosts."""
     errors: dict[str, str] = {}
     for given in hosts:
@@ -236,15 +236,19 @@ def _strip_blanks(value: t.Any) -> t.Any:
     return value.strip() if isinstance(value, str) else value
 
 
-def _explain_ambiguous_selection(name: str, first_host_of: t.Mapping[str, str]) -> Reason:
+def _explain_ambiguous_selection(name: str, first_host_of: t.Mapping[str, str]) -> Problem:
     values = " and ".join(f"{value} for {host}" for value, host in sorted(first_host_of.items()))
     usual = variables.BY_NAME[name].default
     first, *rest = sorted(first_host_of, key=lambda value: (value != usual, value))
     offers = (build_offer("choose with", **{name: first}), *(build_offer("or with", **{name: one}) for one in rest))
-    return Reason(
+    return Problem(
         "SELECTION_AMBIGUOUS",
         f"{name} is {values}, so it is unclear which hosts to run on",
-        f"give each cluster its own inventory with a single value for {name}, or "
-        f"{', '.join(offer.text for offer in offers)}",
-        offers=offers,
+        [
+            (
+                f"give each cluster its own inventory with a single value for {name}, or "
+                f"{', '.join(offer.text for offer in offers)}"
+            ),
+            *offers,
+        ],
     )

@@ -14,7 +14,7 @@ import typing as t
 from collections import Counter
 
 from ...module_utils._base import names as base_names
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import appliance, unreadable_variables
 from ...module_utils._base.settings.variables import BY_NAME
 from ...module_utils._cluster.event_log import EventLog
@@ -376,7 +376,7 @@ def _read_required_values(
 
 def _explain_missing_sources(
     required: t.Mapping[str, t.Mapping[str, t.Any]], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
-) -> dict[str, Reason]:
+) -> dict[str, Problem]:
     """Return the hosts that have no backup source because ``dsm_backup`` is incomplete or unreadable."""
     found = {}
     for host, given in required.items():
@@ -389,14 +389,14 @@ def _explain_missing_sources(
     return found
 
 
-def _check_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterable[str]) -> list[Reason]:
+def _check_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterable[str]) -> list[Problem]:
     """Find names that YAML has converted to another type, and invalid variables that were set for this run."""
     named = {host: _select_readable(known, value_checks.NAMES) for host, known in hosts.items()}
     nodes = [str(host_names["dsm_node_name"]) for host_names in named.values() if host_names.get("dsm_node_name")]
     first = next(iter(hosts.values()), {})
     said = _select_readable(first, value_checks.TYPED)
     unreadable = {host: _find_unreadable_names(known) for host, known in hosts.items()}
-    wrong = [reason for reason in setup_check.check_variables(named, unreadable) if reason.hard]
+    wrong = [reason for reason in setup_check.check_variables(named, unreadable) if reason.is_hard]
     return wrong + value_checks.check_run_variables(said, [*names, *nodes])
 
 

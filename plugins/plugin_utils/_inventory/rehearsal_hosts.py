@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base import names
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 
 Variables = t.Mapping[str, t.Any]
 
@@ -62,15 +62,15 @@ def _find_standby_host(name: str, standby: t.Sequence[str], hostvars: t.Mapping[
     return ""
 
 
-def _refuse_other_host(name: str) -> Reason:
+def _refuse_other_host(name: str) -> Problem:
     why = f"dsm_rehearsal_host lists {name} after the DR node, but {name} is not a spare node or another DR node"
-    return Reason("NOT_A_DR_HOST", why, f"remove {name} from dsm_rehearsal_host, or add it to dsm_spare_nodes")
+    return Problem("NOT_A_DR_HOST", why, f"remove {name} from dsm_rehearsal_host, or add it to dsm_spare_nodes")
 
 
-def _refuse_missing_spares(dr_node: str, standby: t.Sequence[str]) -> Reason:
+def _refuse_missing_spares(dr_node: str, standby: t.Sequence[str]) -> Problem:
     why = "dsm_rehearsal_expand is set, but dsm_rehearsal_host lists no spare node that the rehearsal may use and wipe"
     if not standby:
-        return Reason("CONFIRM_MISSING", why, "add hosts to dsm_spare_nodes, or add -e dsm_rehearsal_expand=false")
+        return Problem("CONFIRM_MISSING", why, "add hosts to dsm_spare_nodes, or add -e dsm_rehearsal_expand=false")
     listed = ",".join([dr_node, *standby])
     remedy = f"add -e dsm_rehearsal_host={listed} or, to use only the DR node, -e dsm_rehearsal_expand=false"
-    return Reason("CONFIRM_MISSING", why, remedy)
+    return Problem("CONFIRM_MISSING", why, remedy)

@@ -14,15 +14,18 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.output.awx_launch import LAUNCH_WORKFLOW
+from ...module_utils._base.output.entry_wording import Clause, word_entry
 from ...module_utils._base.output.line_wrapping import wrap_messages
-from ...module_utils._base.output.playbook_commands import THIS_RUN, format_command, format_person
+from ...module_utils._base.output.playbook_commands import build_rerun, format_person
 from ...module_utils._base.output.run_notes import RunNotes
-from ...module_utils._base.output.summary_fields import SummaryFields, list_entries
-from .failure_fields import build_failure_fields
+from ...module_utils._base.output.summary_fields import Entry, SummaryFields, list_entries
+from ...module_utils._base.problems import Way
+from .failure_fields import merge_host_failures
+from .fix_steps import move_fixes_to_steps
 from .reported_fields import merge_reported_fields
 from .summary import RunSummary, build_run_summary
 from .summary_layout import Block, lay_out_fields, list_lines, read_blocks, sort_blocks
-from .unreachable_hosts import build_unreachable_fields
+from .unreachable_hosts import add_unreachable_hosts
 
 #: Artefacts for the report of a workflow. Each stays until a later step sets it again.
 _FAILURE = "__dsm_failure"
@@ -30,7 +33,7 @@ _DATA_LOSS = "__dsm_data_loss"
 _ACCEPTED_LOSS = "__dsm_accepted_loss"
 #: The first character of what begins a Jinja template
 _TEMPLATE_BRACE = re.compile(r"\{(?=[{%#])")
-_LAUNCH_AGAIN = f"To continue with the same survey answers: {format_command(THIS_RUN)}"
+_LAUNCH_AGAIN = Way("to continue with the same survey answers", build_rerun())
 
 
 def add_awx_names(given: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
@@ -51,7 +54,7 @@ def build_job_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
     summary = build_run_summary(run, failed)
     if run.awx_job.workflow and run.last_plan.data_loss and not failed:
         fields = summary.fields.extended(SummaryFields(note=[_describe_launcher(run)]))
-        return RunSummary(fields, lay_out_fields(run, fields))
+        return RunSummary(fields, lay_out_fields(summary.run, fields), summary.run)
     return summary
 
 
@@ -59,7 +62,7 @@ def build_job_artefacts(run: RunNotes, failed: t.Collection[str], summary: RunSu
     """Return a job's artefacts. Later jobs receive them as extra variables, so they must not contain templates."""
     run = replace(run, has_failed=bool(failed))
     failure = _select_failure_blocks(run, summary)
-    steps = [block for block in summary.blocks if block.has_command or block.field == "next"]
+    steps = [block for block in summary.blocks if block.has_command or block.field in ("next", "override")]
     artefacts = {
         "kmsops_verdict": _choose_verdict(run, summary.fields),
         "kmsops_summary": "\n".join(summary.lines),
@@ -82,7 +85,7 @@ def _find_workflow_ending(run: RunNotes) -> SummaryFields:
 def _select_failure_blocks(run: RunNotes, summary: RunSummary) -> list[Block]:
     if not run.has_failed or _is_workflow_report(run):
         return []
-    blocks = [block for block in summary.blocks if block.field in ("error", "warning", "next")]
+    blocks = [block for block in summary.blocks if block.field in ("error", "warning", "next", "override")]
     if summary.fields.error:
         return blocks
     # A job that stops for a manual step gives the reason and its code in the result.
@@ -98,11 +101,11 @@ def _choose_verdict(run: RunNotes, fields: SummaryFields) -> str:
         sentences.append(f"Clients: {_read_first_line(fields.clients)}")
     elif run.check and not run.has_failed and run.last_plan.data_loss:
         sentences.append(f"Data loss: {run.last_plan.data_loss}")
-    return " ".join(line.strip() for line in wrap_messages(run, sentences, run.columns))
+    return " ".join(line.strip() for line in wrap_messages(run, map(Clause, sentences), run.columns))
 
 
-def _read_first_line(entries: t.Sequence[str]) -> str:
-    return entries[0].partition("\n")[0]
+def _read_first_line(entries: t.Sequence[Entry]) -> str:
+    return word_entry(entries[0])[0].text.partition("\n")[0]
 
 
 def _build_report_artefacts(run: RunNotes, failure: t.Sequence[Block]) -> dict[str, str]:
@@ -133,7 +136,7 @@ def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSumma
     if failed and LAUNCH_WORKFLOW not in "\n".join([failure, *planned_steps]):
         steps.append(_LAUNCH_AGAIN)
     repeats_ending = _read_first_line(ending.result)
-    errors = [error for error in build_failure_fields(run, failed).error if error != repeats_ending]
+    errors = [error for error in merge_host_failures(run, failed).problems if error.message != repeats_ending]
     fields = ending._replace(next=()).extended(
         SummaryFields(
             clients=status.clients,
@@ -144,11 +147,10 @@ def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSumma
             next=steps,
         )
     )
-    unreachable = build_unreachable_fields(run, failed, fields, expected=())
-    fields = fields.extended(unreachable._replace(next=()))
+    fields = move_fixes_to_steps(add_unreachable_hosts(run, failed, fields))
     # An invalid variable fails the report in the same way as it failed the job.
     own_blocks = [block for block in lay_out_fields(run, fields) if block not in of_failed_job]
-    return RunSummary(fields, sort_blocks([*of_failed_job, *own_blocks]))
+    return RunSummary(fields, sort_blocks([*of_failed_job, *own_blocks]), run)
 
 
 def _describe_launcher(run: RunNotes) -> str:

@@ -13,6 +13,7 @@ from ansible import constants
 from ...module_utils._base.filesystem.text_encoding import list_printed_lines
 from ...module_utils._base.process.site_commands import HIDDEN_OUTPUT, SiteCommand, redact_secrets
 from ...module_utils._base.settings.site_task_files import read_task_error_line
+from ...module_utils._lifecycle.reason_wording import build_failure_result
 
 Data = t.Mapping[str, t.Any]
 #: Characters of the output that are repeated
@@ -31,18 +32,11 @@ def quote_task_error(result: Data) -> str:
 
 def describe_step_failure(result: Data, task: Data) -> str:
     """Return a task's error with its fix. The modules of this collection respect ``no_log`` themselves."""
+    is_foreign = "error_code" not in result and "is_refusal" not in result
+    if not is_foreign:
+        return str(build_failure_result(result)["msg"])
     said = str(result.get("msg", task.get("name", "")))
-    is_foreign = "error_code" not in result
-    if is_foreign and task.get("no_log"):
-        return f"The task '{task.get('name')}' failed: {quote_output(said)}"
-    return said if lists_its_fixes(result) else " Fix: ".join(filter(None, (said, result.get("remedy"))))
-
-
-def lists_its_fixes(result: Data) -> bool:
-    """Return whether a module's message already has every fix in its ``remedy``."""
-    reasons = result.get("reasons") or () if "error_code" in result else ()
-    fixes = dict.fromkeys(str(reason.get("remedy") or "") for reason in reasons)
-    return result.get("remedy") == " ".join(fixes) and all(fix in str(result.get("msg")) for fix in fixes)
+    return f"The task '{task.get('name')}' failed: {quote_output(said)}" if task.get("no_log") else said
 
 
 def describe_failed_commands(result: Data, steps: t.Sequence[Data]) -> str:

@@ -8,9 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.command_lines import COMMAND
 from ...module_utils._base.output.run_notes import RunNotes, ShownMessage
-from ...module_utils._base.output.summary_fields import BAD, CAUTION, SummaryFields
+from ...module_utils._base.output.summary_fields import BAD, CAUTION, Entry, SummaryFields, list_commands
 
 #: Fields that describe the current state. Only the latest source of each is kept.
 _STATE_FIELDS = ("clients", "data_loss", "backups")
@@ -41,7 +40,7 @@ def merge_reported_fields(run: RunNotes, is_summarised: bool = False) -> Summary
     return merged._replace(plan=() if has_reached_goal else merged.plan, note=_drop_announced(run, merged.note))
 
 
-def find_plan_result(run: RunNotes) -> t.Sequence[str]:
+def find_plan_result(run: RunNotes) -> t.Sequence[Entry]:
     """Return the result of the last plan that has one. With several hosts, the last plan may have been refused."""
     if run.has_failed:
         return ()
@@ -59,7 +58,7 @@ def _merge_sources(sources: t.Sequence[SummaryFields]) -> SummaryFields:
     return merged._replace(result=results.result, severity=results.severity, **state)
 
 
-def _find_last(candidates: t.Iterable[t.Sequence[str]]) -> t.Sequence[str]:
+def _find_last(candidates: t.Iterable[t.Sequence[Entry]]) -> t.Sequence[Entry]:
     """Return the last list of entries that is not empty."""
     return next(filter(None, reversed(list(candidates))), ())
 
@@ -115,7 +114,7 @@ def _list_planned_steps(run: RunNotes) -> list[str]:
     return list(first.values())
 
 
-def _list_plan_notes(run: RunNotes) -> list[str]:
+def _list_plan_notes(run: RunNotes) -> list[Entry]:
     # The restore of an earlier backup may have failed, so only the last one counts.
     restore_notes = _find_last(planned.restore_notes for _host, planned in run.plans)
     if find_plan_result(run) and not run.check:
@@ -127,6 +126,6 @@ def _list_plan_notes(run: RunNotes) -> list[str]:
     return notes
 
 
-def _drop_announced(run: RunNotes, notes: t.Iterable[str]) -> list[str]:
+def _drop_announced(run: RunNotes, notes: t.Iterable[Entry]) -> list[Entry]:
     """Remove notes that were printed before the first step, unless they contain a command that still has to be run."""
-    return [note for note in notes if note not in run.announced or COMMAND.search(note)]
+    return [note for note in notes if note not in run.announced or list_commands([note])]

@@ -20,19 +20,20 @@ from ansible import constants, context
 from ansible.utils.display import Display
 
 from ...module_utils._base.output import terminal
+from ...module_utils._base.output.entry_wording import Clause, format_cause, format_label, word_entry
 from ...module_utils._base.output.line_wrapping import wrap_messages
-from ...module_utils._base.output.summary_fields import LABELS, label_entry
+from ...module_utils._base.output.summary_fields import LABELS, Entry
+from ...module_utils._base.problems import Problem
 from ...module_utils._report.formatting import format_seconds
 from . import stdout_owner, summary
-from .ansible_messages import strip_ansible_prefixes
 from .masked_secrets import mask_secrets
 from .summarizer import Summarizer
 from .summary_layout import BANNER
 from .task_results import (
     format_failure_details,
-    read_failure_message,
     read_result_attribute,
     read_returned_values,
+    read_task_failure,
     read_task_host,
     read_task_message,
 )
@@ -43,8 +44,6 @@ ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
 COPY_FILE, LATER_FILE = "copy_backup", "__carry_out_later_part"
 #: Shown in a terminal until the first line of output replaces it
 _PLACEHOLDER = "Querying the hosts ..."
-#: The number of leading characters that identify a repeated message, which may omit the fix at its end
-_OPENING = 20
 PAUSE = ("ansible.builtin.pause", "ansible.legacy.pause", "pause")
 #: Fields in which a role reports its own work. During a step, the step's line replaces them.
 _OF_A_ROLE = ("result", "backups", "table", "plan", "next")
@@ -69,21 +68,21 @@ class TaskFailure(t.NamedTuple):
     host: str
     place: str
     task: str
-    message: str
+    problems: tuple[Problem, ...]
     facts: list[str]
     #: Whether a module of this collection reported the failure. If so, a role may have expected it.
     has_code: bool
 
-    def is_replaced_by(self, host: str, message: str) -> bool:
-        """Return whether a later failure with this message supersedes this one."""
-        return self.has_code and not self.facts and self.host == host and self.message[:_OPENING] not in message
+    def is_replaced_by(self, host: str, later: t.Sequence[Problem]) -> bool:
+        """Return whether a role has failed with its own problems instead of passing this failure on."""
+        return self.has_code and not self.facts and self.host == host and set(self.problems).isdisjoint(later)
 
 
 class PendingMessage(t.NamedTuple):
     """The entries of one field that a task has shown."""
 
     field: str
-    entries: t.Sequence[str]
+    entries: t.Sequence[Entry]
     #: Whether the summary will repeat them however the run ends
     is_lasting: bool
 
@@ -109,7 +108,7 @@ class StepView(Summarizer):
         self._has_printed = False
         self._has_begun_a_step = False
         #: the lines of messages so far
-        self._printed: set[str] = set()
+        self._printed: set[Entry] = set()
         self._has_placeholder = os.isatty(1)
 
     # -- events --------------------------------------------------------------------------------------------------------
@@ -257,16 +256,19 @@ class StepView(Summarizer):
             self.make_room()
             self._print([f"On {_find_task_host(result)}: {_format_task_name(result)}", differences.rstrip("\n")])
 
-    def _print_messages(self, messages: t.Iterable[PendingMessage], repeated: t.Collection[str]) -> None:
+    def _print_messages(self, messages: t.Iterable[PendingMessage], repeated: t.Collection[Entry]) -> None:
         left_out = {*repeated, *self._list_reworded_lines()}
         for shown in messages:
-            texts = []
+            label = format_label(shown.field) if shown.field in LABELS else ""
+            clauses = []
             for entry in shown.entries:
-                if lines := [line for line in entry.split("\n") if line not in left_out]:
-                    self._printed.update(lines)
-                    texts += label_entry(shown.field, "\n".join(lines)).split("\n")
+                parts = entry.split("\n") if isinstance(entry, str) else [entry]
+                if new := [part for part in parts if part not in left_out]:
+                    self._printed.update(new)
+                    first, *others = [clause for part in new for clause in word_entry(part)]
+                    clauses += [first._replace(text=label + first.text), *others]
             color = constants.COLOR_WARN if shown.field == "warning" else None
-            self._print(wrap_messages(self._run, texts, self._run.columns), color)
+            self._print(wrap_messages(self._run, clauses, self._run.columns), color)
 
     def _list_reworded_lines(self) -> t.Iterator[str]:
         """Yield the plan lines that the step lines or the summary replace."""
@@ -285,32 +287,33 @@ class StepView(Summarizer):
 
     def _note_failure(self, result: t.Any) -> None:
         found, host = read_returned_values(result), read_result_attribute(result, "host").name
-        message = strip_ansible_prefixes(read_failure_message(found))
+        problems = read_task_failure(found).problems
         # If a role fails with its own message after a module error, that message replaces the error.
-        self._failures = [one for one in self._failures if not one.is_replaced_by(host, message)]
+        self._failures = [one for one in self._failures if not one.is_replaced_by(host, problems)]
         failure = TaskFailure(
             host,
             _find_task_host(result),
             _format_task_name(result),
-            message,
+            problems,
             format_failure_details(found),
             "error_code" in found,
         )
         self._failures.append(failure)
 
-    def _print_failures(self, repeated: t.Collection[str], failed: t.Collection[str]) -> None:
+    def _print_failures(self, repeated: t.Collection[Entry], failed: t.Collection[str]) -> None:
         """Print the failure details that are not shown elsewhere. They are red if the host did not recover."""
-        said = list(repeated)
+        said = set(repeated)
         for failure in self._failures:
-            lines = failure.message.split("\n")
-            if all(any(line in text for text in said) for line in lines):
-                lines = []
-            if not lines and not failure.facts:
+            # A role that explains another module's error quotes it.
+            quotes = [entry.message for entry in said if isinstance(entry, Problem)]
+            new = [one for one in failure.problems if not any(one.message in quote for quote in quotes)]
+            if not new and not failure.facts:
                 continue
-            said += lines
+            said.update(new)
+            lines = [Clause(f"  {line}") for problem in new for line in format_cause(problem).split("\n")]
             color = constants.COLOR_ERROR if failure.host in failed else constants.COLOR_CHANGED
             self._print(self._wrapped(f"Failed on {failure.place}: {failure.task}"), color)
-            self._print(wrap_messages(self._run, [f"  {line}" for line in lines], self._run.columns), color)
+            self._print(wrap_messages(self._run, lines, self._run.columns), color)
             self._print([f"  {line}" for line in failure.facts], color)
         self._failures = []
 
@@ -322,7 +325,7 @@ class StepView(Summarizer):
         for host in list(self._steps):
             self._end_step(host, is_done=False, why=why)
         self._end_line()
-        repeated = summary.list_summarised_lines(self._run, failed, run_summary)
+        repeated = summary.list_summarised_entries(self._run, failed, run_summary)
         self._print_messages(self._waiting, repeated)
         self._print_failures(repeated, failed)
         if self._run.check or context.CLIARGS.get("diff"):

@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shlex
@@ -19,10 +20,11 @@ from ansible.parsing.splitter import parse_kv
 
 from ...module_utils._base import host_access
 from ...module_utils._base.output import terminal
-from ...module_utils._base.output.run_notes import RunNotes
+from ...module_utils._base.output.failures import Failure
+from ...module_utils._base.output.run_notes import PlanDigest, RunNotes
 from ...module_utils._base.output.summary_fields import SummaryFields
+from ...module_utils._base.problems import Problem
 from . import awx_summary, stdout_owner, summary
-from .ansible_messages import strip_ansible_prefixes
 from .masked_secrets import mask_secrets
 from .sign_of_life import SignOfLife
 from .summary_layout import BANNER
@@ -30,11 +32,9 @@ from .task_results import (
     DEBUG,
     SHOWING,
     read_failure_message,
-    read_failure_report,
-    read_own_message,
-    read_plan_digest,
     read_result_attribute,
     read_returned_values,
+    read_task_failure,
     read_task_host,
     read_task_message,
 )
@@ -82,6 +82,8 @@ PREFLIGHT = "/roles/preflight/"
 STORE_SETUP = "/roles/backup_store/"
 #: A variable of a failing task: the fields shown before it describe the failure, so its message is not repeated.
 IS_SUMMARISED = "__dsm_is_summarised"
+#: A private environment variable: the file in which the tests receive the summary as data
+SUMMARY_FILE = "_DSM_SUMMARY_FILE"
 
 
 class Summarizer:
@@ -101,6 +103,7 @@ class Summarizer:
         self._began = False
         self._task = "the start"
         self._sign_of_life = SignOfLife(self._say_alive)
+        self._summarised: set[Problem] = set()
         self._recoveries: set[str] = set()
         self._selection: t.Mapping[str, t.Any] = {}
         process, usual = os.getpid(), signal.getsignal(signal.SIGINT)
@@ -154,14 +157,24 @@ class Summarizer:
         ends_the_run = found.get("unreachable") and not read_result_attribute(result, "task").ignore_unreachable
         if ends_the_run and read_task_host(result) != host:
             problem = host_access.diagnose_connection(read_failure_message(found))
-            self._run.failures[host] = f"{problem.describe(read_task_host(result))}. Fix: {problem.remedy}."
+            delegate = read_task_host(result)
+            self._run.failures[host] = Failure(
+                (Problem("", problem.describe(delegate), problem.remedy, subject=delegate),)
+            )
         self._note_module_without_result(result)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """Record a failure. The summary reports it only if the run does not recover on this host."""
         found = read_returned_values(result)
-        self._run.failures[read_result_attribute(result, "host").name] = read_failure_message(found)
-        self._note_failure_reports(result)
+        host = read_result_attribute(result, "host").name
+        self._run.failures[host] = read_task_failure(found)
+        if read_result_attribute(result, "task").vars.get(IS_SUMMARISED):
+            self._summarised.update(self._run.failures[host].problems)
+        # A rescue may pass on a failure that has been summarised.
+        if self._summarised.issuperset(self._run.failures[host].problems):
+            self._run.summarised.add(host)
+        else:
+            self._run.summarised.discard(host)
         self._note_response(result)
         self._note_module_without_result(result)
         if ignore_errors:
@@ -192,7 +205,7 @@ class Summarizer:
             self._run.touched = self._run.touched or bool(found.get("changed"))
             return
         if task.action.endswith(".plan") and found.get("summary"):
-            self._run.note_plan(host, read_plan_digest(found["summary"]))
+            self._run.note_plan(host, PlanDigest.from_result(found["summary"]))
         if task.action.endswith(".canary") and task.args.get("state") == "written" and not task.check_mode:
             self._run.wrote_canary = self._run.wrote_canary or "writing" in found
         facts = found.get("ansible_facts", {})
@@ -216,6 +229,8 @@ class Summarizer:
             _end_awx_job(self._run, failed, stats.custom.get("_run", {}))
         else:
             self._print_summary(failed)
+        if path := os.environ.get(SUMMARY_FILE):
+            _write_summary(path, self._run, failed)
 
     def _print_summary(self, failed: t.Collection[str]) -> None:
         """Print the changes and the summary. The step view overrides this method."""
@@ -226,22 +241,13 @@ class Summarizer:
     def _say_alive(self, line: str) -> None:
         stdout_owner.print_message(line)
 
-    def _note_failure_reports(self, result: t.Any) -> None:
-        found = read_returned_values(result)
-        is_summarised = bool(read_result_attribute(result, "task").vars.get(IS_SUMMARISED))
-        for one in found.get("results") or [found]:
-            report = read_failure_report(one)._replace(is_summarised=is_summarised)
-            has_data = report.reasons or report.offers or report.is_summarised
-            if has_data and (message := read_own_message(one)):
-                self._run.failure_reports[message] = report
-
     def _note_ignored_failure(self, result: t.Any) -> None:
         """Warn about an ignored failure in a user's task file. The collection's tasks report their own failures."""
         task = read_result_attribute(result, "task")
         place = str(task.get_path())
         if self._run.own_file or stdout_owner.is_collection_file(place):
             return
-        said = strip_ansible_prefixes(read_failure_message(read_returned_values(result)))
+        said = read_failure_message(read_returned_values(result))
         warning = f"The task '{task.name or task.action}' failed, but its task file ignores the error: {said}"
         self._run.note_message(place, read_task_host(result), SummaryFields(warning=[warning]))
 
@@ -299,6 +305,12 @@ def _end_awx_job(run: RunNotes, failed: t.Collection[str], of_tasks: t.Mapping[s
     # Each message is one event, and AWX's web interface shows only the first 1,024 characters of an event.
     for line in told.lines:
         stdout_owner.print_message(line)
+
+
+def _write_summary(path: str, run: RunNotes, failed: t.Collection[str]) -> None:
+    build = awx_summary.build_job_summary if run.template else summary.build_run_summary
+    with open(path, "w", encoding="utf-8") as file:
+        json.dump(build(run, failed).as_dict(), file)
 
 
 def read_invocation(playbook: str, play: t.Any, selection: t.Mapping[str, t.Any]) -> RunNotes:

@@ -9,15 +9,19 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.output.command_lines import COMMAND, MASK
+from ...module_utils._base.output.entry_wording import format_entry, format_fields
+from ...module_utils._base.output.pasteable_commands import format_pasteable_command
+from ...module_utils._base.output.playbook_commands import MASK
 from ...module_utils._base.output.run_notes import RunNotes
-from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, LABELS, SummaryFields
+from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, LABELS, Entry, SummaryFields, list_commands
 from ...module_utils._base.output.tables import group_by_key
+from ...module_utils._base.problems import Problem
 from . import failure_fields
+from .fix_steps import move_fixes_to_steps
 from .next_steps import add_next_steps, choose_step_after_interruption, list_back_out_steps
 from .reported_fields import find_plan_result, merge_reported_fields
 from .summary_layout import TABLE_ROWS, Block, lay_out_fields, list_lines
-from .unreachable_hosts import build_unreachable_fields
+from .unreachable_hosts import add_unreachable_hosts, advise_checking_controller
 
 _MASKED_WORDS = (
     f"Ansible prints {MASK} in place of each vault value. Complete any command that contains it before you run it. "
@@ -30,10 +34,17 @@ class RunSummary(t.NamedTuple):
 
     fields: SummaryFields
     blocks: list[Block]
+    #: The run as the commands were adapted to it
+    run: RunNotes
 
     @property
     def lines(self) -> list[str]:
         return list_lines(self.blocks)
+
+    def as_dict(self) -> dict[str, t.Any]:
+        """Return each field's entries as data, with their plain ``text`` and their ``commands`` as printed."""
+        fields = {name: [_serialise_entry(self.run, entry) for entry in getattr(self.fields, name)] for name in LABELS}
+        return {**fields, "severity": self.fields.severity}
 
 
 def build_run_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
@@ -45,17 +56,18 @@ def build_run_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
     is_summarised = failure_fields.is_summarised(run, failed)
     reported = merge_reported_fields(run, is_summarised)
     fields = _state_outcome(run, failed, reported, is_summarised)
-    fields = fields.extended(failure_fields.build_failure_fields(run, failed))
+    failure = failure_fields.merge_host_failures(run, failed)
+    fields = fields.extended(failure_fields.build_failure_fields(failure))
     fields = reported._replace(result=(), next=()).extended(fields).extended(reported._replace(table=(), severity=""))
     fields = fields.extended(SummaryFields(note=run.describe_copies(), report=run.pages))
     fields = _drop_repetitions(fields)
-    has_own_rerun = is_summarised or bool(failure_fields.list_offers(run, failed))
-    fields = add_next_steps(run, fields, has_own_rerun)
     lost_hosts = run.last_plan.lost_hosts if find_plan_result(run) else ()
-    fields = fields.extended(build_unreachable_fields(run, failed, fields, lost_hosts))
-    if any(MASK in line for line in _list_entry_lines(fields)):
+    fields = add_unreachable_hosts(run, failed, fields, lost_hosts)
+    fields = move_fixes_to_steps(fields, failure.overridden)
+    fields = advise_checking_controller(run, add_next_steps(run, fields, is_summarised))
+    if any(MASK in text for text in format_fields(fields)):
         fields = fields.extended(SummaryFields(warning=[_MASKED_WORDS]))
-    return RunSummary(fields, lay_out_fields(run, fields))
+    return RunSummary(fields, lay_out_fields(run, fields), run)
 
 
 def format_run_summary(run: RunNotes, failed: t.Collection[str]) -> list[str]:
@@ -63,12 +75,16 @@ def format_run_summary(run: RunNotes, failed: t.Collection[str]) -> list[str]:
     return build_run_summary(run, failed).lines
 
 
-def list_summarised_lines(run: RunNotes, failed: t.Collection[str], summary: RunSummary) -> set[str]:
-    """Return the message and failure lines that a summary covers, in their original form before layout."""
-    lines = set(_list_entry_lines(summary.fields))
+def list_summarised_entries(run: RunNotes, failed: t.Collection[str], summary: RunSummary) -> set[Entry]:
+    """Return the entries and problems that a summary covers. Text is listed line by line."""
+    entries = [entry for name in LABELS if name != "table" for entry in getattr(summary.fields, name)]
+    covered: set[Entry] = {*entries, *"\n".join(summary.fields.table).splitlines()[:TABLE_ROWS]}
+    for entry in entries:
+        covered.update(entry.splitlines() if isinstance(entry, str) else ())
+    covered.update(merge_reported_fields(run).error)
     for host in failed:
-        lines.update(run.failures.get(host, "").split("\n"))
-    return lines
+        covered.update(run.failures[host].problems if host in run.failures else ())
+    return covered
 
 
 def is_waiting_for_operator(run: RunNotes, failed: t.Collection[str], summary: RunSummary) -> bool:
@@ -92,18 +108,18 @@ def format_interruption(run: RunNotes, task: str) -> list[str]:
         clients=reported.clients,
         error=[alarm] if alarm else [],
         warning=reported.warning,
-        next=[] if COMMAND.search(alarm) else [choose_step_after_interruption(run), *list_back_out_steps(run)],
+        next=[] if list_commands([alarm]) else [choose_step_after_interruption(run), *list_back_out_steps(run)],
     )
-    return list_lines(lay_out_fields(run, fields))
+    return list_lines(lay_out_fields(run, move_fixes_to_steps(fields)))
 
 
 def format_late_start(run: RunNotes) -> list[str]:
     """Return the lines that refuse ``--start-at-task``."""
-    refusal = (
-        "TAGS_LEAVE_NOTHING: --start-at-task would skip the checks and the plan. "
-        "Fix: Rerun without that option. The run will resume where the last one stopped."
+    fields = SummaryFields(
+        result=[f"REFUSED. {_describe_no_changes(run)}"],
+        error=[Problem("TAGS_LEAVE_NOTHING", "--start-at-task would skip the checks and the plan")],
+        next=["Rerun without that option. The run will resume where the last one stopped."],
     )
-    fields = SummaryFields(result=[f"REFUSED. {_describe_no_changes(run)}"], error=[refusal])
     return list_lines(lay_out_fields(run, fields))
 
 
@@ -144,9 +160,6 @@ def _describe_no_changes(run: RunNotes) -> str:
     return f"{run.template or run.playbook} made no changes{exception}."
 
 
-def _list_entry_lines(fields: SummaryFields) -> list[str]:
-    lines = []
-    for name in LABELS:
-        of_field = "\n".join(getattr(fields, name)).splitlines()
-        lines += of_field[:TABLE_ROWS] if name == "table" else of_field
-    return lines
+def _serialise_entry(run: RunNotes, entry: Entry) -> dict[str, t.Any]:
+    commands = [format_pasteable_command(run, command) for command in list_commands([entry])]
+    return {**({} if isinstance(entry, str) else entry.as_dict()), "text": format_entry(entry), "commands": commands}

@@ -9,10 +9,11 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ...module_utils._base.output.command_lines import COMMAND
-from ...module_utils._base.output.line_wrapping import COMMAND_INDENT, LineWrapper, is_command_line
+from ...module_utils._base.output.entry_wording import Clause, format_cause, word_entry, word_fix, word_steps
+from ...module_utils._base.output.line_wrapping import LineWrapper, is_command_line, split_clause
 from ...module_utils._base.output.run_notes import RunNotes
-from ...module_utils._base.output.summary_fields import LABELS, SummaryFields
+from ...module_utils._base.output.summary_fields import LABELS, Entry, SummaryFields
+from ...module_utils._base.problems import Problem, Way
 
 BANNER = "SUMMARY " + "*" * 71
 #: The maximum number of table rows in a summary
@@ -20,15 +21,11 @@ TABLE_ROWS = 40
 _INDENT = " " * len("Data loss: ")
 #: Fields in which each entry gets its own label
 _LABELLED_SEPARATELY = ("error", "warning")
-#: The label of a fix within an entry. Notes that an older release has stored use the second form.
-_FIX = re.compile(r"\s*\b(?:Fix|What to do): ")
+#: Fields whose entries are numbered
+_STEPS = ("next", "override")
 #: The start of a line that its continuation lines are aligned after: a step number, a bullet or a short heading
 _HANGING = re.compile(r" *(?:\d+\. |- )?")
 _HEADING = re.compile(r"(?!Fix:)[A-Z][a-z]+: +")
-#: A line that consists of the command to power off a host
-_POWER_OFF = re.compile(r"ssh \w[\w.:@-]* sudo poweroff(?: +# [\w.-]+)?")
-#: A plain first word. Names of programs and variables keep their case.
-_FIRST_WORD = re.compile(r"(?!(?:ansible|kubectl|pip|ssh|sudo|systemctl)\b)[a-z]+(?=[ ,:])")
 
 
 class Block(t.NamedTuple):
@@ -54,9 +51,11 @@ def lay_out_fields(run: RunNotes, fields: SummaryFields) -> list[Block]:
         if name == "table":
             blocks.append(Block(name, _limit_rows(entries)))
         elif name in _LABELLED_SEPARATELY:
-            blocks += [_lay_out_block(wrapper, name, [entry]) for entry in entries]
+            blocks += [_lay_out_block(wrapper, name, [_word_group(group)]) for group in _group_by_code(entries)]
+        elif name in _STEPS:
+            blocks.append(_lay_out_block(wrapper, name, _list_steps(entries)))
         else:
-            blocks.append(_lay_out_block(wrapper, name, entries))
+            blocks.append(_lay_out_block(wrapper, name, list(map(word_entry, entries))))
     if blocks:
         blocks[-1].lines.extend(wrapper.wrap_omitted_options(_INDENT))
     return blocks
@@ -88,50 +87,58 @@ def sort_blocks(blocks: t.Iterable[Block]) -> list[Block]:
     return sorted(blocks, key=lambda block: order.index(block.field))
 
 
-def capitalise(text: str) -> str:
-    """Capitalise the first letter, unless the text starts with a program or variable name."""
-    return _FIRST_WORD.sub(lambda word: word[0].capitalize(), text, count=1) if _FIRST_WORD.match(text) else text
+def _group_by_code(entries: t.Iterable[Entry]) -> list[list[Entry]]:
+    """Group the problems that have the same code. Any other entry is a group of its own."""
+    groups: dict[Entry, list[Entry]] = {}
+    for entry in entries:
+        key = Problem(entry.code, "") if isinstance(entry, Problem) and entry.code else entry
+        groups.setdefault(key, []).append(entry)
+    return list(groups.values())
 
 
-def _lay_out_block(wrapper: LineWrapper, name: str, entries: t.Sequence[str]) -> Block:
+def _word_group(group: t.Sequence[Entry]) -> list[Clause]:
+    """State a group's code once, then each message and each fix."""
+    problems = [entry for entry in group if isinstance(entry, Problem)]
+    if not problems:
+        return word_entry(group[0])
+    first, *others = problems
+    messages = dict.fromkeys(f"{one.message.rstrip('.')}." for one in others if one.message != first.message)
+    fixes = dict.fromkeys(tuple(word_fix(problem)) for problem in problems)
+    return [Clause(format_cause(first)), *map(Clause, messages), *(clause for fix in fixes for clause in fix)]
+
+
+def _list_steps(entries: t.Iterable[Entry]) -> list[list[Clause]]:
+    steps: list[list[Clause]] = []
+    for entry in entries:
+        steps += [word_entry(entry)] if isinstance(entry, Problem) else word_steps(_as_way(entry))
+    return steps
+
+
+def _as_way(entry: str | Way) -> Way:
+    return Way(entry) if isinstance(entry, str) else entry
+
+
+def _lay_out_block(wrapper: LineWrapper, name: str, items: t.Sequence[t.Sequence[Clause]]) -> Block:
     prefix = f"{LABELS[name]}:".ljust(len(_INDENT))
-    is_numbered = name == "next" and len(entries) > 1
+    is_numbered = name in _STEPS and len(items) > 1
     lines = []
-    for position, entry in enumerate(entries, 1):
-        # A plan also prints some of its warnings among its notes, where they need their own label.
-        text = entry.removeprefix("Warning: ") if name == "warning" else entry
-        if name == "next":
-            text = capitalise(text)
+    for position, clauses in enumerate(items, 1):
         number = f"{position}. " if is_numbered else ""
-        lines += _lay_out_entry(wrapper, text, prefix + number)
+        lines += _lay_out_item(wrapper, clauses, prefix + number)
         prefix = _INDENT
     return Block(name, lines)
 
 
-def _lay_out_entry(wrapper: LineWrapper, entry: str, prefix: str) -> list[str]:
+def _lay_out_item(wrapper: LineWrapper, clauses: t.Sequence[Clause], prefix: str) -> list[str]:
     indent = " " * len(prefix)
     lines = []
-    for position, text in enumerate(_split_entry(entry)):
-        if position and _POWER_OFF.fullmatch(text):
-            lines.append(COMMAND_INDENT + text)
-            continue
-        heading = _HEADING.match(text) if position else None
-        hanging = t.cast("re.Match[str]", heading or _HANGING.match(text))[0]
-        own_indent = " " * (len(text) - len(text.lstrip(" ")))
-        lines += wrapper.wrap(text, prefix + own_indent, indent + " " * len(hanging))
+    for position, clause in enumerate(line for whole in clauses for line in split_clause(whole)):
+        heading = _HEADING.match(clause.text) if position else None
+        hanging = t.cast("re.Match[str]", heading or _HANGING.match(clause.text))[0]
+        own_indent = " " * (len(clause.text) - len(clause.text.lstrip(" ")))
+        lines += wrapper.wrap(clause, prefix + own_indent, indent + " " * len(hanging))
         prefix = indent
     return lines
-
-
-def _split_entry(entry: str) -> list[str]:
-    """Return the lines of an entry. Each fix starts a new line."""
-    cause, *fixes = _FIX.split(entry)
-    text = "\n".join([cause, *map(_label_fix, fixes)])
-    return [line for line in text.split("\n") if line.strip()]
-
-
-def _label_fix(fix: str) -> str:
-    return f"Fix: Run: {fix}" if COMMAND.match(fix) else f"Fix: {capitalise(fix)}"
 
 
 def _limit_rows(table: t.Sequence[str]) -> list[str]:

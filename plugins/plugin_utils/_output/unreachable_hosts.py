@@ -6,80 +6,75 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
 from ...module_utils._base import host_access
 from ...module_utils._base.output import awx_launch
+from ...module_utils._base.output.entry_wording import capitalise
 from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import BAD, SummaryFields
-from ...module_utils._base.output.tables import group_by_key
-from .summary_layout import capitalise
-
-_CHECK_CONTROLLER = "Check this controller's network connection, including any VPN."
+from ...module_utils._base.output.tables import format_hosts, group_by_key
+from ...module_utils._base.problems import Fix, Problem, list_ways
 
 
-def build_unreachable_fields(
-    run: RunNotes, failed: t.Collection[str], others: SummaryFields, expected: t.Collection[str]
+def add_unreachable_hosts(
+    run: RunNotes, failed: t.Collection[str], fields: SummaryFields, expected: t.Collection[str] = ()
 ) -> SummaryFields:
-    """Return an entry for each cause. It is an error if the result is bad, and otherwise a warning.
+    """Add an entry for each cause. It is an error if the result is bad, and otherwise a warning.
 
-    :param others: the rest of the summary, which may already report a host or a fix
     :param expected: hosts that are known to be lost, and are not reported
     """
-    said = [entry.lower() for entry in (*others.result, *others.error, *others.warning, *others.next)]
-    is_offline = len(run.silent) > 1 and not run.heard and not run.inaccessible
-    entries = _describe_inaccessible_hosts(run, failed, said)
-    entries += _describe_silent_hosts(run, () if is_offline else failed, said, expected)
-    fields = SummaryFields(error=entries) if others.severity == BAD else SummaryFields(warning=entries)
-    return fields.extended(_advise_checking_controller(others, said)) if is_offline else fields
+    reported = _list_reported_hosts(fields)
+    problems = _describe_inaccessible_hosts(run, failed, reported)
+    problems += _describe_silent_hosts(run, () if _is_offline(run) else failed, {*reported, *expected})
+    return fields.extended(SummaryFields(error=problems) if fields.severity == BAD else SummaryFields(warning=problems))
 
 
-def _advise_checking_controller(others: SummaryFields, said: t.Sequence[str]) -> SummaryFields:
-    """Return the advice for an offline controller. It must precede any other step, such as a failover."""
-    if any(_CHECK_CONTROLLER.lower() in entry for entry in said):
-        return SummaryFields()
-    if others.next:
-        return SummaryFields(
-            warning=[f"No hosts are responding, so the steps below may not apply. {_CHECK_CONTROLLER}"]
-        )
-    return SummaryFields(next=[_CHECK_CONTROLLER])
+def advise_checking_controller(run: RunNotes, fields: SummaryFields) -> SummaryFields:
+    """Put the advice for an offline controller before any other step, such as a failover."""
+    if not _is_offline(run):
+        return fields
+    return fields._replace(next=list(dict.fromkeys([host_access.CHECK_CONTROLLER, *fields.next])))
 
 
-def _describe_inaccessible_hosts(run: RunNotes, failed: t.Collection[str], said: t.Sequence[str]) -> list[str]:
-    entries = []
-    for problem, hosts in group_by_key((problem, host) for host, problem in sorted(run.inaccessible.items())).items():
-        fix = ""
-        if run.template and problem.kind == "host key":
-            fix = awx_launch.format_host_key_remedy(hosts)
-        elif not any(problem.remedy.lower() in entry for entry in said):
-            test = host_access.format_login_test(hosts) if set(hosts) & set(failed) else ""
-            fix = f"Fix: {problem.remedy}. {test}"
-        unreported = [host for host in hosts if not _is_reported(host, problem.why, said)]
+def _is_offline(run: RunNotes) -> bool:
+    return len(run.silent) > 1 and not run.heard and not run.inaccessible
+
+
+def _list_reported_hosts(fields: SummaryFields) -> set[str]:
+    """Return the hosts for which a problem already states why they could not be queried."""
+    problems = [entry for entry in (*fields.error, *fields.warning) if isinstance(entry, Problem)]
+    stating_cause = [problem for problem in problems if problem.code in ("", host_access.UNREACHABLE)]
+    return {host for problem in stating_cause for host in problem.subject.split(",")}
+
+
+def _describe_inaccessible_hosts(
+    run: RunNotes, failed: t.Collection[str], reported: t.Collection[str]
+) -> list[Problem]:
+    problems = []
+    for access, hosts in group_by_key((access, host) for host, access in sorted(run.inaccessible.items())).items():
+        is_key_in_awx = bool(run.template) and access.kind == "host key"
+        unreported = hosts if is_key_in_awx else [host for host in hosts if host not in reported]
+        fix = list(list_ways(access.remedy))
+        if is_key_in_awx:
+            fix = awx_launch.build_host_key_fix(hosts)
+        elif set(hosts) & set(failed):
+            fix.append(host_access.build_login_test(hosts))
         if unreported:
-            entries.append(f"Cannot query {', '.join(unreported)}: {problem.why}. {fix}".strip())
-        elif fix:
-            entries.append(f"Cannot query {', '.join(hosts)}. {fix}".strip())
-    return entries
+            message = f"Cannot query {format_hosts(unreported)}: {access.why}."
+            problems.append(Problem("", message, fix, subject=",".join(unreported)))
+    return problems
 
 
-def _describe_silent_hosts(
-    run: RunNotes, failed: t.Collection[str], said: t.Sequence[str], expected: t.Collection[str]
-) -> list[str]:
-    unreported = []
-    for host, why in sorted(run.silent.items()):
-        if host not in expected and not _is_reported(host, why, said):
-            unreported.append((why, host))
-    entries = []
-    for why, hosts in group_by_key(unreported).items():
-        entry = f"{capitalise(why)}: {', '.join(hosts)}"
-        if lost := [host for host in hosts if host in failed and host not in run.failures]:
-            entry += f" Fix: {host_access.START}. {host_access.format_login_test(lost)}"
-        entries.append(entry)
-    return entries
-
-
-def _is_reported(host: str, why: str, said: t.Sequence[str]) -> bool:
-    """Return whether one entry already contains both the host's name and the cause."""
-    name = re.compile(rf"(?<![\w.-]){re.escape(host.lower())}(?!\.?[\w-])")
-    return any(why.lower() in entry and name.search(entry) for entry in said)
+def _describe_silent_hosts(run: RunNotes, failed: t.Collection[str], omitted: t.Collection[str]) -> list[Problem]:
+    causes = group_by_key((why, host) for host, why in sorted(run.silent.items()) if host not in omitted)
+    problems = []
+    for why, hosts in causes.items():
+        lost = [host for host in hosts if host in failed and host not in run.failures]
+        fix: Fix = [
+            f"start {', '.join(lost)}, or check ansible_host, the network and SSH",
+            host_access.build_login_test(lost),
+        ]
+        message = f"{capitalise(why)}: {format_hosts(hosts)}"
+        problems.append(Problem("", message, fix if lost else (), subject=",".join(hosts)))
+    return problems

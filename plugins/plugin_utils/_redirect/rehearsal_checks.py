@@ -14,7 +14,7 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import site_task_files
 from .._settings import entry_checks
 from . import task_files
@@ -29,12 +29,12 @@ def validate_rehearsal_checks(steps: t.Any, inventories: t.Sequence[str]) -> lis
     return [{**reason.as_dict(), "refuse": True} for reason in reasons]
 
 
-def _check_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[Reason]:
+def _check_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[Problem]:
     remedy = "write each check as {name: NAME, argv: [PROGRAM, ARGUMENT]} or as {name: NAME, tasks: FILE}"
     if not isinstance(steps, (list, tuple)):
-        return [Reason("STEPS_INVALID", f"{VARIABLE} is not a list", remedy)]
+        return [Problem("STEPS_INVALID", f"{VARIABLE} is not a list", remedy)]
     reasons = [
-        Reason("STEPS_INVALID", f"entry {number} of {VARIABLE} is not a command or a task file of your own", remedy)
+        Problem("STEPS_INVALID", f"entry {number} of {VARIABLE} is not a command or a task file of your own", remedy)
         for number, step in enumerate(steps, 1)
         if not _is_a_check(step)
     ]

@@ -27,8 +27,8 @@ from ansible.errors import AnsibleError
 from ansible.playbook.task import Task
 from ansible.plugins.loader import action_loader, module_loader
 
+from ...module_utils._base.problems import Problem, Problems
 from ...module_utils._base.process.site_commands import redact_secrets
-from ...module_utils._base.reasons import Reason, Reasons
 from ...module_utils._base.settings import site_task_files
 from .._output.masked_secrets import mask_secrets
 from .._settings import controller_files, entry_checks
@@ -162,7 +162,7 @@ def _find_included_file(including: str, arguments: t.Any) -> str:
     return os.path.normpath(os.path.join(os.path.dirname(including), name))
 
 
-def check_task_files(variable: str, value: t.Any, inventories: t.Sequence[str]) -> list[Reason]:
+def check_task_files(variable: str, value: t.Any, inventories: t.Sequence[str]) -> list[Problem]:
     """Return the reasons why the task files in ``dsm_isolation`` or a steps variable could not run on this
     controller.
     """
@@ -176,12 +176,12 @@ def check_task_files(variable: str, value: t.Any, inventories: t.Sequence[str]) 
     return list(dict.fromkeys(reasons))
 
 
-def _check_file(variable: str, path: str, instead: str) -> list[Reason]:
+def _check_file(variable: str, path: str, instead: str) -> list[Problem]:
     try:
         modules = scan_task_file(path).modules
     except UnusableTaskFileError as error:
-        return Reasons.of("STEPS_INVALID", f"{variable}: {error}", f"specify an Ansible task file, or {instead}")
-    missing, removed = [], Reasons()
+        return Problems.of("STEPS_INVALID", f"{variable}: {error}", f"specify an Ansible task file, or {instead}")
+    missing, removed = [], Problems()
     for module in modules:
         try:
             if not _is_known_module(module):
@@ -193,12 +193,12 @@ def _check_file(variable: str, path: str, instead: str) -> list[Reason]:
     return [*removed, *_explain_missing_modules(variable, path, missing)]
 
 
-def _explain_missing_modules(variable: str, path: str, missing: t.Sequence[str]) -> list[Reason]:
+def _explain_missing_modules(variable: str, path: str, missing: t.Sequence[str]) -> list[Problem]:
     if not missing:
         return []
     collections = sorted({".".join(module.split(".")[:2]) for module in missing if module.count(".") > 1} - _OF_CORE)
     install = f"ansible-galaxy collection install {' '.join(collections)}"
-    return Reasons.of(
+    return Problems.of(
         "STEPS_INVALID",
         f"{variable}: {os.path.basename(path)} uses {', '.join(missing)}, which Ansible cannot find on this controller",
         f"run {install}" if collections else "correct the module names, using fully qualified names",
@@ -211,12 +211,12 @@ def _is_known_module(module: str) -> bool:
     return any(loader.find_plugin_with_context(module).resolved for loader in (module_loader, action_loader))
 
 
-def _check_library(variable: str, name: str) -> list[Reason]:
+def _check_library(variable: str, name: str) -> list[Problem]:
     ready = site_task_files.READY.get(name)
     if not ready or not ready.library or importlib.util.find_spec(ready.library):
         return []
     message = f"{variable}: {name} requires {ready.package}, which is not installed in Ansible's Python environment"
-    return Reasons.of("STEPS_INVALID", message, _describe_installation(ready.package))
+    return Problems.of("STEPS_INVALID", message, _describe_installation(ready.package))
 
 
 def _describe_installation(package: str) -> str:

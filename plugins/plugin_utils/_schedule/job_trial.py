@@ -13,7 +13,7 @@ import re
 import typing as t
 
 from ...module_utils._base.output.playbook_commands import THIS_RUN, format_command
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.settings.unreadable_variables import has_vault_remedy, is_closed_vault
 from .._output.ansible_messages import strip_ansible_prefixes
 from . import account
@@ -43,7 +43,7 @@ class _Failure(t.NamedTuple):
     message: str
 
 
-def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Reason]:
+def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Problem]:
     """Return the reasons why a scheduled job could not read its secrets or log in to these hosts."""
     expected = json.dumps({"__dsm_scheduled_hosts": hosts})
     argv = [command.program, TRIAL, *command.options, "-e", expected]
@@ -62,7 +62,7 @@ def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Reason]:
         problem += ", which has no SSH agent and cannot answer prompts"
     quoted = _quote_failures(failures) or answer.complaint
     remedy = f"{'; '.join(fixes) or 'correct this error'}. Then rerun: {format_command(THIS_RUN)}"
-    return [Reason("JOB_TRIAL_FAILED", f"{problem}. {quoted}", remedy, hard=False)]
+    return [Problem("JOB_TRIAL_FAILED", f"{problem}. {quoted}", remedy, risk=UNCHECKED)]
 
 
 def _list_credential_fixes(errors: str) -> list[str]:

@@ -13,7 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ...module_utils._base.errors import Refused, refuse_unless_accepted
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from . import account
 from .crontab_plan import CrontabPlan
 from .crontab_text import split_command
@@ -86,12 +86,12 @@ class Scheduler:
             words += split_command(line.partition("/bin/sh ")[2])
         return [*words, *list_command_words(_read_script(plan.script))] if words else []
 
-    def _check_controller(self) -> t.Iterator[Reason]:
+    def _check_controller(self) -> t.Iterator[Problem]:
         for program, package in _PACKAGES.items():
             if not account.find_program(program):
-                yield Reason("TOOL_MISSING", f"{program} is not installed on the controller", f"install {package}")
+                yield Problem("TOOL_MISSING", f"{program} is not installed on the controller", f"install {package}")
         if any("\n" in word for word in (self._command.environment["HOME"], *self._command.options)):
-            yield Reason(
+            yield Problem(
                 "CRONTAB_UNUSABLE", "a path contains a line break, which is not allowed in a crontab", "rename it"
             )
 

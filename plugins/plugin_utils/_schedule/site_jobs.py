@@ -17,7 +17,7 @@ from ...module_utils._base.errors import refuse_unless_accepted
 from ...module_utils._base.output.pasteable_commands import RunInvocation, is_decision_variable
 from ...module_utils._base.output.rerun_offers import build_offer
 from ...module_utils._base.parsers import cron, durations
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE, VARIABLES
 from .._inventory.safe_settings import HOURLY
 from .._settings.rpo_target import read_default_target
@@ -79,11 +79,11 @@ def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJo
     mail_to = find_value("dsm_mail_to")
     if "dsm_mail_to" in run.typed and str(mail_to).endswith(","):
         cut_off = f"dsm_mail_to is cut off after {mail_to} because Ansible splits -e at spaces"
-        reasons.append(Reason("VARIABLE_INVALID", cut_off, "separate the addresses with commas, without spaces"))
+        reasons.append(Problem("VARIABLE_INVALID", cut_off, "separate the addresses with commas, without spaces"))
     try:
         backups = cron.parse_cron_schedule(str(find_value("dsm_backup_schedule") or HOURLY))
     except cron.CronError as error:
-        reasons.append(Reason("CRON_INVALID", f"the backup schedule is invalid: {error}", "correct dsm_backup"))
+        reasons.append(Problem("CRON_INVALID", f"the backup schedule is invalid: {error}", "correct dsm_backup"))
     refuse_unless_accepted(reasons, (), "A setting cannot be read.")
     return SiteJobs(
         name=re.sub(r"[^A-Za-z0-9.-]+", "_", str(find_value("dsm_service_name") or store)),
@@ -99,15 +99,15 @@ def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJo
     )
 
 
-def check_recipients(recipients: t.Sequence[str]) -> list[Reason]:
+def check_recipients(recipients: t.Sequence[str]) -> list[Problem]:
     """Return a reason if the mail recipients are missing or invalid."""
     naming = build_offer("set your address in the inventory, or specify it with", dsm_mail_to="oncall@example.com")
     if not recipients:
         problem = "dsm_mail_to is not set, so failed jobs would go unreported"
-        return [Reason("VARIABLE_MISSING", problem, naming.text, offers=(naming,))]
+        return [Problem("VARIABLE_MISSING", problem, [naming.text, *(naming,)])]
     if wrong := [recipient for recipient in recipients if not _RECIPIENT.fullmatch(recipient)]:
         problem = f"dsm_mail_to contains {', '.join(wrong)}, which is not a plain mail address"
-        return [Reason("VARIABLE_INVALID", problem, naming.text, offers=(naming,))]
+        return [Problem("VARIABLE_INVALID", problem, [naming.text, *(naming,)])]
     return []
 
 

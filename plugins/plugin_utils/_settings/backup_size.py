@@ -15,7 +15,7 @@ import typing as t
 from datetime import datetime, timedelta
 
 from ...module_utils._base.parsers import cron, durations
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._report.formatting import format_size as readable
 from ...module_utils._store.retention import free_space, retention_history
 
@@ -100,7 +100,7 @@ def _count_firings(schedule: cron.CronSchedule, now: datetime, within: timedelta
 
 def forecast_store_space(
     size: int, kept: int | None, free: int, stored: int, store: str, history: int = 0
-) -> tuple[list[str], list[Reason]]:
+) -> tuple[list[str], list[Problem]]:
     """Return lines that describe the required space, or a reason if the backup store is too small.
 
     :param free: the store's free space, in bytes
@@ -118,11 +118,11 @@ def forecast_store_space(
         return [line], []
     fitting = int((free + stored) / (1 + HEADROOM) // size) - history
     fewer = f"dsm_max_copies: {fitting}" if fitting > 0 or not history else "lower the counts in dsm_keep_history"
-    reason = Reason(
+    reason = Problem(
         "STORE_TOO_SMALL",
         line.rstrip("."),
         f"add {readable(need - free - stored)} of space to {store}, or keep fewer backups: {fewer}",
-        hard=False,
+        risk=UNCHECKED,
     )
     return [], [reason]
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 
 VARIABLE = "dsm_bandwidth_limit"
 #: The rate that stands for an invalid value. Modules refuse it, whereas 0 would lift the limit.
@@ -28,14 +28,14 @@ def parse_bandwidth_limit(value: t.Any) -> int:
     return INVALID if rate is None or 0 < rate < LOWEST else round(rate)
 
 
-def check_bandwidth_limit(value: t.Any) -> list[Reason]:
+def check_bandwidth_limit(value: t.Any) -> list[Problem]:
     """Return the reasons why a limit cannot be used."""
     if parse_bandwidth_limit(value) != INVALID:
         return []
     why = "is less than 1kB/s"
     if _parse_rate(value) is None:
         why = "must be a number with a unit that distinguishes bits from bytes"
-    return [Reason("VARIABLE_TYPE", f"{VARIABLE} {why}", _REMEDY)]
+    return [Problem("VARIABLE_TYPE", f"{VARIABLE} {why}", _REMEDY)]
 
 
 def _parse_rate(value: t.Any) -> float | None:

@@ -20,7 +20,7 @@ from ansible.errors import AnsibleFilterError
 
 from ...module_utils._base.errors import Refused
 from ...module_utils._base.parsers import durations
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
 from ...module_utils._report import formatting
@@ -54,7 +54,7 @@ OPTIONS_OF_STEPS = (
 
 def convert_duration_options(
     arguments: Data, task_vars: Data, retention_ages: t.Container[str] = ()
-) -> tuple[dict[str, t.Any], list[Reason]]:
+) -> tuple[dict[str, t.Any], list[Problem]]:
     """Convert the durations in a module's arguments to seconds. Omit invalid ones, and return a reason for each.
 
     :param retention_ages: the options that decide which backups are deleted, and therefore need a unit
@@ -76,7 +76,7 @@ def convert_duration_options(
     return converted, reasons
 
 
-def _check_retention_option(option: str, value: t.Any, task_vars: Data) -> list[Reason]:
+def _check_retention_option(option: str, value: t.Any, task_vars: Data) -> list[Problem]:
     """Check a module's retention age. A refusal identifies the variable that has this value, if there is one."""
     holders = [
         name for name in retention_mistakes.AGES if name.endswith(option) and str(task_vars.get(name)) == str(value)
@@ -100,7 +100,7 @@ def parse_durations(given: Data, task_vars: Data) -> dict[str, float]:
     return {name: durations.parse_duration(value) or 0 for name, value in given.items()}
 
 
-def build_duration_error(reasons: t.Sequence[Reason]) -> Refused:
+def build_duration_error(reasons: t.Sequence[Problem]) -> Refused:
     """Return the error that reports invalid durations."""
     return Refused("A duration is invalid.", reasons[0].code, reasons=list(dict.fromkeys(reasons)))
 
@@ -110,13 +110,13 @@ def check_durations(given: Data) -> list[dict[str, t.Any]]:
     return [reason.as_dict() for reason in _list_refusals(given, {})]
 
 
-def _list_refusals(given: Data, literals: Data) -> list[Reason]:
+def _list_refusals(given: Data, literals: Data) -> list[Problem]:
     return [
         _build_refusal(name, value, literals) for name, value in given.items() if durations.is_invalid_duration(value)
     ]
 
 
-def _build_refusal(name: str, value: t.Any, literals: Data) -> Reason:
+def _build_refusal(name: str, value: t.Any, literals: Data) -> Problem:
     """Return a refusal that identifies a public variable with exactly this value, or ``name`` if there is none."""
     holders = []
     for holder, text in literals.items():

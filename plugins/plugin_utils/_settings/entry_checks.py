@@ -9,7 +9,7 @@ from __future__ import annotations
 import difflib
 import typing as t
 
-from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._base.problems import Problem, Problems
 from ...module_utils._base.settings import site_task_files, variables
 from ...module_utils._base.settings.declaration import Check
 from .backup_size import GUIDELINE
@@ -47,7 +47,7 @@ KEYS = {
 }
 
 
-def check_variable_keys(name: str, value: t.Any) -> list[Reason]:
+def check_variable_keys(name: str, value: t.Any) -> list[Problem]:
     """Report a variable's unknown and missing keys. The messages never contain values."""
     if not value:
         return []
@@ -77,7 +77,7 @@ def _list_entries(name: str, value: t.Any, check: Check) -> list[tuple[str, t.An
     return entries
 
 
-def check_task_step_keys(name: str, value: t.Any) -> list[Reason]:
+def check_task_step_keys(name: str, value: t.Any) -> list[Problem]:
     """Report unknown and missing keys in task file steps, and in the settings of bundled task files."""
     reasons = []
     for step in site_task_files.select_task_file_steps(value):
@@ -90,9 +90,9 @@ def check_task_step_keys(name: str, value: t.Any) -> list[Reason]:
     return reasons
 
 
-def check_unknown_keys(place: str, given: t.Iterable[t.Any], known: t.Sequence[str]) -> list[Reason]:
+def check_unknown_keys(place: str, given: t.Iterable[t.Any], known: t.Sequence[str]) -> list[Problem]:
     """Return a reason for each unknown key."""
-    reasons = Reasons()
+    reasons = Problems()
     for key in given:
         if key not in known:
             near = difflib.get_close_matches(str(key), known, 1, 0.6)
@@ -101,11 +101,11 @@ def check_unknown_keys(place: str, given: t.Iterable[t.Any], known: t.Sequence[s
     return reasons
 
 
-def _check_entry(place: str, entry: t.Any, shape: AllowedKeys) -> list[Reason]:
+def _check_entry(place: str, entry: t.Any, shape: AllowedKeys) -> list[Problem]:
     keys = (*shape.required, *shape.optional)
     if not isinstance(entry, t.Mapping):
-        return Reasons.of("VARIABLE_TYPE", f"{place} must be a dictionary", f"write it as {{{keys[0]}: ...}}")
-    reasons = Reasons(check_unknown_keys(place, entry, keys))
+        return Problems.of("VARIABLE_TYPE", f"{place} must be a dictionary", f"write it as {{{keys[0]}: ...}}")
+    reasons = Problems(check_unknown_keys(place, entry, keys))
     for key in shape.required:
         if not entry.get(key):
             reasons.add("VARIABLE_MISSING", f"{place} is missing {key}", "add it (see docs/reference/variables.md)")
@@ -119,9 +119,9 @@ def _check_entry(place: str, entry: t.Any, shape: AllowedKeys) -> list[Reason]:
     return reasons
 
 
-def _check_source(place: str, source: Known) -> list[Reason]:
+def _check_source(place: str, source: Known) -> list[Problem]:
     """Return the problems that would cause ``ship_backups`` to reject a source."""
-    reasons = Reasons()
+    reasons = Problems()
     is_on_a_host = bool(source.get("path")) and not source.get("bucket")
     if is_on_a_host and not str(source["path"]).startswith("/"):
         reasons.add("BAD_SOURCE", f"the path in {place} is not absolute", "write it as /home/dsmbackup/backup/*")

@@ -64,4 +64,4 @@ def check_extra_variables(
     if not standing:
         return []
     reason = mistyped_names.explain_mistyped_names(standing)
-    return [{**reason.as_dict(), "token": ",".join(one.token for one in standing)}]
+    return [{**reason.as_dict(), "scope": ",".join(one.token for one in standing).partition(":")[2]}]

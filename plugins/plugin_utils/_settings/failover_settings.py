@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import UsedBy, Variable
 from .setting_lookup import Settings
@@ -39,9 +39,9 @@ _OF_ANY_NODE = sorted(variable.name for variable in variables.VARIABLES if varia
 class UnreadableSettings(t.NamedTuple):
     """The reasons why settings are unreadable, keyed by variable name."""
 
-    of_goal: t.Mapping[str, Reason] = {}
-    of_steps: t.Mapping[str, t.Mapping[str, Reason]] = {}  # for each host
-    of_readiness: t.Mapping[str, Reason] = {}
+    of_goal: t.Mapping[str, Problem] = {}
+    of_steps: t.Mapping[str, t.Mapping[str, Problem]] = {}  # for each host
+    of_readiness: t.Mapping[str, Problem] = {}
     notes: t.Sequence[str] = ()  # about the dispensable settings
 
 
@@ -65,7 +65,7 @@ def check_plan_settings(
     )
 
 
-def _check_goal_settings(settings: Settings, play_host: str, nodes: t.Iterable[str]) -> dict[str, Reason]:
+def _check_goal_settings(settings: Settings, play_host: str, nodes: t.Iterable[str]) -> dict[str, Problem]:
     """Check the settings on which a goal or the data loss check depends."""
     found = settings.check_values(play_host, OF_GOALS)
     of_play = settings.read_for_play(_OF_ANY_NODE)
@@ -75,14 +75,14 @@ def _check_goal_settings(settings: Settings, play_host: str, nodes: t.Iterable[s
     return found
 
 
-def _check_dispensable_settings(settings: Settings, host: str, store: str) -> dict[str, Reason]:
+def _check_dispensable_settings(settings: Settings, host: str, store: str) -> dict[str, Problem]:
     """Check the settings for which a failover to this host would fall back to the default."""
     of_store = [name for name in DISPENSABLE if variables.BY_NAME[name].scope is variables.VariableScope.STORE]
     of_host = [name for name in DISPENSABLE if name not in of_store]
     return {**settings.check_values(host, of_host), **settings.check_values(store, of_store)}
 
 
-def _check_readiness_settings(settings: Settings, play_host: str, store: str) -> dict[str, Reason]:
+def _check_readiness_settings(settings: Settings, play_host: str, store: str) -> dict[str, Problem]:
     """Check the settings that the readiness verdict, a failover or the subsequent joins would read."""
     found = settings.check_values(play_host, _OF_VERDICT)
     for host in settings.list_hosts("dsm_dr_nodes_group"):

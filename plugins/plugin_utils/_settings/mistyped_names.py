@@ -16,7 +16,7 @@ import typing as t
 
 from ...module_utils._base.output.pasteable_commands import may_be_shown
 from ...module_utils._base.output.rerun_offers import build_offer
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check
 from ...module_utils._plan.facts.backup_requests import TIME_FORM, asks_for_older_backup, parse_zoned_time
@@ -195,19 +195,19 @@ def _compare(one: str, other: str) -> float:
     return difflib.SequenceMatcher(None, one, other).ratio()
 
 
-def explain_mistyped_names(found: t.Sequence[MistypedName]) -> Reason:
+def explain_mistyped_names(found: t.Sequence[MistypedName]) -> Problem:
     """Return one reason for all names. A rerun omits unknown variables, so it must correct all of them or none."""
     message = "; ".join(f"{one.name} would be ignored, because the variable is called {one.meant}" for one in found)
     override = "If the name is your own, override this refusal"
     corrected = {one.meant: one.value for one in found if one.value}
     if len(corrected) < len(found):
         renames = " and ".join(f"{one.name} to {one.meant}" for one in found)
-        return Reason(CODE, message, f"rename {renames}. {override}", hard=False)
+        return Problem(CODE, message, f"rename {renames}. {override}", risk=UNCHECKED)
     offer = build_offer("if that is what you meant, use", **corrected)
-    return Reason(CODE, message, offer.text, hard=False, offers=(offer,))
+    return Problem(CODE, message, [offer.text, *(offer,)], risk=UNCHECKED)
 
 
-def check_stray_words(text: str) -> list[Reason]:
+def check_stray_words(text: str) -> list[Problem]:
     """Check the words of ``-e`` options that Ansible could not assign to a variable. They may be part of a secret."""
     if any(map(asks_for_older_backup, re.split(r"\s+|(?<=backup_id):", text))):
         message = (
@@ -215,10 +215,10 @@ def check_stray_words(text: str) -> list[Reason]:
             "restored"
         )
         remedy = f"write the option with an equals sign and without spaces: -e {_BACKUP}=before:{TIME_FORM}"
-        return [Reason("BACKUP_ID_INVALID", message, remedy)]
+        return [Problem("BACKUP_ID_INVALID", message, remedy)]
     remedy = "write the option with an equals sign and without spaces: -e {}=VALUE"
     return [
-        Reason("VARIABLE_TYPE", f"an -e option mentions {word}, but assigns no value to it", remedy.format(word))
+        Problem("VARIABLE_TYPE", f"an -e option mentions {word}, but assigns no value to it", remedy.format(word))
         for word in dict.fromkeys(re.findall(r"\w+", text))
         if word in variables.BY_NAME
     ]

@@ -12,7 +12,7 @@ import contextlib
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._plan.facts.inventory_choices import RemovedOption
 from . import host_variables, value_origins
 from .removed_option_table import find_removed_options
@@ -38,8 +38,8 @@ _ALSO_READS = {
 class RoleCallFindings(t.NamedTuple):
     """The reasons to refuse a call of a role, and the problems with which it continues."""
 
-    refusals: list[Reason]
-    warnings: list[Reason]
+    refusals: list[Problem]
+    warnings: list[Problem]
 
 
 def list_inventory_options(hostvars: t.Any, hosts: t.Iterable[str]) -> list[RemovedOption]:
@@ -73,7 +73,7 @@ def check_role_options(
     findings = RoleCallFindings([], [])
     for option in find_removed_options(task_vars, (role, *_ALSO_READS.get(role, ()))):
         # Deleting backups is never urgent, so it needs no override.
-        reason = replace(option.as_reason(), hard=needs.deletes_backups, about=option.name)
+        reason = replace(option.as_reason(), risk=None if needs.deletes_backups else UNCHECKED, scope=option.name)
         is_inventory_line = value_origins.task_has_inventory_value(
             task_vars["hostvars"], task_vars["inventory_hostname"], option.name
         )

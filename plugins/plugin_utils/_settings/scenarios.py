@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._base.problems import Problem, Problems
 from ...module_utils._readiness.drill_record import SCENARIOS
 
 
@@ -18,11 +18,11 @@ def parse_scenario(given: t.Any) -> str:
     return re.sub(r"[\s-]+", "_", str(given or "").strip().lower())
 
 
-def check_scenario(given: t.Any) -> list[Reason]:
+def check_scenario(given: t.Any) -> list[Problem]:
     """Return a reason if the scenario is unknown."""
     if parse_scenario(given) in ("", *SCENARIOS):
         return []
-    return Reasons.of(
+    return Problems.of(
         "SCENARIO_UNKNOWN",
         f"dsm_scenario is '{given}', which is not a known scenario",
         "set it to region_lost, unreachable or corrupted, or omit it",

@@ -10,22 +10,22 @@ import math
 import typing as t
 
 from ...module_utils._base.errors import refuse_unless_accepted
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 
 TYPES = ("int", "float", "bool")
 _TRUE = ("true", "yes", "on", "y", "t", "1")
 _FALSE = ("false", "no", "off", "n", "f", "0")
 
 
-def check_typed_value(name: str, kind: str, value: t.Any) -> list[Reason]:
+def check_typed_value(name: str, kind: str, value: t.Any) -> list[Problem]:
     """Return a reason if a variable's value is not valid for its type, which is one of :data:`TYPES`."""
     text = _read_text(value)
     if kind == "bool" and text not in (*_TRUE, *_FALSE):
-        return [Reason("VARIABLE_TYPE", f"{name} must be true or false", f"write {name}: true or {name}: false")]
+        return [Problem("VARIABLE_TYPE", f"{name} must be true or false", f"write {name}: true or {name}: false")]
     if kind != "bool" and not _is_number(text):
-        return [Reason("VARIABLE_TYPE", f"{name} must be a number", "remove any unit or other text")]
+        return [Problem("VARIABLE_TYPE", f"{name} must be a number", "remove any unit or other text")]
     if kind == "int" and not float(text).is_integer():
-        return [Reason("VARIABLE_TYPE", f"{name} must be a whole number", "remove the fractional part")]
+        return [Problem("VARIABLE_TYPE", f"{name} must be a whole number", "remove the fractional part")]
     return []
 
 

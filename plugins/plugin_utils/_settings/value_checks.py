@@ -13,7 +13,7 @@ import typing as t
 from ...module_utils._api import canary_rules, watch_rules
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import appliance, unquoted_arguments, variables
 from ...module_utils._base.settings.declaration import Check, OneOf, Variable
 from ...module_utils._lifecycle import backup_config_rules
@@ -58,7 +58,7 @@ class _Mistake(t.NamedTuple):
     remedy: str
 
 
-def check_run_variables(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
+def check_run_variables(given: Known, hosts: t.Iterable[str]) -> list[Problem]:
     """Return the problems with the variables that the user set for this run.
 
     :param hosts: the hosts' inventory and Kubernetes names
@@ -77,7 +77,7 @@ def check_run_variables(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
     return found
 
 
-def _check_host_name(name: str, host: str, known: t.Mapping[str, str]) -> list[Reason]:
+def _check_host_name(name: str, host: str, known: t.Mapping[str, str]) -> list[Problem]:
     """Check that a host exists. ``known`` maps normalised host names to their spelling in the inventory."""
     if names.find_matching_names(host, known):
         return []
@@ -85,31 +85,31 @@ def _check_host_name(name: str, host: str, known: t.Mapping[str, str]) -> list[R
     similar = difflib.get_close_matches(names.normalise_name(host), known, 1, 0.6)
     if similar and name not in _WITHOUT_SUGGESTION:
         remedy = f"if you meant {known[similar[0]]}, correct the name"
-    return [Reason("HOST_UNKNOWN", f"{name} is {host}, but that host is not in the inventory", remedy)]
+    return [Problem("HOST_UNKNOWN", f"{name} is {host}, but that host is not in the inventory", remedy)]
 
 
-def _check_zoned_time(name: str, value: t.Any) -> list[Reason]:
+def _check_zoned_time(name: str, value: t.Any) -> list[Problem]:
     if not str(value or "").strip():
         return []
     try:
         canary_rules.parse_iso_time(str(value))
     except ValueError:
         remedy = f"write the time in UTC, ending in Z: {TIME_FORM}"
-        return [Reason("TIME_INVALID", f"{name} is {value}, which is not a time with a time zone", remedy)]
+        return [Problem("TIME_INVALID", f"{name} is {value}, which is not a time with a time zone", remedy)]
     return []
 
 
-def check_variable_name(name: str) -> list[Reason]:
+def check_variable_name(name: str) -> list[Problem]:
     """Report an undeclared name that resembles a declared one. Other names are assumed to be the operator's own."""
     if name in variables.BY_NAME:
         return []
     near = difflib.get_close_matches(name.lower().replace("-", "_"), variables.BY_NAME, 1, 0.8)
     if not near:
         return []
-    return [Reason("VARIABLE_UNKNOWN", f"Unknown variable {name}", f"Did you mean {near[0]}?")]
+    return [Problem("VARIABLE_UNKNOWN", f"Unknown variable {name}", f"Did you mean {near[0]}?")]
 
 
-def check_variable_value(name: str, value: t.Any) -> list[Reason]:
+def check_variable_value(name: str, value: t.Any) -> list[Problem]:
     """Return the problems with a value. The messages never quote values, except for numbers and command arguments."""
     if name not in variables.BY_NAME or value is None or value == "":
         return []
@@ -125,7 +125,7 @@ def check_variable_value(name: str, value: t.Any) -> list[Reason]:
     return found + _check_quoting(variable, value)
 
 
-def _check_type(variable: Variable, value: t.Any) -> list[Reason]:
+def _check_type(variable: Variable, value: t.Any) -> list[Problem]:
     name, kind = variable.name, variable.type
     if kind == variables.DURATION:
         if durations.is_invalid_duration(value):
@@ -139,11 +139,11 @@ def _check_type(variable: Variable, value: t.Any) -> list[Reason]:
         or _find_type_mistake(name, kind, value)
     )
     if mistake:
-        return [Reason("VARIABLE_TYPE", f"{name} {mistake.predicate}", mistake.remedy)]
+        return [Problem("VARIABLE_TYPE", f"{name} {mistake.predicate}", mistake.remedy)]
     return []
 
 
-def _apply_check(check: Check | OneOf, name: str, value: t.Any) -> list[Reason]:
+def _apply_check(check: Check | OneOf, name: str, value: t.Any) -> list[Problem]:
     """Apply one declared check. Checks that need more than the value are applied elsewhere, and return nothing here."""
     if isinstance(check, OneOf):
         return _check_choice(name, value, check.choices)
@@ -154,32 +154,34 @@ def _apply_check(check: Check | OneOf, name: str, value: t.Any) -> list[Reason]:
     return []
 
 
-def _check_choice(name: str, value: t.Any, choices: t.Sequence[str]) -> list[Reason]:
+def _check_choice(name: str, value: t.Any, choices: t.Sequence[str]) -> list[Problem]:
     if value in choices:
         return []
-    return [Reason("VARIABLE_TYPE", f"{name} has an unsupported value", f"set it to {' or '.join(choices)}")]
+    return [Problem("VARIABLE_TYPE", f"{name} has an unsupported value", f"set it to {' or '.join(choices)}")]
 
 
-def _check_history_counts(name: str, value: t.Any) -> list[Reason]:
+def _check_history_counts(name: str, value: t.Any) -> list[Problem]:
     remedy = f"write {name}: {{daily: 14, weekly: 8, monthly: 12}}"
-    return [Reason("VARIABLE_TYPE", problem, remedy) for problem in retention_history.check_history_counts(name, value)]
+    return [
+        Problem("VARIABLE_TYPE", problem, remedy) for problem in retention_history.check_history_counts(name, value)
+    ]
 
 
-def _check_reference_hosts(_name: str, value: t.Any) -> list[Reason]:
+def _check_reference_hosts(_name: str, value: t.Any) -> list[Problem]:
     if isinstance(value, str):
         return watch_rules.check_reference_hosts([value])
     return watch_rules.check_reference_hosts(value)
 
 
-def _check_secret_url(name: str, value: t.Any) -> list[Reason]:
+def _check_secret_url(name: str, value: t.Any) -> list[Problem]:
     """Check that a value is one HTTP or HTTPS URL. A vault may have added a line break to it."""
     if isinstance(value, str) and _HTTP_URL.fullmatch(value.strip()):
         return []
     remedy = "copy the whole URL from your monitor, starting with https:// and without spaces or quotes"
-    return [Reason("VARIABLE_TYPE", f"{name} is not an HTTP or HTTPS URL", remedy)]
+    return [Problem("VARIABLE_TYPE", f"{name} is not an HTTP or HTTPS URL", remedy)]
 
 
-def _check_quoting(variable: Variable, value: t.Any) -> list[Reason]:
+def _check_quoting(variable: Variable, value: t.Any) -> list[Problem]:
     """Find command arguments that YAML may have changed because they are not quoted."""
     commands = []
     if variable.type == variables.STEPS:
@@ -255,7 +257,7 @@ def _find_type_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
     return None
 
 
-def _check_backup_section(name: str, value: Known) -> list[Reason]:
+def _check_backup_section(name: str, value: Known) -> list[Problem]:
     """Check the keys and the schedule of ``dsm_backup`` and similar variables."""
     scp = value.get("scp")
     reasons = entry_checks.check_unknown_keys(name, value, _BACKUP)
@@ -263,7 +265,7 @@ def _check_backup_section(name: str, value: Known) -> list[Reason]:
         reasons += entry_checks.check_unknown_keys(f"{name}.scp", scp, _SCP)
     for key in ("scp", "settings", "secret_settings"):
         if value.get(key) and not isinstance(value[key], t.Mapping):
-            reasons.append(Reason("VARIABLE_TYPE", f"{name}.{key} must be a dictionary", "indent its keys below it"))
+            reasons.append(Problem("VARIABLE_TYPE", f"{name}.{key} must be a dictionary", "indent its keys below it"))
     is_scheduled = value.get("state", "present") == "present" and value.get("cron_schedule")
     if reasons or not is_scheduled:
         return reasons
@@ -299,7 +301,7 @@ def _is_step(value: t.Any, may_have_tasks: bool) -> bool:
 
 
 #: The checks that need only a variable's name and value.
-FORMAT_CHECKS: dict[Check, t.Callable[[str, t.Any], list[Reason]]] = {
+FORMAT_CHECKS: dict[Check, t.Callable[[str, t.Any], list[Problem]]] = {
     Check.APPLIANCE_KEYS: lambda _name, value: appliance.check_appliance_keys(value),
     Check.BACKUP_SECTION: _check_backup_section,
     Check.BANDWIDTH: lambda _name, value: bandwidth.check_bandwidth_limit(value),

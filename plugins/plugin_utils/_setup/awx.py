@@ -15,7 +15,7 @@ import typing as t
 from ...module_utils._base.output import awx_launch, pasteable_commands
 from ...module_utils._base.output.playbook_commands import format_prepare_command
 from ...module_utils._base.parsers import durations
-from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._base.problems import Problem, Problems
 from ...module_utils._base.settings import site_task_files
 from ...module_utils._base.settings.variables import COMMAND_ONLY
 from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS
@@ -27,7 +27,7 @@ FREQUENCIES = {"hour": "HOURLY", "day": "DAILY", "week": "WEEKLY", "month": "MON
 WEEKDAYS = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 #: Suffix of the workflow's name until it is complete, so that it is not launched without its approvals
 UNFINISHED = " (incomplete, do not launch)"
-COLLECTION_MISSING = Reason(
+COLLECTION_MISSING = Problem(
     "COLLECTION_MISSING",
     "the awx.awx collection, which is required to configure AWX, is not installed",
     "run ansible-galaxy collection install awx.awx:24.6.1",
@@ -89,7 +89,7 @@ def to_text(value: t.Any) -> str:
     return "" if value is None else str(value).strip()
 
 
-def check_awx_settings(kit: Data, wish: Data, site: InventoryValues, environment: t.Mapping[str, str]) -> list[Reason]:
+def check_awx_settings(kit: Data, wish: Data, site: InventoryValues, environment: t.Mapping[str, str]) -> list[Problem]:
     """Return all missing or invalid settings. This check runs before the first request to AWX."""
     return [
         *_check_required_settings(wish, environment),
@@ -104,9 +104,9 @@ def check_awx_settings(kit: Data, wish: Data, site: InventoryValues, environment
     ]
 
 
-def _check_required_settings(wish: Data, environment: t.Mapping[str, str]) -> list[Reason]:
+def _check_required_settings(wish: Data, environment: t.Mapping[str, str]) -> list[Problem]:
     """Return a reason for each empty setting that has no default."""
-    found = Reasons()
+    found = Problems()
     for name, what in (("CONTROLLER_HOST", "AWX URL"), ("CONTROLLER_OAUTH_TOKEN", "token of an AWX administrator")):
         if not environment.get(name):
             remedy = f"set this environment variable to the {what}"
@@ -120,9 +120,9 @@ def _check_required_settings(wish: Data, environment: t.Mapping[str, str]) -> li
     return found
 
 
-def _check_inventory(site: InventoryValues) -> list[Reason]:
+def _check_inventory(site: InventoryValues) -> list[Problem]:
     """Check that the inventory has a store and exactly one DR node."""
-    found = Reasons()
+    found = Problems()
     if not site.store:
         remedy = "rerun with the site's inventory (-i inventory)"
         found.add("STORE_MISSING", "the inventory has no backup store", remedy)
@@ -148,16 +148,16 @@ def _read_own_variables(wish: Data) -> Data:
     return given if isinstance(given, t.Mapping) else {}
 
 
-def _check_host_key_settings(wish: Data, site: InventoryValues) -> list[Reason]:
+def _check_host_key_settings(wish: Data, site: InventoryValues) -> list[Problem]:
     """Return the reasons why jobs would not check host keys, or could not run if they did."""
-    found = Reasons()
+    found = Problems()
     if not _uses_team_host_keys(wish, site):
         if team_host_keys.are_host_keys_checked(_read_own_variables(wish)):
             return []
         remedy = team_host_keys.HOW_TO_GET_KEYS
         if "ansible_host_key_checking" in _read_own_variables(wish):
             remedy = f"remove ansible_host_key_checking from dsm_awx_variables, {remedy}"
-        return Reasons.of(team_host_keys.UNCHECKED.code, team_host_keys.UNCHECKED.message, remedy)
+        return Problems.of(team_host_keys.NOT_CHECKED.code, team_host_keys.NOT_CHECKED.message, remedy)
     if unknown := [host for host in (site.store, *site.dr_nodes) if host and host not in site.with_key]:
         found.append(team_host_keys.explain_missing_host_keys(unknown))
     if site.with_ssh_args and "ansible_ssh_args" not in _read_own_variables(wish):
@@ -178,10 +178,10 @@ def _list_host_key_warnings(wish: Data, site: InventoryValues) -> list[str]:
     return [f"{reason.message}. Fix: {reason.remedy}."]
 
 
-def _check_standing_decisions(wish: Data) -> list[Reason]:
+def _check_standing_decisions(wish: Data) -> list[Problem]:
     """Check that no decision is given to all jobs. It would count as if an operator had typed it for each of them."""
     return [
-        Reason(
+        Problem(
             "VARIABLE_INVALID",
             f"dsm_awx_variables sets {name}, which is a decision for a single run",
             "remove it, and enter it when you launch a job or a workflow",
@@ -191,13 +191,13 @@ def _check_standing_decisions(wish: Data) -> list[Reason]:
     ]
 
 
-def _check_watcher_launch(kit: Data, wish: Data, site: InventoryValues) -> list[Reason]:
+def _check_watcher_launch(kit: Data, wish: Data, site: InventoryValues) -> list[Problem]:
     """Check that AWX would accept the watcher's launch of the failover. Otherwise, it would fail only in a disaster."""
     workflow = _build_object_name(wish, kit["workflows"][0]["name"])
     commands = [" ".join(map(str, argv)) for argv in site.watch_commands]
     if not any(workflow in command and "dsm_disaster_at" not in command for command in commands):
         return []
-    return Reasons.of(
+    return Problems.of(
         "VARIABLE_INVALID",
         f'dsm_watch_notify_argv launches "{workflow}" without dsm_disaster_at, which the survey requires',
         'add the arguments -e and "dsm_disaster_at= ", including the space, and run quorum_watch '
@@ -205,7 +205,7 @@ def _check_watcher_launch(kit: Data, wish: Data, site: InventoryValues) -> list[
     )
 
 
-def _check_entry_names(kit: Data, wish: Data, kind: str) -> list[Reason]:
+def _check_entry_names(kit: Data, wish: Data, kind: str) -> list[Problem]:
     """Check that a variable is a dictionary whose keys are all defined in the kit.
 
     :param kind: ``schedules`` or ``credentials``
@@ -214,19 +214,19 @@ def _check_entry_names(kit: Data, wish: Data, kind: str) -> list[Reason]:
     choices = ", ".join(kit[kind])
     if not isinstance(given, t.Mapping):
         return [
-            Reason(
+            Problem(
                 "VARIABLE_INVALID",
                 f"dsm_awx_{kind} is not a dictionary",
                 f"use a dictionary with any of these keys: {choices}",
             )
         ]
     return [
-        Reason("VARIABLE_INVALID", f"dsm_awx_{kind} contains the unknown key {name}", f"use one of {choices}")
+        Problem("VARIABLE_INVALID", f"dsm_awx_{kind} contains the unknown key {name}", f"use one of {choices}")
         for name in sorted(set(map(str, given)) - set(kit[kind]))
     ]
 
 
-def _check_schedules(kit: Data, wish: Data) -> list[Reason]:
+def _check_schedules(kit: Data, wish: Data) -> list[Problem]:
     """Return a reason for each schedule that is invalid after applying the user's changes."""
     given = wish.get("schedules") or {}
     if not isinstance(given, t.Mapping):
@@ -245,9 +245,9 @@ def _read_approval_timeout(wish: Data) -> int | None:
     return None if seconds is None or seconds < 0 else math.ceil(seconds)
 
 
-def _check_values(wish: Data) -> list[Reason]:
+def _check_values(wish: Data) -> list[Problem]:
     """Check the time zone, the approval timeout and the notification."""
-    found = Reasons()
+    found = Problems()
     if not re.fullmatch(r"[A-Za-z0-9_+\-]+(/[A-Za-z0-9_+\-]+)*", _read_time_zone(wish)):
         remedy = "use a name such as Europe/Madrid"
         found.add("VARIABLE_INVALID", f"dsm_awx_time_zone is not a valid time zone: {wish['time_zone']}", remedy)
@@ -267,7 +267,7 @@ def _read_schedule_changes(given: Data, name: str) -> Data:
     return changed if isinstance(changed, t.Mapping) else {}
 
 
-def _check_schedule_time(name: str, schedule: Data, unknown: t.Sequence[str]) -> list[Reason]:
+def _check_schedule_time(name: str, schedule: Data, unknown: t.Sequence[str]) -> list[Problem]:
     every = schedule.get("every")
     day = schedule.get("day")
     wrong = [f"use every, day and at instead of {', '.join(unknown)}"] if unknown else []
@@ -281,7 +281,7 @@ def _check_schedule_time(name: str, schedule: Data, unknown: t.Sequence[str]) ->
     if every == "month" and to_text(day) not in map(str, range(1, 29)):
         wrong.append("day must be a number from 1 to 28")
     return (
-        [Reason("VARIABLE_INVALID", f"dsm_awx_schedules.{name} is not a valid schedule", "; ".join(wrong))]
+        [Problem("VARIABLE_INVALID", f"dsm_awx_schedules.{name} is not a valid schedule", "; ".join(wrong))]
         if wrong
         else []
     )
@@ -449,12 +449,12 @@ def _select_credentials(kit: Data, credentials: t.Iterable[Data], purpose: str) 
     return [entry["name"] for entry in credentials if kit["credentials"][entry["key"]].get("for", "") == purpose]
 
 
-def _check_login_credential(kit: Data, wish: Data, credentials: t.Iterable[Data]) -> list[Reason]:
+def _check_login_credential(kit: Data, wish: Data, credentials: t.Iterable[Data]) -> list[Problem]:
     """Return a reason if jobs have no credential for logging in to hosts."""
     if any(credential["key"] == "hosts" for credential in credentials):
         return []
     name = _build_object_name(wish, kit["credentials"]["hosts"]["name"])
-    return Reasons.of(
+    return Problems.of(
         "CREDENTIAL_MISSING",
         f'AWX has no credential "{name}", so no job could log in to a host',
         "set username and ssh_key_data in dsm_awx_credentials.hosts, or create a Machine credential with this name in "

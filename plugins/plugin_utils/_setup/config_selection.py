@@ -12,7 +12,8 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.output.tables import group_by_key
-from ...module_utils._base.reasons import Reason, Reasons, read_failure_reasons
+from ...module_utils._base.problems import Problem, Problems
+from ...module_utils._base.reasons import read_failure_reasons
 from .._inventory.checks.setup_check import explain_unreachable_host, merge_host_reasons
 
 Result = t.Mapping[str, t.Any]
@@ -44,7 +45,7 @@ def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: 
     refusals = []
     for host, result in refused.items():
         refusals += read_failure_reasons(result, host, "BACKUP_UNREADABLE", "check the file on that host")
-    reasons = Reasons(merge_host_reasons(refusals) + _check_configs_agree(read, path))
+    reasons = Problems(merge_host_reasons(refusals) + _check_configs_agree(read, path))
     some_host_has_it = bool(read or refused)
     if not some_host_has_it:
         if without:
@@ -80,7 +81,7 @@ def _changes_backup_sections(result: Result) -> bool:
     return any(result["before"][key] != result["after"][key] for key in ("backup", "auditBackup"))
 
 
-def _check_configs_agree(read: t.Mapping[str, Result], path: str) -> list[Reason]:
+def _check_configs_agree(read: t.Mapping[str, Result], path: str) -> list[Problem]:
     """Check that the files differ only in their backup sections, which this run overwrites."""
     versions = group_by_key((repr(sorted(result["settings"].items())), host) for host, result in read.items())
     if len(versions) < 2:
@@ -88,7 +89,7 @@ def _check_configs_agree(read: t.Mapping[str, Result], path: str) -> list[Reason
     every = [set(result["settings"].items()) for result in read.values()]
     sections = sorted({key for key, _digest in set.union(*every) - set.intersection(*every)})
     places = "; another on ".join(", ".join(hosts) for hosts in versions.values())
-    return Reasons.of(
+    return Problems.of(
         "CONFIG_DIFFERS",
         f"{path} has different versions: one on {places} (differing sections: {', '.join(sections)}). "
         "Applying an outdated file would restore outdated settings",

@@ -100,8 +100,8 @@ def plan_job_host_keys(
     accepted = reasons.parse_accepted_codes(accept)
     routes = [_read_ssh_route(host, hostvars) for host in hosts if host not in _CONTROLLER]
     is_checked = all(team_host_keys.are_host_keys_checked(way.variables, checking) for way in routes)
-    if not is_checked and not team_host_keys.UNCHECKED.is_accepted(accepted):
-        return {"reasons": [team_host_keys.UNCHECKED.as_dict()], "told": [], "learn": []}
+    if not is_checked and not team_host_keys.NOT_CHECKED.is_accepted(accepted):
+        return {"reasons": [team_host_keys.NOT_CHECKED.as_dict()], "told": [], "learn": []}
     if not path:
         return {"reasons": [], "told": [], "learn": []}
     told = [] if os.path.isfile(path) else [team_host_keys.describe_missing_key_file(path)]

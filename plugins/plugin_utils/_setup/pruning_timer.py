@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import UsedBy, Variable
 from ...module_utils._report.retention_notes import format_warnings
@@ -52,11 +52,11 @@ def check_pruning_timer(
         if problem["variable"] in given:
             # backup_store_timer_variables supplies a value instead.
             continue
-        reason = Reason.from_dict(problem)
+        reason = Problem.from_dict(problem)
         if problem["variable"] in _KEEPING:
             stopping.append(reason)
         elif timers:
-            found.append(replace(reason, hard=False))
+            found.append(replace(reason, risk=UNCHECKED))
     if has_pruning_timer:
         found += stopping
         all_names = sorted({*map(str, names), *given})
@@ -64,6 +64,6 @@ def check_pruning_timer(
         found += [option.as_reason() for option in find_removed_options(all_names, ["backup_prune"])]
         for name in VARIABLES:
             found += value_checks.check_variable_value(name, given.get(name))
-    if any(reason.hard for reason in found):
+    if any(reason.is_hard for reason in found):
         return {"timers": others, "is_stopped": True, "warnings": [_STOPPED, *format_warnings(found)]}
     return {"timers": list(timers), "is_stopped": False, "warnings": format_warnings(found)}

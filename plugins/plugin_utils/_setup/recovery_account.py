@@ -13,7 +13,7 @@ from collections import Counter
 from dataclasses import replace
 
 from ...module_utils._base.output.playbook_commands import format_command
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.settings import unreadable_variables
 from ...module_utils._ship import recovery_places
 from ...module_utils._ship.account import old_scp
@@ -40,7 +40,7 @@ def read_account_options(
         unreadable.update({name: errors[name] for name in _OF_PRODUCTION if name in errors})
         production += [recovery_places.read_scp_destination(variables.get(name)) for name in _OF_PRODUCTION]
     reasons = [unreadable_variables.build_unreadable_reason(name, why) for name, why in unreadable.items()]
-    reasons += [reason for reason in value_checks.check_variable_value(BACKUP, given.get(BACKUP)) if reason.hard]
+    reasons += [reason for reason in value_checks.check_variable_value(BACKUP, given.get(BACKUP)) if reason.is_hard]
 
     of_store = host_variables.evaluate_variables(hostvars[store], ("dsm_cluster_id",))
     cluster = {"service_name": given.get("dsm_service_name"), "id": of_store.get("dsm_cluster_id")}
@@ -120,10 +120,10 @@ def list_first_backup_hints(result: Known, host: str) -> list[str]:
     return [hint]
 
 
-def check_account_owner(account: Known) -> list[Reason]:
+def check_account_owner(account: Known) -> list[Problem]:
     """Return a soft reason if the ``recovery_account`` module found that the account belongs to another cluster."""
     other_owner = (account.get("details") or {}).get("other_owner") or ()
-    return [replace(Reason.from_dict(reason), hard=False) for reason in other_owner]
+    return [replace(Problem.from_dict(reason), risk=UNCHECKED) for reason in other_owner]
 
 
 def list_confinement_notes(account: Known) -> list[str]:

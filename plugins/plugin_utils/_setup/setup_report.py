@@ -16,7 +16,8 @@ from datetime import datetime, timezone
 from ...module_utils._base import module
 from ...module_utils._base.hostnames import check_hostname
 from ...module_utils._base.output.summary_fields import CAUTION, SummaryFields
-from ...module_utils._base.reasons import Reason, split_by_acceptance
+from ...module_utils._base.problems import UNCHECKED, Problem
+from ...module_utils._base.reasons import split_by_acceptance
 from ...module_utils._base.settings.variables import VARIABLES, find_variable_default
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.local_node import resolve_host_name
@@ -196,10 +197,10 @@ def build_setup_report(
         *lack_of_room,
     ]
     standing, _accepted = split_by_acceptance(list(dict.fromkeys(reasons)), accept)
-    hard = [reason.as_dict() for reason in standing if reason.hard]
+    hard = [reason.as_dict() for reason in standing if reason.is_hard]
     hard += setup_check.merge_refusals(_list_refusals(setup))
     # They block nothing here, so no option is offered: in a job template, a bare code accepts too much.
-    soft = [reason_wording.format_reason(reason) for reason in standing if not reason.hard]
+    soft = [reason_wording.format_reason(reason) for reason in standing if not reason.is_hard]
     fields = SummaryFields(warning=soft, note=notes)
     if soft and not hard:
         fields = fields._replace(result=["Nothing blocks the setup, but review these warnings."], severity=CAUTION)
@@ -224,14 +225,14 @@ def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
                     yield setup_check.ForeseenRefusal(collected["playbook"], host, reason)
 
 
-def _check_preflight_ended(setup: _Setup) -> list[Reason]:
+def _check_preflight_ended(setup: _Setup) -> list[Problem]:
     """Return a reason if any host failed or became unreachable during the next playbooks' preflight checks."""
     begun = [host for host in setup.hosts if not setup.hostvars[host].get("__dsm_is_blocked", True)]
     unfinished = [host for host in begun if "__dsm_preflight_ended" not in setup.hostvars[host]]
     if not unfinished:
         return []
     message = f"{', '.join(unfinished)}: the preflight checks for the next playbooks did not finish"
-    return [Reason("NOT_READ", message, "fix the failure on these hosts and rerun")]
+    return [Problem("NOT_READ", message, "fix the failure on these hosts and rerun")]
 
 
 def _read_results(variables: Known) -> Known:
@@ -239,14 +240,14 @@ def _read_results(variables: Known) -> Known:
     return {name: variables.get(f"__setup_check_{name}") or {} for name in _RESULTS}
 
 
-def _check_groups(setup: _Setup) -> list[Reason]:
+def _check_groups(setup: _Setup) -> list[Problem]:
     """Report groups that contradict the event log, invalid variables, duplicate hosts and too few spare nodes."""
     node_groups = [setup.names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
     production = inventory_filters.find_current_production(
         setup.store["events"], setup.groups, setup.hostvars, node_groups, "refuse"
     )
     return [
-        *(Reason.from_dict(reason) for reason in production["reasons"]),
+        *(Problem.from_dict(reason) for reason in production["reasons"]),
         *setup_check.check_variables(setup.variables, setup.broken),
         *setup_check.check_duplicate_hosts(
             inventory_filters.collect_host_aliases(setup.hostvars, setup.groups, node_groups)
@@ -255,14 +256,14 @@ def _check_groups(setup: _Setup) -> list[Reason]:
     ]
 
 
-def _check_inventory_choices(setup: _Setup) -> list[Reason]:
+def _check_inventory_choices(setup: _Setup) -> list[Problem]:
     """Return an error for each decision or removed role option that was left in the inventory."""
     choices = inventory_lines.list_inventory_decisions(setup.hostvars, setup.hosts)
     options = removed_options.list_inventory_options(setup.hostvars, setup.hosts)
     return [choice.as_reason() for choice in choices] + [option.as_reason() for option in options]
 
 
-def _check_sources(setup: _Setup) -> list[Reason]:
+def _check_sources(setup: _Setup) -> list[Problem]:
     """Check the backup destinations of production and of a restored cluster."""
     production = backup_destinations.list_production_sources(setup.members["dsm_backup_sources"], setup.hostvars)
     recovery = recovery_places.list_recovery_sources(setup.given)
@@ -279,7 +280,7 @@ def _check_sources(setup: _Setup) -> list[Reason]:
     ]
 
 
-def _check_recovery_backups(setup: _Setup) -> list[Reason]:
+def _check_recovery_backups(setup: _Setup) -> list[Problem]:
     """Return warnings if a restored cluster's backups would be missing or at risk."""
     host = next(iter(setup.members["dsm_dr_nodes"]), "")
     if not host or not setup.broken[host].keys().isdisjoint(recovery_destination.VARIABLES):
@@ -294,7 +295,7 @@ def _check_recovery_backups(setup: _Setup) -> list[Reason]:
     refused = recovery_destination.check_recovery_backup_settings(given, places.production)
     looked = setup.store["directories"].get("results") or ()
     return [
-        *(replace(reason, hard=False) for reason in refused if reason.code not in reported),
+        *(replace(reason, risk=UNCHECKED) for reason in refused if reason.code not in reported),
         *recovery_destination.check_recovery_destination(given, places),
         *setup_check.check_recovery_directories(setup.store_host, looked),
         *recovery_account.check_account_owner(setup.store["account"]),
@@ -302,14 +303,14 @@ def _check_recovery_backups(setup: _Setup) -> list[Reason]:
     ]
 
 
-def _check_delivery_trial(setup: _Setup) -> list[Reason]:
+def _check_delivery_trial(setup: _Setup) -> list[Problem]:
     """Return the failed delivery tests as warnings. A module that could not run is reported elsewhere."""
     tried = setup.store["delivery"]
     failed = tried["reasons"] if "worked" in tried else ()
-    return [replace(Reason.from_dict(reason), hard=False) for reason in failed]
+    return [replace(Problem.from_dict(reason), risk=UNCHECKED) for reason in failed]
 
 
-def _judge_scp_protocol(setup: _Setup) -> tuple[list[str], list[Reason]]:
+def _judge_scp_protocol(setup: _Setup) -> tuple[list[str], list[Problem]]:
     """Return a reason if the recovery account may refuse the nodes' ``scp``, or a note if DSM does not use it."""
     standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
     of_rule = recovery_account.describe_scp_doubt(setup.hostvars, standby, setup.store["account"])
@@ -343,7 +344,7 @@ def _list_delivery_notes(setup: _Setup) -> list[str]:
     ]
 
 
-def _check_commands(setup: _Setup) -> list[Reason]:
+def _check_commands(setup: _Setup) -> list[Problem]:
     """Check the operator's commands and the location where files are written."""
     reasons = []
     if os.path.isdir(EXECUTION_ENVIRONMENT):
@@ -363,7 +364,7 @@ def _check_commands(setup: _Setup) -> list[Reason]:
     return reasons
 
 
-def _check_task_files(setup: _Setup, inventories: t.Sequence[str]) -> list[Reason]:
+def _check_task_files(setup: _Setup, inventories: t.Sequence[str]) -> list[Problem]:
     """Return the reasons why the task files that isolate nodes and redirect clients could not run on this
     controller.
     """
@@ -375,7 +376,7 @@ def _check_task_files(setup: _Setup, inventories: t.Sequence[str]) -> list[Reaso
     ]
 
 
-def _check_hosts(setup: _Setup) -> list[Reason]:
+def _check_hosts(setup: _Setup) -> list[Problem]:
     """Check each host's results, serial number, hostname and configuration files."""
     nodes = setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
     reasons = []
@@ -397,14 +398,17 @@ def _check_hosts(setup: _Setup) -> list[Reason]:
     return reasons + setup_check.check_create_configs(described, setup.members["dsm_dr_nodes"], reports, service)
 
 
-def _check_hostnames(setup: _Setup, nodes: t.Iterable[str]) -> list[Reason]:
+def _check_hostnames(setup: _Setup, nodes: t.Iterable[str]) -> list[Problem]:
     """Report nodes whose hostname differs from the inventory. A mismatch blocks the setup only on a DR node."""
     found = []
     for host in nodes:
         hostname = (setup.results[host]["cluster"].get("host") or {}).get("name") or ""
         found += [(host, reason) for reason in check_hostname(host, setup.node_name(host), str(hostname))]
     of_dr_nodes = [reason for host, reason in found if host in setup.members["dsm_dr_nodes"]]
-    return [replace(reason, message=f"{host}: {reason.message}", hard=reason in of_dr_nodes) for host, reason in found]
+    return [
+        replace(reason, message=f"{host}: {reason.message}", risk=None if reason in of_dr_nodes else UNCHECKED)
+        for host, reason in found
+    ]
 
 
 def _resolve_service(setup: _Setup) -> list[ReportedEndpoint]:
@@ -421,7 +425,7 @@ def _resolve_service(setup: _Setup) -> list[ReportedEndpoint]:
         return []
 
 
-def _check_standby_nodes(setup: _Setup) -> list[Reason]:
+def _check_standby_nodes(setup: _Setup) -> list[Problem]:
     """Report standby nodes whose DSM version differs from production, and DR nodes that cannot decrypt any backup."""
     production_release = setup.release()
     site = build_site_from_store(setup.folded_log, setup.backups)
@@ -438,7 +442,7 @@ def _check_standby_nodes(setup: _Setup) -> list[Reason]:
     return reasons
 
 
-def _check_production(setup: _Setup) -> list[Reason]:
+def _check_production(setup: _Setup) -> list[Problem]:
     """Report production's weak spots, hosts that the same disaster would affect, and secrets that a
     restore would lack.
     """
@@ -463,7 +467,7 @@ def _check_production(setup: _Setup) -> list[Reason]:
     ]
 
 
-def _check_canary(setup: _Setup) -> list[Reason]:
+def _check_canary(setup: _Setup) -> list[Problem]:
     """Return the reasons why the canary cannot be written. An unreadable API key is reported by the variable checks."""
     if any("dsm_api_key" in broken for broken in setup.broken.values()):
         return []
@@ -473,7 +477,7 @@ def _check_canary(setup: _Setup) -> list[Reason]:
 
 def _check_inventory(
     hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], names: t.Mapping[str, str]
-) -> list[Reason]:
+) -> list[Problem]:
     """Return the inventory problems that would stop any playbook."""
     needed = [names[group] for group in discovery.GROUPS if group != "dsm_spare_nodes"]
     aside = [names["dsm_dr_nodes"], names["dsm_spare_nodes"]]
@@ -482,7 +486,7 @@ def _check_inventory(
     found = inventory_filters.check_inventory(
         groups, needed, wanted, hostvars, production=names["dsm_nodes"], set_aside=aside
     )
-    return [Reason.from_dict(reason) for reason in found]
+    return [Problem.from_dict(reason) for reason in found]
 
 
 def _list_program_searches(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:
@@ -493,7 +497,7 @@ def _list_program_searches(seen: Known, host: str) -> t.Iterator[dict[str, t.Any
                 yield {"program": search["__setup_check_program"], "host": where, "rc": search["rc"]}
 
 
-def _forecast_store_space(setup: _Setup) -> tuple[list[str], list[Reason]]:
+def _forecast_store_space(setup: _Setup) -> tuple[list[str], list[Problem]]:
     """Return a forecast of the store's space, and a reason if it is too small for the backups that retention keeps."""
     output_of_df = str(setup.store["free"].get("stdout") or "").split()
     if not output_of_df or not output_of_df[-1].isdigit():

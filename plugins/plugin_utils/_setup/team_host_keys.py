@@ -15,7 +15,7 @@ import typing as t
 
 from ...module_utils._base.output.playbook_commands import format_command
 from ...module_utils._base.parsers import host_keys
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import UNCHECKED, Problem
 
 #: Below the directory of the inventory. Ansible would read a file at its top as an inventory.
 FILE = "group_vars/known_hosts"
@@ -41,12 +41,12 @@ HOW_TO_GET_KEYS = (
     f"run discover on the machine where you normally run playbooks, push the inventory's {FILE} to Git, and run "
     "awx_setup (docs/options/awx.md)"
 )
-UNCHECKED = Reason(
+NOT_CHECKED = Problem(
     "HOST_KEYS_UNCHECKED",
     "AWX jobs do not check SSH host keys, so they would send passwords, config.yaml and join tokens to any machine "
     "that responds",
     HOW_TO_GET_KEYS,
-    hard=False,
+    risk=UNCHECKED,
 )
 
 
@@ -153,9 +153,9 @@ def build_key_fetch_argv(address: str, port: str, arguments: t.Iterable[str], fi
     return ["ssh", *ours, *theirs, "--", address, "true"]
 
 
-def explain_missing_host_keys(hosts: t.Sequence[str]) -> Reason:
+def explain_missing_host_keys(hosts: t.Sequence[str]) -> Problem:
     """Return the reason to refuse a setup whose jobs could not connect to these hosts."""
-    return Reason(
+    return Problem(
         "UNKNOWN_HOST",
         f"the inventory's {FILE} has no SSH host key for {', '.join(hosts)}, so jobs will not connect to these hosts",
         "run discover while the hosts are reachable, or add their keys manually. Then push the file and rerun "

@@ -17,7 +17,7 @@ from ...module_utils._base.host_access import diagnose_result
 from ...module_utils._base.names import format_known_hosts_name, normalise_names
 from ...module_utils._base.output import tables
 from ...module_utils._base.output.summary_fields import SummaryFields
-from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._base.problems import Problem, Problems
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
 from ...module_utils._cluster.parsers import versions
@@ -145,9 +145,9 @@ def _find_sealed_release(join: JoinRecord, seen: Result, member: bool) -> str:
     return "" if member and now and now != sealed else sealed
 
 
-def _check_shipping_without_members(log: EventLog) -> list[Reason]:
+def _check_shipping_without_members(log: EventLog) -> list[Problem]:
     """Return the reasons why the members cannot be determined from the event log and must be queried instead."""
-    found = Reasons()
+    found = Problems()
     if not log.newest:
         what = "the backups' cluster is unknown, because no controller has shipped backups to this store yet"
         found.add("CLUSTER_UNKNOWN", what, "run ship_backups once from a controller")
@@ -319,7 +319,7 @@ def plan_source_hashes(
 
 def _build_no_hash_reason(source: Result, what: str, why: t.Any) -> Result:
     lines = str(why or "").strip().splitlines() or ["no reason was given"]
-    return Reason(
+    return Problem(
         "NO_SOURCE_HASH",
         f"{source['name']} {what} ({lines[0]}). Without its hashes, the transferred files can be compared with the "
         "delivered files only by size and time",

@@ -11,20 +11,14 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._base.harm import Harm
+from ...module_utils._base.manual_steps import Action, ManualStep
+from ...module_utils._base.output.entry_wording import format_entry
 from ...module_utils._base.output.playbook_commands import format_command
-from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, SummaryFields
-from ...module_utils._plan.next_steps.work import (
-    Action,
-    Harm,
-    Kind,
-    ManualStep,
-    Way,
-    Work,
-    select_next_work,
-    sort_by_harm,
-)
+from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, Entry, SummaryFields
+from ...module_utils._base.problems import Way
+from ...module_utils._plan.next_steps.work import Kind, Work, list_next_ways, select_next_work, sort_by_harm
 from ...module_utils._plan.next_steps.work_results import parse_work
-from ...module_utils._plan.next_steps.work_wording import format_next_steps
 from . import status, status_report
 from .merged_work import Fact, list_readiness_work, merge_node_work
 from .node_work import list_node_work
@@ -134,9 +128,9 @@ def _rate_status(found: ClusterStatus, items: t.Sequence[Work]) -> str:
     return CAUTION if items else GOOD
 
 
-def _format_on_one_line(entry: str) -> str:
+def _format_on_one_line(entry: Entry) -> str:
     """Join a summary entry into one line, with a full stop after each command."""
-    return " ".join(line if line.endswith((".", ":")) else f"{line}." for line in entry.splitlines())
+    return " ".join(line if line.endswith((".", ":")) else f"{line}." for line in format_entry(entry).splitlines())
 
 
 def _describe_cluster(
@@ -145,7 +139,7 @@ def _describe_cluster(
     """Return a status in its released format, in which the cause and the next steps are each a single string."""
     findings = [finding for work in causes for finding in work.findings]
     cautions = [caution for work in steps for caution in work.cautions]
-    instructions = " ".join(map(_format_on_one_line, dict.fromkeys([*format_next_steps(steps), *cautions])))
+    instructions = " ".join(map(_format_on_one_line, dict.fromkeys([*list_next_ways(steps), *cautions])))
     cause = " ".join(findings) or _NO_CAUSE
     following = instructions or _NOTHING
     headline = status_report.format_headline(found)

@@ -11,9 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.command_lines import AnsibleCommand, split_at_commands
-from ...module_utils._plan.next_steps.common_ways import build_command
-from ...module_utils._plan.next_steps.work import Action, Harm, Kind, ManualStep, Way, Work, sort_by_harm
+from ...module_utils._base.harm import Harm
+from ...module_utils._base.manual_steps import Action, ManualStep
+from ...module_utils._base.output.command_lines import split_at_commands
+from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_command
+from ...module_utils._base.problems import Way
+from ...module_utils._plan.next_steps.work import Kind, Work, sort_by_harm
 from ...module_utils._readiness.fact_harm import rate_fact
 from ...module_utils._readiness.readiness_types import GOOD
 
@@ -28,7 +31,7 @@ _MEMBERSHIP_CHANGES = (Kind.UNFINISHED_REPLACEMENT, Kind.EMPTIED_MEMBER, Kind.UN
 _LOOK_AGAIN = Work(
     Kind.UNDETERMINED,
     Harm.CHORE,
-    ways=(Way(command=build_command("cluster_status"), purpose="check the rest of the site"),),
+    ways=(Way(command=build_command("cluster_status"), text="check the rest of the site"),),
 )
 
 
@@ -128,7 +131,9 @@ def _repeats_step(fact: Fact, of_site: t.Sequence[Work]) -> bool:
     """Return whether the site's unconditional steps already contain a finding's fix, as a command or a blocker."""
     pieces = [piece for piece in split_at_commands(fact["remedy"]) if piece]
     for way in (work.ways[0] for work in of_site if work.ways and not work.ways[0].condition):
-        if pieces == [way.command] or any(blocker.fix and blocker.why in fact["message"] for blocker in way.blocked):
+        if pieces == [way.command] or any(
+            blocker.ways and blocker.message in fact["message"] for blocker in way.blocked
+        ):
             return True
     return False
 
@@ -145,5 +150,5 @@ def _build_remedy_way(remedy: str) -> Way:
     """Convert a fix to a :class:`Way`. A fix that consists only of a command gets a description of its purpose."""
     first, *others = [piece for piece in split_at_commands(remedy) if piece]
     if isinstance(first, AnsibleCommand) and first.playbook and not others:
-        return Way(command=first, purpose=_PURPOSES.get(first.playbook, f"run {first.playbook}"))
+        return Way(command=first, text=_PURPOSES.get(first.playbook, f"run {first.playbook}"))
     return Way(first=(ManualStep(Action.REPAIR, detail=remedy),))

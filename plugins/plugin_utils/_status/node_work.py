@@ -9,12 +9,14 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ...module_utils._base.output.command_lines import AnsibleCommand
-from ...module_utils._base.output.playbook_commands import HOST
+from ...module_utils._base.harm import Harm
+from ...module_utils._base.manual_steps import Condition, When
+from ...module_utils._base.output.playbook_commands import HOST, AnsibleCommand
+from ...module_utils._base.problems import Way
 from ...module_utils._cluster import quorum
 from ...module_utils._plan.next_steps.common_ways import NEW_HOST, build_replace_command
 from ...module_utils._plan.next_steps.outages import build_restart_way
-from ...module_utils._plan.next_steps.work import Condition, Harm, Kind, Way, When, Work, sort_by_harm
+from ...module_utils._plan.next_steps.work import Kind, Work, sort_by_harm
 from .layout_report import format_name_list
 from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, ClusterStatus, NodeFinding, NodeStatus
 from .status_findings import (
@@ -124,7 +126,7 @@ def _list_down_members(found: ClusterStatus) -> list[Work]:
         return []
     hosts = tuple(node.name for node in unreachable)
     command = build_replace_command(hosts[0], NEW_HOST)
-    replace = Way(Condition(When.BEYOND_REPAIR, hosts), command=command, purpose=f"replace {hosts[0]}")
+    replace = Way(condition=Condition(When.BEYOND_REPAIR, hosts), command=command, text=f"replace {hosts[0]}")
     finding = f"{format_nodes_with_verb(unreachable, 'is', 'are')} down or unreachable."
     return [Work(Kind.MEMBER_DOWN, Harm.NO_MARGIN, hosts, (finding,), (build_restart_way(hosts), replace))]
 
@@ -144,7 +146,7 @@ def _build_lost_quorum_work(found: ClusterStatus) -> Work:
     unreachable = _list_unreachable_nodes(found)
     hosts = tuple(node.name for node in unreachable)
     preview = AnsibleCommand("fail_over", {"dsm_confirm": HOST}, check=True)
-    ways = [Way(Condition(When.STAYS_DOWN, hosts), preview=preview)]
+    ways = [Way(condition=Condition(When.STAYS_DOWN, hosts), preview=preview)]
     state = f"{responding} of {total} production nodes are known to be handling requests"
     if unreachable:
         ways.insert(0, build_restart_way(hosts))

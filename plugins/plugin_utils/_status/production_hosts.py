@@ -15,7 +15,7 @@ from collections import Counter
 from ...module_utils._base import host_access
 from ...module_utils._base.names import normalise_name, normalise_names
 from ...module_utils._base.output.playbook_commands import YOUR_NAME, format_command
-from ...module_utils._base.reasons import Reason
+from ...module_utils._base.problems import Problem
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import GenerationRecord
 from ...module_utils._plan.observe.host_reports import Result, read_first_address
@@ -154,9 +154,9 @@ class _InventoryComparison:
         """Return whether the group's hosts still hold the replaced cluster."""
         return self._is_successor and not self._wiped()
 
-    def _refusal(self, production: str, groups: t.Sequence[str]) -> Reason:
+    def _refusal(self, production: str, groups: t.Sequence[str]) -> Problem:
         former = ", ".join(self._listed)
-        return Reason(
+        return Problem(
             "INVENTORY_OUTDATED",
             f"production is {production}, but {self._group} still lists the former production nodes ({former})",
             f"change the inventory groups to {'; '.join(groups)}. {DISCOVER}. "

@@ -14,7 +14,7 @@ import re
 import typing as t
 from dataclasses import asdict, dataclass, replace
 
-from ...module_utils._base.reasons import Reason, Reasons
+from ...module_utils._base.problems import Problem, Problems
 from ...module_utils._cluster import quorum, topology
 
 Layout = t.Mapping[str, int]
@@ -74,10 +74,10 @@ class NodePlacement(t.NamedTuple):
     weaker: bool
 
 
-def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Reason]]:
+def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Problem]]:
     """Parse the user's input. Return the layout, whether it has labels, and any reasons why it is invalid."""
     has_labels = _WORDS.get(str(labelled).lower())
-    reasons = Reasons()
+    reasons = Problems()
     if has_labels is None:
         message = f"labelled must be true or false, not {labelled!r}"
         reasons.add("LAYOUT_INVALID", message, "use true or false")
@@ -111,12 +111,12 @@ def parse_layout(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, 
     return counts, bool(has_labels), _add_example(reasons)
 
 
-def _add_example(reasons: list[Reason]) -> list[Reason]:
+def _add_example(reasons: list[Problem]) -> list[Problem]:
     """Append an example to the fix of the last reason."""
     if not reasons:
         return []
     *others, last = reasons
-    return [*others, replace(last, remedy=f"{last.remedy.rstrip('.')}, for example {_EXAMPLE}")]
+    return [*others, replace(last, ways=f"{last.remedy.rstrip('.')}, for example {_EXAMPLE}")]
 
 
 def _parse_node_count(value: t.Any) -> int:

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.summary_fields import BAD, SummaryFields
-from ...module_utils._plan.next_steps.common_ways import build_command
+from ...module_utils._base.output.playbook_commands import build_command
+from ...module_utils._base.output.summary_fields import BAD, SummaryFields, serialise_entries
+from ...module_utils._base.problems import Way
 from ...module_utils._plan.next_steps.inventory_needs import depends_on_groups
 from ...module_utils._plan.next_steps.plan_steps import CHECK_READINESS
 from ...module_utils._plan.next_steps.site_state import SiteState
-from ...module_utils._plan.next_steps.work import Kind, Way, Work, select_next_work
+from ...module_utils._plan.next_steps.work import Kind, Work, list_next_ways, select_next_work
 from ...module_utils._plan.next_steps.work_results import parse_work
-from ...module_utils._plan.next_steps.work_wording import format_next_steps
 from ...module_utils._plan.observe.host_reports import Result
 
 #: These emergencies are decisions in progress rather than faults.
@@ -70,7 +70,7 @@ def build_work_fields(reported: t.Iterable[Work], selected: t.Iterable[Work]) ->
     steps = list(selected)
     for work in steps:
         warnings += work.cautions
-    return SummaryFields().extended(SummaryFields(error=errors, warning=warnings, next=format_next_steps(steps)))
+    return SummaryFields().extended(SummaryFields(error=errors, warning=warnings, next=list_next_ways(steps)))
 
 
 def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str, t.Any]:
@@ -104,7 +104,7 @@ def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str
         "members": members,
         "hosts": hosts,
         "work": state["work"],
-        "next": list(of_work.next),
+        "next": serialise_entries(of_work.next),
         "fields": fields.as_result(),
     }
 
@@ -113,7 +113,7 @@ def _adapt_to_new_inventory(work: Work) -> Work:
     """Remove a work item's steps that applied only to the inventory that this run has replaced."""
     if not depends_on_groups(work):
         return work.without_inventory_steps()
-    look_again = Way(command=build_command("cluster_status"), purpose="check the status for the remaining steps")
+    look_again = Way(command=build_command("cluster_status"), text="check the status for the remaining steps")
     return work._replace(ways=(look_again,))
 
 

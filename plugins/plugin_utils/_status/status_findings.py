@@ -9,8 +9,11 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ...module_utils._plan.next_steps.common_ways import build_command
-from ...module_utils._plan.next_steps.work import Action, Harm, Kind, ManualStep, Way, Work
+from ...module_utils._base.harm import Harm
+from ...module_utils._base.manual_steps import Action, ManualStep
+from ...module_utils._base.output.playbook_commands import build_command
+from ...module_utils._base.problems import Way
+from ...module_utils._plan.next_steps.work import Kind, Work
 from .layout_report import format_name_list
 from .status import NodeFinding, NodeStatus
 
@@ -22,7 +25,7 @@ def build_fault(finding: str, instruction: str, waits: bool = False) -> Work:
     """
     way = Way(first=(ManualStep(Action.REPAIR, detail=instruction),))
     if waits:
-        way = way._replace(command=build_command("recover_nodes"), purpose="wait for the nodes to rejoin")
+        way = way._replace(command=build_command("recover_nodes"), text="wait for the nodes to rejoin")
     return Work(
         Kind.NODE_FAULT, Harm.NO_MARGIN, findings=(finding,) if finding else (), ways=(way,) if instruction else ()
     )

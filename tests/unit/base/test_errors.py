@@ -7,14 +7,14 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, refuse_unless_accepted
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import task_results
 
-SOFT = Reason("LEDGER_MISSING", "the event log was not read.", "Read the event log.", hard=False)
-HARD = Reason("TOO_FEW_WITNESSES", "no member has reported.", "Query the members.")
+SOFT = Problem("LEDGER_MISSING", "the event log was not read.", "Read the event log.", risk=UNCHECKED)
+HARD = Problem("TOO_FEW_WITNESSES", "no member has reported.", "Query the members.")
 
 
-def refuse(*reasons: Reason, code: str = "") -> dict:
+def refuse(*reasons: Problem, code: str = "") -> dict:
     with pytest.raises(Refused) as raised:
         refuse_unless_accepted(reasons, [], "dr1 was not reset.", code)
     return raised.value.as_result()
@@ -36,7 +36,7 @@ def test_the_override_is_offered_once_it_would_suffice():
 
 
 def test_a_shared_fix_is_given_once():
-    assert refuse(HARD, Reason("STILL_LISTED", "it is listed", HARD.remedy))["msg"].count(HARD.remedy) == 1
+    assert refuse(HARD, Problem("STILL_LISTED", "it is listed", HARD.remedy))["msg"].count(HARD.remedy) == 1
 
 
 def test_the_message_shows_an_error_code_that_no_reason_has():

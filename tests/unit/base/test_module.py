@@ -13,8 +13,9 @@ import module_run
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Reason, Refused
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Problem, Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import LocalHostIdentity, ModuleOutcome
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED
 
 HOST = LocalHostIdentity("dr1", ["10.0.9.1", "fd00::1"], "S-1", "3.8.10", ("10.0.100.1",))
 IP = (
@@ -145,7 +146,9 @@ def test_a_missing_permission_says_become():
 
 def test_a_refusal_carries_code_reasons_and_remedy():
     def body(shell):
-        raise Refused("No.", "X", reasons=[Reason("A", "one", "do a"), Reason("B", "two", "do b", hard=False)], seen=1)
+        raise Refused(
+            "No.", "X", reasons=[Problem("A", "one", "do a"), Problem("B", "two", "do b", risk=UNCHECKED)], seen=1
+        )
 
     result, _text = played(body)
     assert result["failed"] and result["error_code"] == "X"
@@ -172,7 +175,7 @@ def test_what_only_reads_has_no_difference():
 
 # -- hard and soft reasons ---------------------------------------------------------------------------------------------
 
-HARD, SOFT, OTHER = Reason("H", "h"), Reason("S", "s", hard=False), Reason("O", "o", hard=False)
+HARD, SOFT, OTHER = Problem("H", "h"), Problem("S", "s", risk=UNCHECKED), Problem("O", "o", risk=UNCHECKED)
 
 
 @pytest.mark.parametrize(

@@ -17,19 +17,19 @@ from manual_steps import REQUESTS, Request
 from person import CONDITIONS, Person
 from playbook_site import NODES, ROOT, Site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.dns_reading import DnsReading
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.dns_wording import describe_dns_change
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import (
     Action,
     Condition,
     ManualStep,
-    Way,
     When,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.dns_reading import DnsReading
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.dns_wording import describe_dns_change
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_wording import format_way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import ServiceAddress
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary_layout
@@ -83,7 +83,7 @@ def lay_out(*ways: Way, error: str = "") -> str:
 
 def build_way(when: When | None, playbook: str, *first: ManualStep) -> Way:
     condition = Condition(when, PRODUCTION) if when else None
-    return Way(condition, first, AnsibleCommand(playbook, {}), "continue")
+    return Way(condition=condition, first=first, command=AnsibleCommand(playbook, {}), text="continue")
 
 
 def list_running(site: Site) -> list[str]:

@@ -22,7 +22,7 @@ TAIL = "attestation:\n  mode: x\n"
 
 
 def codes(reasons):
-    return [(reason.code, reason.hard) for reason in reasons]
+    return [(reason.code, reason.is_hard) for reason in reasons]
 
 
 def test_backups_are_taken_out_and_the_rest_is_kept_byte_for_byte():

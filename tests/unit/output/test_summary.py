@@ -22,16 +22,15 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.r
     RunNotes,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Blocker, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_wording import format_way
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules.show import build_message_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, task_results
 
 RERUN = format_command(THIS_RUN)
-HARD = Reason("NOT_LISTED", "spare1 is not listed", "list it")
-SOFT = Reason("NO_VERSION", "the version is unknown", "set it", hard=False)
+HARD = Problem("NOT_LISTED", "spare1 is not listed", "list it")
+SOFT = Problem("NO_VERSION", "the version is unknown", "set it", risk=UNCHECKED)
 
 
 def show(run: RunNotes, place: str = "", host: str = "dr1", **options: Any) -> RunNotes:
@@ -48,7 +47,7 @@ def fail(run: RunNotes, result: dict[str, Any], host: str = "dr1") -> RunNotes:
     return run
 
 
-def refuse(*reasons: Reason, notes: tuple[str, ...] = ()) -> RunNotes:
+def refuse(*reasons: Problem, notes: tuple[str, ...] = ()) -> RunNotes:
     return fail(RunNotes("x"), build_refusal_result([reason.as_dict() for reason in reasons], notes=notes))
 
 
@@ -136,7 +135,7 @@ def test_a_refusal_has_an_error_for_each_reason_and_offers_the_override_last() -
 
 
 def test_a_shared_fix_is_spelled_out_once() -> None:
-    first, second = summarise(refuse(HARD, Reason("NOT_KNOWN", "why", HARD.remedy)), "dr1")["error"]
+    first, second = summarise(refuse(HARD, Problem("NOT_KNOWN", "why", HARD.remedy)), "dr1")["error"]
     assert HARD.remedy in first
     assert second.endswith("Fix: the same as for NOT_LISTED.")
 
@@ -359,7 +358,7 @@ def test_a_refusal_that_offers_a_rerun_does_not_also_recommend_the_refused_comma
 
 def test_a_host_that_cannot_be_queried_is_named_and_its_cause_is_stated_once() -> None:
     denied = diagnose_connection("Permission denied (publickey).")
-    run = refuse(Reason("HOST_UNREACHABLE", denied.why, denied.remedy))
+    run = refuse(Problem("HOST_UNREACHABLE", denied.why, denied.remedy))
     run.note_unasked("dr1", denied)
     (error,) = summarise(run, "dr1")["error"]
     assert error.startswith("dr1: HOST_UNREACHABLE")
@@ -371,7 +370,7 @@ def test_a_host_that_cannot_be_queried_is_named_and_its_cause_is_stated_once() -
 
 def test_a_step_refers_to_a_fix_that_has_already_been_printed() -> None:
     fixes = {"NO_NAME": HARD.remedy, "NO_DISK": "mount it", "NO_BACKUP": "mount it"}
-    blocked = tuple(Blocker(code, "it is so", fix) for code, fix in fixes.items())
+    blocked = tuple(Problem(code, "it is so", fix) for code, fix in fixes.items())
     run = refuse(HARD)
     run.outlook = SummaryFields(next=format_way(Way(blocked=blocked), is_alternative=True))
     (step,) = summarise(run, "dr1")["next"]

@@ -28,7 +28,14 @@ from plan_sites import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import (
+    DATA_LOSS,
+    DELAY,
+    OLDER_DATA,
+    UNCHECKED,
+    Problem,
+    Risk,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.unreadable_variables import (
     OPEN_THE_VAULT,
 )
@@ -43,13 +50,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages
     warn_of_accepted_wipes,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
-    DATA_LOSS,
-    DELAY,
-    OLDER_DATA,
     BackupChoice,
     Goal,
     Refusal,
-    Risk,
     Step,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
@@ -132,22 +135,22 @@ def copies(members: str, holders: str, named: int) -> ReplicaLayout:
     return ReplicaLayout(dict.fromkeys(members.split(), "dc"), (Keyspace("keys", {"dc": named}, names(holders)),))
 
 
-def reported(code: str, hard: bool = True) -> tuple[Reason]:
+def reported(code: str, hard: bool = True) -> tuple[Problem]:
     """Return what a module has found. The planner passes its code on."""
-    return (Reason(code, "reported", "repair it", hard=hard),)
+    return (Problem(code, "reported", "repair it", risk=None if hard else UNCHECKED),)
 
 
 def silent_runner(variable: str, runs: str) -> tuple[SilentCommandHost]:
     return (SilentCommandHost("jump", variable, (runs,)),)
 
 
-CLOSED_VAULT = Reason("VARIABLE_UNREADABLE", "it is in a closed vault", OPEN_THE_VAULT)
+CLOSED_VAULT = Problem("VARIABLE_UNREADABLE", "it is in a closed vault", OPEN_THE_VAULT)
 (OTHER_HOST,) = reported("COMMAND_NAMES_OTHER_HOST")
 (LEADS_AWAY,) = node_regions.check_redirection_home("n1", {"n1": ["lead-to-d1"], "d1": ["lead-to-d1"]})
 DAMAGED_AND_GOOD = [backup(1, verified=False), backup(2)]
 TWO_BACKUPS = [backup(1), backup(2)]
 FIRST_PRODUCTION = ProductionGeneration(1, "old", names("o1 o2 o3"))
-UNLISTED = with_production(quorum=False, kubectl_problem=Reason("CLUSTER_UNAVAILABLE", "kubectl fails", "renew"))
+UNLISTED = with_production(quorum=False, kubectl_problem=Problem("CLUSTER_UNAVAILABLE", "kubectl fails", "renew"))
 DENIED = diagnose_connection("Permission denied (publickey).")
 UNTRUSTED = with_production(quorum=False, certificate_problem="it has expired")
 MISFIT = with_production(misfits=reported("DATABASE_PODS_UNKNOWN"))

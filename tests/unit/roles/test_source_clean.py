@@ -104,7 +104,8 @@ def test_the_nightly_run_decides_nothing_about_what_goes() -> None:
     ]
     assert options - set(verification["vars"]) == set()
     derived = yaml.safe_load((ROLES / "backup_verify" / "vars" / "main.yml").read_text(encoding="utf-8"))
-    assert set(derived) - set(verification["vars"]) == set()
+    # Only the maximum age, which is replaced, reads its default.
+    assert set(derived) - set(verification["vars"]) == {"__backup_verify_default_age"}
     read_directly = re.findall(r"'(dsm_\w+)'", (ROLES / "backup_verify" / "tasks" / "main.yml").read_text("utf-8"))
     assert set(read_directly) == {"dsm_store_path", "dsm_run_id", "dsm_backup_grace", "dsm_store_metrics"}
 

@@ -155,7 +155,7 @@ def test_an_operation_that_does_not_stop_gets_the_default(variable: Variable) ->
 def test_check_setup_refuses_a_value_of_the_wrong_type(variable: Variable) -> None:
     (reason,) = value_checks.check_variable_value(variable.name, choose_wrong_value(variable))
 
-    assert (reason.code, reason.hard) == ("VARIABLE_TYPE", True)
+    assert (reason.code, reason.is_hard) == ("VARIABLE_TYPE", True)
     assert variable.name in reason.message
 
 

@@ -43,7 +43,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 )
 def test_a_wrong_key_is_named(text: str, said: str) -> None:
     ((name, value),) = yaml.safe_load(text).items()
-    assert said in [reason.message for reason in value_checks.check_variable_value(name, value) if reason.hard]
+    assert said in [reason.message for reason in value_checks.check_variable_value(name, value) if reason.is_hard]
 
 
 def test_a_source_has_the_keys_that_the_roles_take() -> None:
@@ -66,7 +66,7 @@ def test_a_source_has_the_keys_that_the_roles_take() -> None:
 )
 def test_an_argument_without_quotes_is_doubted_and_a_file_mode_refused(text: str, is_hard: list[bool]) -> None:
     ((name, value),) = yaml.safe_load(text).items()
-    assert [reason.hard for reason in value_checks.check_variable_value(name, value)] == is_hard
+    assert [reason.is_hard for reason in value_checks.check_variable_value(name, value)] == is_hard
 
 
 def test_a_token_that_ends_with_a_line_break_is_not_printed() -> None:

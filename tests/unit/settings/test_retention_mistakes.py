@@ -33,7 +33,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.rete
 )
 def test_a_slip_is_named(given: dict[str, object], said: str) -> None:
     (reason,) = check_retention_mistakes(list(given), given)
-    assert said in reason.remedy and reason.hard
+    assert said in reason.remedy and reason.is_hard
 
 
 WITHOUT_UNIT = [1, 30, 730, 2592000, -1, 0.5, 30.0, "30", " 30 ", "30.", "1e3", "1_000"]
@@ -43,7 +43,7 @@ WITHOUT_UNIT = [1, 30, 730, 2592000, -1, 0.5, 30.0, "30", " 30 ", "30.", "1e3", 
 @pytest.mark.parametrize("age", WITHOUT_UNIT)
 def test_a_variable_needs_a_unit(name: str, age: object) -> None:
     (reason,) = check_retention_mistakes([name], {name: age})
-    assert (reason.code, reason.hard) == ("RETENTION_UNCLEAR", True) and reason.message.startswith(name)
+    assert (reason.code, reason.is_hard) == ("RETENTION_UNCLEAR", True) and reason.message.startswith(name)
 
 
 @pytest.mark.parametrize(

@@ -64,7 +64,7 @@ def test_directories_without_end_are_refused_once_and_not_followed(
     monkeypatch.setattr(sources, "MOST_ENTRIES", most)
     session = Endless()
     (unit,) = discover_deliveries(session, Source(LocalEndpoint(), "/b"))
-    assert [reason.code for reason in unit.reasons if reason.hard][-1:] == [code]
+    assert [reason.code for reason in unit.reasons if reason.is_hard][-1:] == [code]
     assert [reason.code for reason in unit.reasons].count(code) == 1 and unit.reasons[-1].remedy
     assert session.asked <= asked and len(unit.items) <= 10 * asked
 
@@ -309,7 +309,7 @@ def test_a_directory_comes_as_it_is_but_for_what_systems_leave(tmp_path: Path) -
     assert [reason.code for reason in hollow.reasons] == ["EMPTY_DIRECTORY"]
     deliver(tmp_path, "day/n1/data.db.part")
     day = next(unit for unit in look(f"{tmp_path}/*")[0] if unit.name.endswith("day"))
-    assert [(reason.code, reason.hard) for reason in day.reasons] == [("UNFINISHED_PART", False)]
+    assert [(reason.code, reason.is_hard) for reason in day.reasons] == [("UNFINISHED_PART", False)]
 
 
 @pytest.mark.parametrize("layout", ["single", "per_node", "together"])
@@ -324,7 +324,7 @@ def test_a_part_that_is_far_too_small_beside_the_others_is_told(tmp_path: Path) 
     deliver(tmp_path, "n1/data.db", "n2/data.db", size=100_000)
     deliver(tmp_path, "n3/data.db", size=999)
     ((unit,), _excluded) = look(f"{tmp_path}/*", "per_node")
-    assert [(reason.code, reason.hard) for reason in unit.reasons] == [("TOO_SMALL", False)]
+    assert [(reason.code, reason.is_hard) for reason in unit.reasons] == [("TOO_SMALL", False)]
     assert f"{tmp_path}/n3 is only 999 bytes" in unit.reasons[0].message
     deliver(tmp_path, "n3/data.db", size=1000)
     assert look(f"{tmp_path}/*", "per_node")[0][0].reasons == []

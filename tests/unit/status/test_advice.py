@@ -10,10 +10,12 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, When
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import build_host_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.goal_results import build_goal_result
@@ -23,12 +25,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_ste
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.site_state import build_site_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.situation import Situation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
-    Action,
     Groups,
-    Harm,
     Kind,
-    Way,
-    When,
     Work,
     select_next_work,
 )
@@ -257,7 +255,7 @@ def test_work_is_sorted_by_harm() -> None:
 
 def test_a_blocked_command_says_what_it_needs_and_does_not_hide_the_next_item() -> None:
     problem = InventoryHost(
-        "spare", identity_problems=(Reason("WRONG_HOST", "it is another machine", "fix the address"),)
+        "spare", identity_problems=(Problem("WRONG_HOST", "it is another machine", "fix the address"),)
     )
     seen = changed(without(site(NEW, service="dr1"), "dr2"), "spare", inventory=problem)
     growth, following = select_next_work(work_on(seen))
@@ -610,7 +608,7 @@ def test_nothing_speaks_against_a_prepared_node_while_a_backup_waits_for_its_shi
 
 
 def test_what_a_node_or_the_canary_has_against_it_is_a_reason() -> None:
-    wrong = (Reason("WRONG", "it is wrong"),)
+    wrong = (Problem("WRONG", "it is wrong"),)
     assert codes(
         described(changed(site(OLD), "dr1", inventory=InventoryHost("dr1", identity_problems=wrong)))["lost"]["reasons"]
     ) == ["WRONG"]

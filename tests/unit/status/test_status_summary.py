@@ -10,15 +10,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.command_lines import AnsibleCommand
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import format_command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
-    Blocker,
-    Harm,
-    Kind,
-    Way,
-    Work,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
+    AnsibleCommand,
+    format_command,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, Work
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_results import serialise_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_status_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.readiness_summary import (
@@ -30,7 +28,7 @@ REPORT = json.loads((Path(__file__).parents[1] / "report" / "readiness.json").re
 
 
 def item(kind: Kind, harm: Harm, playbook: str, **more: Any) -> Work:
-    way = Way(command=AnsibleCommand(playbook, {}), purpose="do it")
+    way = Way(command=AnsibleCommand(playbook, {}), text="do it")
     return Work(kind, harm, findings=(f"The site has {kind.name}.",), ways=(way,), **more)
 
 
@@ -143,7 +141,7 @@ def test_readiness_findings_wait_during_an_outage_or_a_move(work: Work) -> None:
 
 
 def test_a_finding_does_not_repeat_a_command_or_a_fix_from_the_steps_of_the_site() -> None:
-    blocker = Blocker("SERIAL_MISMATCH", "dr1: another serial number", "Correct the inventory.")
+    blocker = Problem("SERIAL_MISMATCH", "dr1: another serial number", "Correct the inventory.")
     blocked = NO_DR_NODE._replace(ways=(NO_DR_NODE.ways[0]._replace(blocked=(blocker,)),))
     same = {**fact(blocker.code, ""), "message": f"refused: {blocker.why}", "remedy": f"For dr1: {blocker.fix}"}
     other = {**same, "message": "refused: dr2: another serial number", "remedy": f"For dr2: {blocker.fix}"}

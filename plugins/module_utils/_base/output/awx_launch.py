@@ -13,8 +13,9 @@ import json
 import typing as t
 
 from ..parsers.host_keys import CHANGED
+from ..problems import Way
 from ..reasons import parse_accepted_codes
-from .playbook_commands import HOST, THIS_RUN, YOUR_NAME, format_command, format_value
+from .playbook_commands import HOST, THIS_RUN, YOUR_NAME, build_rerun, format_value
 
 Values = t.Mapping[str, t.Any]
 
@@ -150,13 +151,14 @@ def describe_awx_launch(job: AwxJob, playbook: str, values: Values, check: bool)
     return f'{who}launch "{name}"{mode}{"," if check and values else ""}{_format_extra_vars(values)}'
 
 
-def format_host_key_remedy(hosts: t.Iterable[str]) -> str:
-    """Return the fix for unknown SSH host keys. One option works without Git, which may also be lost."""
-    again = format_command(THIS_RUN, dsm_accept=",".join(f"{CHANGED}:{host}" for host in hosts))
-    return (
-        "Fix: If these hosts were not replaced or reinstalled, another machine may be responding. Otherwise, add "
-        f"their keys to the project (docs/options/awx.md), or trust their current keys for one launch: {again}"
+def build_host_key_fix(hosts: t.Iterable[str]) -> list[Way]:
+    """Return the fix for unknown SSH host keys. The override works without Git, which may also be lost."""
+    check = (
+        "if these hosts were not replaced or reinstalled, another machine may be responding. Otherwise, add their "
+        "keys to the project (docs/options/awx.md)"
     )
+    again = build_rerun(dsm_accept=",".join(f"{CHANGED}:{host}" for host in hosts))
+    return [Way(check), Way("to trust their current keys for one launch", again, is_override=True)]
 
 
 def _drop_preset_values(job: AwxJob, values: Values) -> Values:

@@ -15,10 +15,8 @@ import re
 import shlex
 import typing as t
 
-from .playbook_commands import TEMPLATE, format_value
+from .playbook_commands import MASK, AnsibleCommand, drop_unsafe_variables
 
-#: What ansible-core puts in place of a secret since 2.22, also in the middle of a word
-MASK = "$REDACTED$"
 #: A text in single quotes, and one word for a shell, as ``shlex.quote`` writes them
 _QUOTED = r"""'[^']*'(?:"'"'[^']*')*"""
 _WORD = rf"(?:[\w@%+=:,./~-]*[\w/]|{_QUOTED})"
@@ -31,19 +29,6 @@ COMMAND = re.compile(
     rf"(?:kmsops\.fortanix_dsm\.(?P<playbook>(?:\w|{re.escape(MASK)})+)|(?P<ad_hoc>{_AD_HOC}))"
     rf"(?P<options>(?: {OPTION}| --check)*)(?P<end>[.,;]?)"
 )
-
-
-class AnsibleCommand(t.NamedTuple):
-    """An ``ansible-playbook`` or ``ansible`` command."""
-
-    playbook: str
-    variables: t.Mapping[str, t.Any]
-    check: bool = False
-    inventory: str = "inventory"
-    #: the arguments of ``ansible``, if there is no playbook
-    ad_hoc: str = ""
-    #: the punctuation after it in its sentence
-    end: str = ""
 
 
 #: A line of a summary is a sequence of these.
@@ -76,18 +61,6 @@ def replace_options(text: str, write: t.Callable[[t.Mapping[str, t.Any]], str]) 
         return write(variables) if any(name.startswith("dsm_") for name in variables) else options[0]
 
     return re.sub(rf"(?<!\S){OPTION}(?: {OPTION})*", replace, text)
-
-
-def drop_unsafe_variables(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Remove variables that a shell or Ansible would execute, since they may come from an untrusted host.
-
-    Masked names are kept, because the command would otherwise look complete but have a different meaning.
-    """
-    return {
-        name: value
-        for name, value in variables.items()
-        if name.replace(MASK, "_").isidentifier() and not TEMPLATE.search(format_value(value))
-    }
 
 
 def _parse_extra_vars(options: str) -> dict[str, t.Any]:

@@ -12,13 +12,18 @@ import typing as t
 from datetime import datetime
 
 from . import awx_launch
-from .command_lines import OPTION, AnsibleCommand, replace_options, split_at_commands
+from .command_lines import split_at_commands  # LEGACY
+from .entry_wording import Clause
 from .pasteable_commands import RunInvocation, describe_omitted_options, format_pasteable_command
-from .playbook_commands import THIS_RUN, format_value
+from .playbook_commands import THIS_RUN, AnsibleCommand
+from .terminal import format_terminal_text
 from .time_spans import format_moment
 
 #: Width of a line, unless the terminal is narrower. Commands and addresses are not wrapped.
 COLUMNS = 100
+#: Text in quotes, as ``shlex.quote`` writes it, and an option that sets variables
+_QUOTED = r"""'[^']*'(?:"'"'[^']*')*"""
+OPTION = rf"""-e (?:"(?:\\.|[^"\\])*"|{_QUOTED}|\S*[^\s.,;])"""
 #: Other text that operators copy, which must stay on one line
 _COPIED = re.compile(
     rf"(?<!\S){OPTION}|ssh \S+ sudo \w+|ansible-(?:galaxy|vault)(?: \S+){{3}}|kubectl [^;]* --overwrite"
@@ -40,13 +45,20 @@ _CONTINUED = " \\"
 COMMAND_INDENT = "    "
 
 
-def wrap_messages(start: RunInvocation, texts: t.Iterable[str], columns: int) -> list[str]:
+def wrap_messages(start: RunInvocation, clauses: t.Iterable[Clause], columns: int) -> list[str]:
     """Wrap unlabelled messages, adding a reminder if any options were omitted from their commands."""
     wrapper = LineWrapper(start, columns)
     lines = []
-    for text in texts:
-        lines += wrapper.wrap(text, "", "  ")
+    for clause in clauses:
+        for line in split_clause(clause):
+            lines += wrapper.wrap(line, "", "  ")
     return [*lines, *wrapper.wrap_omitted_options("")]
+
+
+def split_clause(clause: Clause) -> list[Clause]:
+    """Return a clause for each line of text. The commands follow the last line."""
+    *earlier, last = [line for line in format_terminal_text(clause.text).split("\n") if line.strip()] or [""]
+    return [*map(Clause, earlier), clause._replace(text=last)]
 
 
 def is_command_line(line: str) -> bool:
@@ -86,36 +98,32 @@ class LineWrapper:
         #: The sorted words of each command so far
         self._commands: set[str] = set()
 
-    def wrap(self, text: str, prefix: str, indent: str) -> list[str]:
-        """Wrap text, starting the first line with ``prefix`` and subsequent lines with ``indent``."""
-        lines: list[str] = []
-        words = ""
-        for piece in split_at_commands(text):
-            if isinstance(piece, str):
-                words += self._adapt_words(piece)
-                continue
-            whole = format_pasteable_command(self._start, piece)
+    def wrap(self, clause: Clause, prefix: str, indent: str) -> list[str]:
+        """Wrap a line of text, starting with ``prefix`` and continuing with ``indent``, and append its commands."""
+        pieces = split_at_commands(clause.text)  # LEGACY, with the next four lines
+        if len(pieces) > 1:
+            rest = clause._replace(text=clause.text[len(clause.text) - len(_after_first(clause.text)) :])
+            head = self.wrap(Clause(str(pieces[0]), t.cast(AnsibleCommand, pieces[1])), prefix, indent)
+            return head + self.wrap(rest, indent, indent)
+        text = _name_own_groups(clause.text, self._start)
+        commands = list(clause.shell)
+        if clause.command:
+            whole = format_pasteable_command(self._start, clause.command)
             if whole in (awx_launch.IN_A_LATER_STEP, awx_launch.NOT_NOW):
-                words += f"{whole}{piece.end or '.'}"
+                text = f"{text.rstrip()} {whole}."
             elif self._is_new(whole):
-                needs_words = not words.strip() and bool(prefix.strip())
-                lines += _wrap_text("Run this command:" if needs_words else words, prefix, indent, self._columns)
-                lines.append(COMMAND_INDENT + whole)
-                words = ""
-                prefix = indent
+                commands.append(whole)
             else:
-                words = f"{words.rstrip()} (use the {self._name(piece)} above){piece.end}"
-        return [*lines, *_wrap_text(words, prefix, indent, self._columns)]
+                text = f"{text.rstrip(': ')} (use the {self._name(clause.command)} above)."
+        # A line break in a command would let a host's output begin a line of its own.
+        printed = [COMMAND_INDENT + format_terminal_text(command).replace("\n", "\\x0a") for command in commands]
+        return [*_wrap_text(text, prefix, indent, self._columns), *printed]
 
     def wrap_omitted_options(self, indent: str) -> list[str]:
         """Return a reminder about any options omitted from the commands printed so far."""
         if not self._commands:
             return []
         return _wrap_text(describe_omitted_options(self._start), indent, indent or "  ", self._columns)
-
-    def _adapt_words(self, words: str) -> str:
-        words = _name_own_groups(words, self._start)
-        return replace_options(words, format_value) if self._start.template else words
 
     def _is_new(self, whole: str) -> bool:
         words = " ".join(sorted(whole.split()))
@@ -130,6 +138,12 @@ class LineWrapper:
         return f"{name} command"
 
 
+def _after_first(text: str) -> str:  # LEGACY
+    from .command_lines import COMMAND
+
+    return text[t.cast("re.Match[str]", COMMAND.search(text)).end() :]
+
+
 def _spell_time(found: t.Match[str]) -> str:
     try:
         return found[1] + format_moment(datetime.fromisoformat(found[2] + (found[3] or "")), clock=bool(found[3]))
@@ -139,6 +153,9 @@ def _spell_time(found: t.Match[str]) -> str:
 
 def _wrap_text(words: str, prefix: str, indent: str, columns: int) -> list[str]:
     """Wrap text into lines. Unlabelled table rows are not wrapped, to preserve their alignment."""
+    if not prefix and is_command_line(words):
+        # Only a command may have this indentation.
+        words = f" {words}"
     if words.count("  ") > 2 and not prefix:
         return [words.rstrip()]
     words = _TIME_IN_A_SENTENCE.sub(_spell_time, words)

@@ -21,8 +21,17 @@ from ..reasons import parse_accepted_codes, split_token_date
 from ..settings import variables
 from ..settings.variables import RepeatRule
 from . import awx_launch
-from .command_lines import AnsibleCommand
-from .playbook_commands import HOST, TEMPLATE, THIS_RUN, YOUR_NAME, format_extra_var, format_value, is_name_placeholder
+from .playbook_commands import (
+    HOST,
+    TEMPLATE,
+    THIS_RUN,
+    YOUR_NAME,
+    AnsibleCommand,
+    drop_unsafe_variables,
+    format_extra_var,
+    format_value,
+    is_name_placeholder,
+)
 
 #: A template, a line break, or the password in a URL
 _NOT_PLAIN = re.compile(rf"{TEMPLATE.pattern}|[\x00-\x1f]|://\S*@")
@@ -141,12 +150,12 @@ def describe_omitted_options(start: RunInvocation) -> str:
 
 def format_pasteable_command(start: RunInvocation, command: AnsibleCommand) -> str:
     """Format a command for this run's environment: a shell, a recovery kit or AWX."""
-    inventory = start.inventory if command.inventory == "inventory" else command.inventory
+    inventory = start.inventory if command.inventory == "inventory" else shlex.quote(command.inventory)
     files = "".join(f" -e {shlex.quote('@' + file)}" for file in start.files)
     if command.ad_hoc:
         return f"ansible -i {inventory} {command.ad_hoc}{files}{start.options}"
     playbook = command.playbook
-    named = dict(command.variables)
+    named = drop_unsafe_variables(command.variables)
     for name in ("dsm_confirm", "dsm_rehearsal_host"):
         if named.get(name) == HOST:
             named[name] = start.dr_node

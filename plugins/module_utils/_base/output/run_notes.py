@@ -10,11 +10,11 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..host_access import AccessProblem
-from ..reasons import Reason
+from ..problems import Problem, Way
+from .failures import Failure
 from .line_wrapping import COLUMNS
 from .pasteable_commands import RunInvocation
-from .rerun_offers import Offer
-from .summary_fields import SummaryFields
+from .summary_fields import Entry, SummaryFields, read_entries, serialise_entries
 
 
 class ShownMessage(t.NamedTuple):
@@ -27,50 +27,34 @@ class ShownMessage(t.NamedTuple):
     plans_before: int = 0
 
 
-class FailureReport(t.NamedTuple):
-    """The data that a failed task returned in addition to its message."""
-
-    reasons: t.Sequence[Reason] = ()
-    offers: t.Sequence[Offer] = ()
-    #: The part of a module's message that is not a reason
-    introduction: str = ""
-    #: The fix that a module gives for the failure as a whole
-    remedy: str = ""
-    #: Warnings and other facts that accompany a refusal
-    notes: t.Sequence[str] = ()
-    is_refusal: bool = False
-    #: Whether the task only sets the exit status, because the fields shown before it describe the failure
-    is_summarised: bool = False
-
-
 class PlanDigest(t.NamedTuple):
     """A plan's contribution to the summary, returned by the ``plan`` module as ``summary``."""
 
     #: What the summary says if this is the last plan
     fields: SummaryFields = SummaryFields()
     #: The state of the site, for goal ``status`` only. The summary uses ``fields`` instead.
-    standing: t.Sequence[str] = ()
+    standing: t.Sequence[Entry] = ()
     #: The state while the first step is running, if that step changes it
-    standing_meanwhile: t.Sequence[str] = ()
+    standing_meanwhile: t.Sequence[Entry] = ()
     #: What the operator must do immediately if the run ends during that step
-    alarm: str = ""
+    alarm: Entry = ""
     #: A warning about the current state of the site
-    warning: str = ""
+    warning: Entry = ""
     #: Warnings about failover choices that come from the inventory
-    choice_warnings: t.Sequence[str] = ()
+    choice_warnings: t.Sequence[Entry] = ()
     steps: t.Sequence[str] = ()
-    notes: t.Sequence[str] = ()
+    notes: t.Sequence[Entry] = ()
     #: Which backup is restored, followed by the data that it lacks
-    restore_notes: t.Sequence[str] = ()
+    restore_notes: t.Sequence[Entry] = ()
     is_reached: bool = False
     #: The operator's next steps after a successful run
-    following: t.Sequence[str] = ()
+    following: t.Sequence[Entry] = ()
     #: The operator's next steps after a failed run
-    after_failure: t.Sequence[str] = ()
+    after_failure: t.Sequence[Entry] = ()
     #: The last of the next steps if the run fails or is interrupted while a DR node is in production
-    back_out: t.Sequence[str] = ()
+    back_out: t.Sequence[Entry] = ()
     #: The same, if the run ends during the first step and that step is the join
-    back_out_meanwhile: t.Sequence[str] = ()
+    back_out_meanwhile: t.Sequence[Entry] = ()
     #: Whether the plan has a step left to carry out
     goes_on: bool = False
     #: For the approvers of a failover in AWX: which backup clients will get, and its age
@@ -84,9 +68,30 @@ class PlanDigest(t.NamedTuple):
     #: Hosts of a lost production cluster. A successful run does not report them as unreachable.
     lost_hosts: t.Sequence[str] = ()
 
+    @classmethod
+    def from_result(cls, summary: t.Mapping[str, t.Any]) -> PlanDigest:
+        """Parse the ``summary`` result of the ``plan`` module."""
+        given: dict[str, t.Any] = {name: summary[name] for name in cls._fields if name in summary}
+        for name, value in given.items():
+            if name == "fields":
+                given[name] = SummaryFields.from_result(value if isinstance(value, t.Mapping) else {})
+            elif isinstance(value, t.Mapping):
+                (given[name],) = read_entries(value)
+            elif isinstance(value, (list, tuple)):
+                given[name] = read_entries(value)
+        return cls(**given)
+
     def as_result(self) -> dict[str, t.Any]:
         """Return the digest as plain data for a module result."""
-        return {**self._asdict(), "fields": self.fields.as_result()}
+        result = self._asdict()
+        for name, value in result.items():
+            if isinstance(value, SummaryFields):
+                result[name] = value.as_result()
+            elif isinstance(value, (Way, Problem)):
+                result[name] = value.as_dict()
+            elif isinstance(value, (list, tuple)):
+                result[name] = serialise_entries(value)
+        return result
 
 
 @dataclass
@@ -115,10 +120,10 @@ class RunNotes(RunInvocation):
     inaccessible: dict[str, AccessProblem] = field(default_factory=dict)
     #: Hosts that have responded at least once
     heard: set[str] = field(default_factory=set)
-    #: Host -> the message of its last failure
-    failures: dict[str, str] = field(default_factory=dict)
-    #: Failure message -> its data. A rescue may fail again with the same message but without the data.
-    failure_reports: dict[str, FailureReport] = field(default_factory=dict)
+    #: Host -> its last failure
+    failures: dict[str, Failure] = field(default_factory=dict)
+    #: Hosts whose last failure only sets the exit status, because the fields shown before it describe it
+    summarised: set[str] = field(default_factory=set)
     #: Host -> names of the tasks that changed something
     changes: dict[str, list[str]] = field(default_factory=dict)
     #: File and line of a task -> host -> its last message. The task that ran last comes last.
@@ -130,7 +135,7 @@ class RunNotes(RunInvocation):
     #: A line for each copy that was deleted or not made
     copies: list[str] = field(default_factory=list)
     #: The lines that callback ``steps`` printed before the first step
-    announced: set[str] = field(default_factory=set)
+    announced: set[Entry] = field(default_factory=set)
 
     @property
     def last_plan(self) -> PlanDigest:

@@ -8,7 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ..problems import Problem, Way
+from .playbook_commands import AnsibleCommand
 from .terminal import format_terminal_text
+
+#: Text is only ever printed as text. Commands are in the ways.
+Entry = t.Union[str, Way, Problem]
 
 #: Severities of a result. The severity selects its colour in a terminal.
 GOOD = "good"
@@ -28,38 +33,41 @@ LABELS = {
     "note": "Note",
     "report": "Report",
     "next": "Next",
+    "override": "Override",
 }
 
 
 class SummaryFields(t.NamedTuple):
-    """The content of a summary, in print order. Entries have no labels or numbers, but may contain commands."""
+    """The content of a summary, in print order. Entries have no labels or numbers."""
 
     #: The first entry states the outcome. Further entries continue it.
-    result: t.Sequence[str] = ()
+    result: t.Sequence[Entry] = ()
     #: Which cluster serves clients
-    clients: t.Sequence[str] = ()
-    data_loss: t.Sequence[str] = ()
-    backups: t.Sequence[str] = ()
+    clients: t.Sequence[Entry] = ()
+    data_loss: t.Sequence[Entry] = ()
+    backups: t.Sequence[Entry] = ()
     #: Each error and each warning is printed with its own label.
-    error: t.Sequence[str] = ()
-    warning: t.Sequence[str] = ()
+    error: t.Sequence[Entry] = ()
+    warning: t.Sequence[Entry] = ()
     #: Rows that are printed unchanged
     table: t.Sequence[str] = ()
     #: The steps that a preview would carry out
-    plan: t.Sequence[str] = ()
+    plan: t.Sequence[Entry] = ()
     #: Other facts. They are omitted if the run fails.
-    note: t.Sequence[str] = ()
+    note: t.Sequence[Entry] = ()
     #: Paths of reports
     report: t.Sequence[str] = ()
     #: The operator's next steps, in order
-    next: t.Sequence[str] = ()
+    next: t.Sequence[Entry] = ()
+    #: The ways that skip a check instead of fixing its problem
+    override: t.Sequence[Entry] = ()
     #: The severity of the result. If it is empty, the exit status decides.
     severity: str = ""
 
     @classmethod
     def from_result(cls, given: t.Mapping[str, t.Any]) -> SummaryFields:
         """Build the fields from a mapping. Each value is a single entry or a list of entries."""
-        entries: dict[str, t.Any] = {name: list_entries(given.get(name)) for name in LABELS}
+        entries: dict[str, t.Any] = {name: read_entries(given.get(name)) for name in LABELS}
         return cls(**entries, severity=str(given.get("severity") or ""))
 
     def extended(self, more: SummaryFields) -> SummaryFields:
@@ -75,7 +83,7 @@ class SummaryFields(t.NamedTuple):
         result: dict[str, t.Any] = {}
         for name, value in self._asdict().items():
             if value:
-                result[name] = value if isinstance(value, str) else list(value)
+                result[name] = value if isinstance(value, str) else serialise_entries(value)
         return result
 
 
@@ -86,17 +94,32 @@ def list_entries(value: t.Any) -> tuple[str, ...]:
     return tuple(filter(None, texts))
 
 
-def label_entry(name: str, entry: str) -> str:
-    """Format an entry for progress output. Results, plans and notes are printed without a label."""
-    if name in ("result", "plan", "note") or not LABELS.get(name):
-        return entry
-    return f"{LABELS[name]}: {entry}"
+def read_entries(value: t.Any) -> tuple[Entry, ...]:
+    """Convert plain data to entries. A mapping is a problem if it has a code, and otherwise a way."""
+    entries: list[Entry] = []
+    for one in value if isinstance(value, (list, tuple)) else [value]:
+        if not isinstance(one, t.Mapping):
+            entries += list_entries(one)
+        elif one:
+            entries.append(Problem.from_dict(one) if "code" in one else Way.from_dict(one))
+    return tuple(entries)
 
 
-def format_progress_text(shown: t.Mapping[str, t.Any]) -> str:
-    """Format a ``show`` module result for progress output."""
-    fields = SummaryFields.from_result(shown.get("fields") or {})
-    lines: list[str] = []
-    for name in LABELS:
-        lines += [label_entry(name, entry) for entry in getattr(fields, name)]
-    return "\n".join([*lines, *list_entries(shown.get("details"))])
+def list_entry_ways(entries: t.Iterable[Entry]) -> list[Way]:
+    """Return the ways among the entries, and those of their problems."""
+    ways: list[Way] = []
+    for entry in entries:
+        if not isinstance(entry, str):
+            ways += entry.ways if isinstance(entry, Problem) else [entry]
+    return ways
+
+
+def list_commands(entries: t.Iterable[Entry]) -> list[AnsibleCommand]:
+    """Return the Ansible commands that the entries offer."""
+    offered = (way.preview or way.command for way in list_entry_ways(entries))
+    return [command for command in offered if command]
+
+
+def serialise_entries(entries: t.Iterable[Entry]) -> list[t.Any]:
+    """Return entries as plain data for a module or filter result."""
+    return [entry if isinstance(entry, str) else entry.as_dict() for entry in entries]

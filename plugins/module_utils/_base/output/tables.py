@@ -11,6 +11,8 @@ from typing import Iterable, NamedTuple, Sequence, TypeVar
 
 #: Up to this number, similar rows are not merged.
 FEW = 3
+#: The number of hosts that a message lists in full
+MOST_HOSTS = 8
 Key = TypeVar("Key")
 
 
@@ -29,6 +31,15 @@ def group_by_key(pairs: Iterable[tuple[Key, str]]) -> dict[Key, list[str]]:
     for key, text in pairs:
         found.setdefault(key, []).append(text)
     return found
+
+
+def format_hosts(hosts: Iterable[str]) -> str:
+    """Return a list of hosts for a message, abbreviated if it is long. A step that acts on hosts lists all of them."""
+    names = list(hosts)
+    if len(names) <= MOST_HOSTS:
+        return ", ".join(names)
+    shown = MOST_HOSTS - 2
+    return f"{', '.join(names[:shown])} and {len(names) - shown} other hosts"
 
 
 def format_table(heading: Sequence[str], rows: Iterable[Sequence[str]]) -> list[str]:

@@ -10,7 +10,7 @@ import ipaddress
 from datetime import datetime, timezone
 from typing import Iterator, NamedTuple
 
-from ..reasons import Reason, Reasons
+from ..problems import Problem, Problems
 
 _SEQUENCE = 0x30
 _BMP_STRING = 0x1E
@@ -87,7 +87,7 @@ def parse_certificate(der: bytes) -> Certificate:
 
 def check_untrusted_certificate(
     found: Certificate | None, of: str, wanted: str, code: int, detail: str, now: datetime
-) -> list[Reason]:
+) -> list[Problem]:
     """Return all problems with a server's certificate.
 
     :param found: the certificate, or None if it could not be read
@@ -103,8 +103,8 @@ def check_untrusted_certificate(
             "If the CA has changed, set dsm_api_ca to the new CA. To inspect the certificate, use openssl "
             "s_client -connect."
         )
-        return Reasons.of("API_CERTIFICATE", f"{its} cannot be verified ({detail})", remedy)
-    reasons = Reasons()
+        return Problems.of("API_CERTIFICATE", f"{its} cannot be verified ({detail})", remedy)
+    reasons = Problems()
     if now > found.not_after:
         reasons.add(
             "API_CERTIFICATE",

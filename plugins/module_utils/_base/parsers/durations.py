@@ -10,7 +10,7 @@ import math
 import re
 import typing as t
 
-from ..reasons import Reason
+from ..problems import Problem
 
 MINUTE, HOUR, DAY, WEEK = 60, 3600, 86400, 604800
 #: Spellings of each unit, longest unit first. Months and years have no fixed length, and ``M`` is ambiguous.
@@ -54,7 +54,7 @@ def is_invalid_duration(value: t.Any) -> bool:
     return not is_blank and parse_duration(value) is None
 
 
-def build_duration_refusal(name: str, value: t.Any) -> Reason:
+def build_duration_refusal(name: str, value: t.Any) -> Problem:
     """Return the reason for refusing an invalid or ambiguous duration in a variable or option."""
     text = str(value).strip()
     if re.fullmatch(r"[0-9.]+ *M", text):
@@ -65,4 +65,4 @@ def build_duration_refusal(name: str, value: t.Any) -> Reason:
         predicate = f"is {text}, which is not a duration"
     else:
         predicate = "is not a duration"
-    return Reason("VARIABLE_TYPE", f"{name} {predicate}", _REMEDY)
+    return Problem("VARIABLE_TYPE", f"{name} {predicate}", _REMEDY)

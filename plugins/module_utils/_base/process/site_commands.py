@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..reasons import Reason
+from ..problems import Problem
 
 HIDDEN = "********"
 #: Replaces a program's output in a message
@@ -94,7 +94,7 @@ class SiteCommand(t.List[str]):
         return found is not None and found[1] in self._values
 
 
-def check_argv_characters(words: t.Sequence[str]) -> list[Reason]:
+def check_argv_characters(words: t.Sequence[str]) -> list[Problem]:
     """Return a reason for every argument that is not a single line of plain ASCII.
 
     Text copied from documentation may have other characters: "Introduction to Fortanix DSM Backup and Restore" prints a
@@ -104,12 +104,12 @@ def check_argv_characters(words: t.Sequence[str]) -> list[Reason]:
     for number, word in enumerate(words):
         if word.endswith("\n"):
             remedy = "Remove the line break. For a secret from a vault, add | trim to its template."
-            reasons.append(Reason("ARGV_NOT_ASCII", f"argument {number} ends with a line break.", remedy))
+            reasons.append(Problem("ARGV_NOT_ASCII", f"argument {number} ends with a line break.", remedy))
         elif odd := re.search(r"[^\x01-\x09\x0b-\x7f]", word):
             what = "a non-ASCII letter" if odd[0].isalpha() else ascii(odd[0])
             message = f"argument {number} must be a single line of plain ASCII, but it contains {what}."
             remedy = "Retype the argument: copied text often contains typographic dashes or quotes."
-            reasons.append(Reason("ARGV_NOT_ASCII", message, remedy))
+            reasons.append(Problem("ARGV_NOT_ASCII", message, remedy))
     return reasons
 
 

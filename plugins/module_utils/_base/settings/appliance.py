@@ -11,7 +11,7 @@ import ipaddress
 import re
 import typing as t
 
-from ..reasons import Reason
+from ..problems import Problem
 from . import appliance_guesses, unquoted_arguments
 
 VARIABLE = "dsm_appliance"
@@ -102,7 +102,7 @@ def parse_appliance(given: t.Any) -> Appliance:
     )
 
 
-def check_appliance_keys(given: t.Any) -> list[Reason]:
+def check_appliance_keys(given: t.Any) -> list[Problem]:
     """Return the problems with the variable's keys. Soft reasons are only warnings. Messages never contain values."""
     found = []
     for key, value in given.items() if isinstance(given, t.Mapping) else ():
@@ -112,10 +112,10 @@ def check_appliance_keys(given: t.Any) -> list[Reason]:
             if str(key).startswith("dsm_") or key == "config_path":
                 variable = str(key) if str(key).startswith("dsm_") else f"dsm_{key}"
                 remedy = f"{variable} is a separate variable, so write it without indentation"
-            found.append(Reason("VARIABLE_UNKNOWN", f"{VARIABLE} has no key {key}", remedy))
+            found.append(Problem("VARIABLE_UNKNOWN", f"{VARIABLE} has no key {key}", remedy))
         elif value is not None and (mistake := _check_value(key, value)):
             found.append(
-                Reason(
+                Problem(
                     "VARIABLE_TYPE",
                     f"{format_appliance_keys(key)} {mistake}",
                     "correct it as shown in docs/reference/appliance.md",

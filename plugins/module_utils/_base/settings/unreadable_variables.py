@@ -11,17 +11,20 @@ from __future__ import annotations
 
 import re
 
-from ..reasons import Reason
+from ..output.playbook_commands import build_rerun
+from ..problems import Problem, Way
 
 CODE = "VARIABLE_UNREADABLE"
 #: The option that prompts for the vault password
 OPTION = "--ask-vault-pass"
-#: If a failure message contains this phrase, the summary adds the option to the commands that it suggests.
-OPEN_THE_VAULT = f"rerun with {OPTION}"
+#: If a failure has this way, the summary adds the option to every command that it suggests.
+OPEN_THE_VAULT = Way(f"rerun with {OPTION} (in AWX, with the vault credential)", build_rerun())
 #: The only secret that is essential for a recovery. The backup store holds a copy.
 SECRETS = "dsm_secrets_content"
-_FROM_THE_STORE = (
-    f"put the secrets on the DR node (docs/options/without-sgx.md, 'In a disaster'), and add -e {SECRETS}="
+_FROM_THE_STORE = Way(
+    "if the password is lost, put the secrets on the DR node (docs/options/without-sgx.md, 'In a disaster'), and "
+    "leave the variable empty",
+    build_rerun(**{SECRETS: ""}),
 )
 #: ansible-core's errors for a value that it cannot decrypt, both before and since 2.19
 _CLOSED = re.compile(
@@ -36,21 +39,18 @@ def is_closed_vault(error: str) -> bool:
 
 
 def has_vault_remedy(text: str) -> bool:
-    """Return whether a message contains the fix for a locked vault."""
-    return OPEN_THE_VAULT in text
+    """Return whether Ansible quotes our fix for a locked vault. A filter can report an error only as text."""
+    return OPEN_THE_VAULT.text in text
 
 
-def build_unreadable_reason(name: str, error: str) -> Reason:
+def build_unreadable_reason(name: str, error: str) -> Problem:
     """Build the reason why a variable cannot be read. ``error`` is Ansible's message."""
     if is_closed_vault(error):
         message = f"{name} is in a vault, but this run does not have the vault password"
-        remedy = f"{OPEN_THE_VAULT} (in AWX, with the vault credential)"
-        if name == SECRETS:
-            remedy += f". If the password is lost, {_FROM_THE_STORE} instead"
-        return Reason(CODE, message, remedy)
+        return Problem(CODE, message, [OPEN_THE_VAULT, _FROM_THE_STORE] if name == SECRETS else OPEN_THE_VAULT)
     undefined = _UNDEFINED.search(error)
     if undefined:
-        return Reason(CODE, f"{name} refers to {undefined[1]}, which is not defined", f"define {undefined[1]}")
-    return Reason(
+        return Problem(CODE, f"{name} refers to {undefined[1]}, which is not defined", f"define {undefined[1]}")
+    return Problem(
         CODE, f"{name} contains a template that cannot be evaluated", "define the variables that it refers to"
     )

@@ -14,7 +14,7 @@ from ..._base.errors import Refused, refuse_unless_accepted
 from ..._base.module import ModuleContext
 from ..._base.parsers import cron
 from ..._base.parsers.json_documents import format_utc_time
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..cluster_reader import ClusterReader
 from . import config_yaml
 from .config_file import ConfigFile
@@ -62,7 +62,7 @@ def count_seconds_until(moment: datetime) -> float:
     return (moment - datetime.now(timezone.utc)).total_seconds()
 
 
-def wait_for_running_backups(context: ModuleContext, reader: ClusterReader) -> tuple[list[str], list[Reason]]:
+def wait_for_running_backups(context: ModuleContext, reader: ClusterReader) -> tuple[list[str], list[Problem]]:
     """Wait until no scheduled backup is running. A backup that starts later is harmless, since it is as new as ours.
 
     :returns: the names of the backup jobs that were running, and the overridden reasons
@@ -79,13 +79,13 @@ def wait_for_running_backups(context: ModuleContext, reader: ClusterReader) -> t
         if time.monotonic() >= deadline:
             break
         time.sleep(POLL_SECONDS)
-    reason = Reason(
+    reason = Problem(
         "BACKUP_IN_FLIGHT",
         f"{', '.join(running)} is still running after {params['timeout']:g} s. Its snapshot is older than a new "
         "backup's would be, and either backup could be delivered next.",
         "Find out why the job is not finishing (kubectl get cronjobs,jobs --all-namespaces). If it is stuck, delete "
         "it. If it is not a backup job, set the 'scheduled' option to an expression that does not match the job. "
         f"Current value: {params['scheduled']}",
-        hard=False,
+        risk=UNCHECKED,
     )
     return sorted(seen), refuse_unless_accepted([reason], params["accept"], "No backup was started.")

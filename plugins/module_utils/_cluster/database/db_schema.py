@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 
 
 @dataclass(frozen=True)
@@ -77,28 +77,28 @@ def find_stable_schema_version(before: SchemaVersions | None, after: SchemaVersi
     return next(iter(before.versions))
 
 
-def build_schema_split_reason(seen: SchemaVersions) -> Reason:
+def build_schema_split_reason(seen: SchemaVersions) -> Problem:
     """Build the reason for refusing a backup while the nodes' schemas differ."""
-    return Reason(
+    return Problem(
         "SCHEMA_SPLIT",
         f"the database nodes have different schemas: {_describe_versions(seen)}. "
         "Their snapshots would be inconsistent.",
         "If an upgrade or a keyspace change is in progress, wait for it to finish, then rerun. Otherwise, compare the "
         "output of nodetool describecluster across the database pods, and call the vendor about the node with the "
         "outdated schema.",
-        hard=False,
+        risk=UNCHECKED,
     )
 
 
-def build_schema_change_reason(before: SchemaVersions, after: SchemaVersions, started: str | None) -> Reason:
+def build_schema_change_reason(before: SchemaVersions, after: SchemaVersions, started: str | None) -> Problem:
     """Build the reason for refusing a backup if the schema changed while the snapshots were being taken."""
-    return Reason(
+    return Problem(
         "SCHEMA_CHANGED",
         f"the database schema changed while the snapshots of {started} were being taken. Before: "
         f"{_describe_versions(before)}. "
         f"After: {_describe_versions(after)}. The parts of that backup may be inconsistent.",
         "Do not rely on this backup. Wait for the upgrade or keyspace change to finish, then start another backup.",
-        hard=False,
+        risk=UNCHECKED,
     )
 
 

@@ -13,17 +13,18 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..._base.reasons import Reason, Reasons, split_by_acceptance
+from ..._base.problems import UNCHECKED, Problem, Problems
+from ..._base.reasons import split_by_acceptance
 
 ARTICLE = "https://support.fortanix.com/docs/fortanix-data-security-manager-data-center-labeling"
 IGNORE_DC = "-Dcassandra.ignore_dc=true"
 _PLACEHOLDER = re.compile(r"(?<![$%])\{(node|datacenter)\}")
-_RING_UNKNOWN = Reason(
+_RING_UNKNOWN = Problem(
     "RING_UNKNOWN",
     "the database ring cannot be read. A database cannot restart if its label differs from the data centre in which "
     "it first started",
     "run nodetool status in a Cassandra pod, and rerun once that command works",
-    hard=False,
+    risk=UNCHECKED,
 )
 
 
@@ -47,7 +48,7 @@ def plan_relabelling(
     ring = {str(node["name"]): node.get("ring_datacenter") for node in nodes}
     change = [name for name, datacenter in wanted.items() if before.get(name) != datacenter]
     elsewhere = [name for name, datacenter in wanted.items() if ring.get(name) not in (None, datacenter)]
-    reasons = Reasons()
+    reasons = Problems()
     if change and not any(ring.values()):
         reasons.append(_RING_UNKNOWN)
     if elsewhere and not steps:
@@ -67,16 +68,16 @@ def plan_relabelling(
 
 def _build_missing_steps_reason(
     moving: t.Sequence[str], ring: t.Mapping[str, t.Any], wanted: t.Mapping[str, str]
-) -> Reason:
+) -> Problem:
     """Return the reason to refuse when databases must move but the vendor's steps are not configured."""
     moves = ", ".join(f"{name} from {ring[name]} to {wanted[name]}" for name in moving)
-    return Reason(
+    return Problem(
         "RELABEL_STEPS_MISSING",
         f"databases must move to another data centre ({moves}), but dsm_relabel_steps is not set. If only the label "
         f"changes, they will not restart unless {IGNORE_DC} is set",
         f"set dsm_relabel_steps to the steps in {ARTICLE}, or correct dsm_datacenter in the inventory. Override this "
         "check only if you will carry out these steps yourself before any node restarts",
-        hard=False,
+        risk=UNCHECKED,
     )
 
 

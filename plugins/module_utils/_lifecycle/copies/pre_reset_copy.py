@@ -17,7 +17,7 @@ from ..._base.errors import DsmError, Refused
 from ..._base.filesystem.disk import FULL
 from ..._base.module import ModuleContext
 from ..._base.parsers.json_documents import format_utc_time
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..._base.settings.appliance import format_appliance_keys
 from ..._cluster import local_node, peer_results
 from ..._cluster.cluster_model import DATABASE, Pod
@@ -92,7 +92,7 @@ class DatabaseKeeper:
             if self._context.check_mode or self._delete(copy):
                 self._deleted.append(copy.path)
 
-    def copy_before_reset(self, case: ResetCase, pods: t.Sequence[Pod]) -> list[Reason]:
+    def copy_before_reset(self, case: ResetCase, pods: t.Sequence[Pod]) -> list[Problem]:
         """Copy the database if necessary. If the copy fails but the failure is overridden, return the reason.
 
         :param pods: this node's pods
@@ -115,7 +115,7 @@ class DatabaseKeeper:
             self._try_out(fingerprint, pods)
         return []
 
-    def copy_before_restore(self, host: str, fingerprint: str) -> list[Reason]:
+    def copy_before_restore(self, host: str, fingerprint: str) -> list[Problem]:
         """Like :meth:`copy_before_reset`, but without hard links, because a restore may modify files in place."""
         pods: t.Sequence[Pod] = ()
         with contextlib.suppress(DsmError):
@@ -163,7 +163,7 @@ class DatabaseKeeper:
         """Return whether an earlier reset found a database in ``database_path``, which confirms that setting."""
         return self._last_note().get("database") == self._source
 
-    def _keep(self, host: str, fingerprint: str, pods: t.Sequence[Pod], terms: _CopyTerms, fate: str) -> list[Reason]:
+    def _keep(self, host: str, fingerprint: str, pods: t.Sequence[Pod], terms: _CopyTerms, fate: str) -> list[Problem]:
         try:
             self._kept = self._copy(fingerprint, pods, terms)
         except OSError as error:
@@ -282,7 +282,7 @@ class DatabaseKeeper:
         why = f"{error.strerror} ({error.filename})" if error.filename else error.strerror
         return f"{self._source} cannot be copied to {self._place}: {why}."
 
-    def _reason(self, error: OSError, about: str) -> Reason:
+    def _reason(self, error: OSError, about: str) -> Problem:
         message = self._why(error)
         if error.errno in FULL:
             remedy = (
@@ -290,11 +290,11 @@ class DatabaseKeeper:
                 "reset. A copy made before a wipe needs little space if it is on the same mount as "
                 f"{self._source}.{kept_copies.describe_copies_taking_space(self._place)}"
             )
-            return Reason("NO_SPACE", message, remedy, hard=False, about=about)
+            return Problem("NO_SPACE", message, remedy, risk=UNCHECKED, scope=about)
         remedy = (
             f"Check these directories on the node, and correct {format_appliance_keys('database_path', 'kept_path')}."
         )
-        return Reason("NOT_KEPT", message, remedy, hard=False, about=about)
+        return Problem("NOT_KEPT", message, remedy, risk=UNCHECKED, scope=about)
 
 
 def _find_sufficient_copy(earlier: t.Iterable[KeptCopy], files: t.Collection[str]) -> KeptCopy | None:

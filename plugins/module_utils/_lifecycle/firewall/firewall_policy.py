@@ -16,7 +16,7 @@ import re
 import typing as t
 from urllib.parse import urlsplit
 
-from ..._base.reasons import Reason, Reasons
+from ..._base.problems import Problem, Problems
 
 VARIABLE = "dsm_isolation_allow"
 Network = t.Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
@@ -186,7 +186,7 @@ def _parse_host_and_port(text: str) -> tuple[str, int | None]:
 
 def check_reachable_production(
     allowed: t.Sequence[tuple[Network, int]], kept_from: t.Sequence[ForbiddenHost]
-) -> list[Reason]:
+) -> list[Problem]:
     """Return a reason if the allowed networks include production or its delivery host."""
     opened: dict[str, dict[str, None]] = {}
     wide: dict[str, None] = {}
@@ -198,16 +198,16 @@ def check_reachable_production(
     if not opened:
         return []
     hosts = " and ".join(f"{what} ({', '.join(addresses)})" for what, addresses in opened.items())
-    return Reasons.of(
+    return Problems.of(
         "NOT_ISOLATED",
         f"{VARIABLE} includes {', '.join(wide)}, so a restored cluster could write to {hosts}",
         "list only the hosts that DSM needs, each with its port",
     )
 
 
-def check_allowed_destinations(entries: t.Iterable[t.Any]) -> list[Reason]:
+def check_allowed_destinations(entries: t.Iterable[t.Any]) -> list[Problem]:
     """Validate the entries in :data:`VARIABLE`. Messages never quote an entry, since a URL may contain credentials."""
-    reasons = Reasons()
+    reasons = Problems()
     for number, entry in enumerate(entries, 1):
         found = parse_destination(entry)
         addresses = parse_network(found.host) if found else None

@@ -10,7 +10,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._base import names
-from ..._base.reasons import Reason, Reasons
+from ..._base.problems import UNCHECKED, Problem, Problems
 from ..._base.settings.appliance import format_appliance_keys
 from ..._cluster.local_node import resolve_host_name, try_connection
 from ..._cluster.own_membership import ConnectionAttempt
@@ -35,7 +35,7 @@ def build_isolation_spec() -> dict[str, t.Any]:
 
 def probe_isolation(
     isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[str], is_recovery: bool = False
-) -> list[Reason]:
+) -> list[Problem]:
     """Check that this host cannot reach production and that the service name does not resolve to this host.
 
     The endpoints are probed in parallel, so that no result is older than one timeout.
@@ -59,14 +59,14 @@ def probe_isolation(
     reached = _list_endpoints_by_outcome("open", others)
     refused = _list_endpoints_by_outcome("refused", others)
     unresolved = _list_endpoints_by_outcome("unresolved", probes)
-    reasons = Reasons()
+    reasons = Problems()
     if not endpoints:
         reasons.add(
             "ISOLATION_UNDECLARED",
             "no production endpoint is declared, so isolation cannot be checked.",
             "Set isolation.production_endpoints. If production's addresses are unknown and you are sure that this "
             "host cannot reach production, override this check.",
-            hard=False,
+            risk=UNCHECKED,
         )
     if reached:
         reasons.add(
@@ -81,7 +81,7 @@ def probe_isolation(
             f"connections were rejected instead of timing out: {', '.join(refused)}.",
             "If a firewall is rejecting them, override this check. Otherwise, this host can reach production and must "
             "be isolated.",
-            hard=False,
+            risk=UNCHECKED,
         )
     reasons += _check_service_address(isolation, mine, is_recovery)
     if unresolved:
@@ -90,7 +90,7 @@ def probe_isolation(
             f"this host cannot resolve {', '.join(unresolved)}, so the lack of a response does not prove isolation.",
             "Specify the production nodes by IP address. If this host must not know their addresses, override this "
             "check.",
-            hard=False,
+            risk=UNCHECKED,
         )
     return reasons
 
@@ -100,9 +100,9 @@ def _list_endpoints_by_outcome(outcome: str, probes: t.Iterable[ConnectionAttemp
     return [f"{probe.address}:{probe.port}" for probe in probes if probe.outcome == outcome]
 
 
-def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str], is_recovery: bool) -> list[Reason]:
+def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str], is_recovery: bool) -> list[Problem]:
     """Return reasons to refuse if clients would reach this host (``mine``), or if that cannot be ruled out."""
-    reasons = Reasons()
+    reasons = Problems()
     name = isolation.get("service_name") or ""
     address = isolation.get("service_address") or ""
     declared = _resolve_addresses(address)
@@ -121,7 +121,7 @@ def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str
             f"{accept if can_be_accepted else 'Point'} the name to another address first. If the new cluster claimed "
             "the address from its config.yaml, assign a different one with "
             f"{format_appliance_keys('recovery_address')}.",
-            hard=not can_be_accepted,
+            risk=UNCHECKED if can_be_accepted else None,
         )
     if address and not declared:
         reasons.add(

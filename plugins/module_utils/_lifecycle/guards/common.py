@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._base.names import may_be_same_node
-from ..._base.reasons import Reason, Reasons
+from ..._base.problems import DATA_LOSS, Problem, Problems
 from ..._cluster.cluster_model import NodeIdentity
 from ..._cluster.peer_results import PeerResults
 
@@ -54,17 +54,22 @@ class ResetCase:
         return bool((self.approval or {}).get("by")) and bool((self.approval or {}).get("reason"))
 
 
-def build_unknown_membership_reason(why: str, hard: bool = True) -> Reason:
+def build_unknown_membership_reason(why: str, hard: bool = True) -> Problem:
     """Build the refusal reason for a host whose cluster membership cannot be determined."""
     remedy = "Find out why its control plane is neither responding nor refusing connections."
-    return Reason("MEMBERSHIP_UNKNOWN", f"cannot determine whether this host is a cluster member: {why}.", remedy, hard)
+    return Problem(
+        "MEMBERSHIP_UNKNOWN",
+        f"cannot determine whether this host is a cluster member: {why}.",
+        remedy,
+        risk=None if hard else DATA_LOSS,
+    )
 
 
-def check_host_role(role: str, allowed: t.Sequence[str]) -> list[Reason]:
+def check_host_role(role: str, allowed: t.Sequence[str]) -> list[Problem]:
     """Check that the host has one of the allowed roles in the inventory."""
     if role in allowed:
         return []
-    return Reasons.of(
+    return Problems.of(
         "ROLE_FORBIDS",
         f"the inventory gives this host the role {role}, but this operation is allowed only on {', '.join(allowed)} "
         "hosts.",

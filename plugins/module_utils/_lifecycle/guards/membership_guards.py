@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 from ..._base.names import may_be_same_node
 from ..._base.output.rerun_offers import build_offer
-from ..._base.reasons import Reason, Reasons
+from ..._base.problems import UNCHECKED, Problem, Problems
 from ..._base.settings.appliance import format_appliance_keys
 from ..._cluster import quorum
 from ..._cluster.cluster_model import ClusterReading, Member, NodeIdentity
@@ -49,9 +49,9 @@ def check_removal(
     also_dead: t.Sequence[str],
     minimum_size: int,
     observations: PeerResults,
-) -> list[Reason]:
+) -> list[Problem]:
     """Return any reasons not to remove ``target`` from ``cluster``, based on the view from the member ``here``."""
-    reasons = Reasons()
+    reasons = Problems()
     others = [member for member in cluster.members if member is not target]
     others_up = sum(member.up(cluster.ring_known) for member in others)
     size = len(cluster.members)
@@ -94,15 +94,15 @@ def check_removal(
             f"{target.name} is healthy, and removing it would reduce the cluster size to {len(others)} (minimum: "
             f"{minimum_size}).",
             "Add a node first.",
-            hard=False,
+            risk=UNCHECKED,
         )
     reasons += _check_member_lists(cluster, observations)
     return reasons
 
 
-def _check_dead_nodes(others: t.Sequence[Member], also_dead: t.Sequence[str], ring_known: bool) -> list[Reason]:
+def _check_dead_nodes(others: t.Sequence[Member], also_dead: t.Sequence[str], ring_known: bool) -> list[Problem]:
     """Check that ``also_dead`` lists all the other nodes that are down, and no others."""
-    reasons = Reasons()
+    reasons = Problems()
     declared_dead = [member for member in others if _is_named(member, also_dead)]
     down = [member.name for member in others if not member.up(ring_known) and member not in declared_dead]
     if down:
@@ -110,7 +110,7 @@ def _check_dead_nodes(others: t.Sequence[Member], also_dead: t.Sequence[str], ri
         give_up = build_offer("If it is permanently lost (module option also_dead), add", dsm_also_dead=all_dead)
         remedy = f"Repair the unhealthy node first; it will rejoin when it boots. {give_up.text}."
         reasons.append(
-            Reason("OTHER_NODE_DOWN", f"other nodes are unhealthy: {', '.join(down)}.", remedy, offers=(give_up,))
+            Problem("OTHER_NODE_DOWN", f"other nodes are unhealthy: {', '.join(down)}.", [remedy, *(give_up,)])
         )
     alive = [member.name for member in declared_dead if member.up(ring_known)]
     if alive:
@@ -125,9 +125,9 @@ def _is_named(member: Member, names: t.Sequence[str]) -> bool:
     return member.answers_to(names) or any(may_be_same_node(member.name, name) for name in names)
 
 
-def _check_member_lists(cluster: ClusterReading, observations: PeerResults) -> list[Reason]:
+def _check_member_lists(cluster: ClusterReading, observations: PeerResults) -> list[Problem]:
     """Check that all members list the same nodes. Reports older than the last change are ignored."""
-    reasons = Reasons()
+    reasons = Problems()
     mine = {member.name for member in cluster.members}
     for report in observations.list_member_reports(cluster.fingerprint) if cluster.fingerprint else []:
         theirs = {entry.name for entry in report.listed}
@@ -145,13 +145,13 @@ def _check_member_lists(cluster: ClusterReading, observations: PeerResults) -> l
 
 def check_join_arguments(
     token: str | None, peer: str, own_names: t.Iterable[str], members: t.Sequence[str] = ()
-) -> list[Reason]:
+) -> list[Problem]:
     """Validate the arguments for a join. The returned reasons never contain the token.
 
     :param token: None if no token has been created yet
     :param members: the names and addresses of the cluster's nodes, if known
     """
-    reasons = Reasons()
+    reasons = Problems()
     if token is not None and not TOKEN.match(token):
         reasons.add(
             "TOKEN_MALFORMED",
@@ -173,12 +173,12 @@ def check_join_arguments(
             "PEER_NOT_MEMBER",
             f"{peer!a} is not one of the cluster's nodes ({', '.join(members)}).",
             "Set the 'peer' option to one of these nodes. If the nodes share the current address, override this check.",
-            hard=False,
+            risk=UNCHECKED,
         )
     return reasons
 
 
-def check_token_expiry(expires: float | None, now: float) -> list[Reason]:
+def check_token_expiry(expires: float | None, now: float) -> list[Problem]:
     """Return a reason if the token has expired according to this host's clock.
 
     The reason can be overridden, because expiry is enforced by the cluster's clock.
@@ -187,17 +187,17 @@ def check_token_expiry(expires: float | None, now: float) -> list[Reason]:
     """
     if expires is None or now < expires:
         return []
-    return Reasons.of(
+    return Problems.of(
         "TOKEN_EXPIRED",
         f"the token expired {now - expires:.0f} s ago, according to this host's clock.",
         "Create a new token with join_token and try again. This attempt made no changes.",
-        hard=False,
+        risk=UNCHECKED,
     )
 
 
-def check_dsm_versions(own: str | None, cluster: str | None) -> list[Reason]:
+def check_dsm_versions(own: str | None, cluster: str | None) -> list[Problem]:
     """Check that the host and the cluster run the same DSM version, and that it supports disaster recovery."""
-    reasons = Reasons()
+    reasons = Problems()
     for whose, version in (("this host", own), ("the cluster", cluster)):
         if version and versions.is_unsupported_release(version):
             reasons.add(
@@ -211,7 +211,7 @@ def check_dsm_versions(own: str | None, cluster: str | None) -> list[Reason]:
             f"this host runs DSM {own}, but the cluster runs {cluster}. A copy of the master key is sealed for one "
             "specific DSM version.",
             "Install the cluster's DSM version on this host.",
-            hard=False,
+            risk=UNCHECKED,
         )
     return reasons
 
@@ -234,9 +234,9 @@ class CreateCase:
     observations: PeerResults
 
 
-def check_cluster_creation(case: CreateCase) -> list[Reason]:
+def check_cluster_creation(case: CreateCase) -> list[Problem]:
     """Return any reasons not to create a cluster on this host. A run may resume its own interrupted attempt."""
-    reasons = Reasons()
+    reasons = Problems()
     marker = case.marker or {}
     # True if the data on this host was left by an earlier attempt in this run.
     same_run = marker.get("host") == case.subject.name and marker.get("run_id") == case.run_id

@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._base import names
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..._base.settings.appliance import DERIVED_CONFIG, format_appliance_keys
 
 CODE = "CONFIG_HAS_SERVICE_ADDRESS"
@@ -32,7 +32,7 @@ _REMEDY_FOR_DERIVED = (
 
 def check_service_address(
     path: str, in_config: t.Iterable[str], service: t.Iterable[str], nodes: t.Iterable[str]
-) -> list[Reason]:
+) -> list[Problem]:
     """Return a reason if a cluster created from this file would claim the service address.
 
     :param service: the addresses that clients use
@@ -42,4 +42,4 @@ def check_service_address(
     message = f"{path} contains the service address {', '.join(taken)}, which the new cluster would claim"
     message += ". On production's subnet, this can cut off production's clients even though the node is isolated"
     remedy = _REMEDY_FOR_DERIVED if path == DERIVED_CONFIG else REMEDY
-    return [Reason(CODE, message, remedy, hard=False)] if taken else []
+    return [Problem(CODE, message, remedy, risk=UNCHECKED)] if taken else []

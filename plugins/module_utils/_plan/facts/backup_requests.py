@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from ..._base.errors import Refused, refuse_unless_accepted
-from ..._base.reasons import Reason, Reasons
+from ..._base.problems import Problem, Problems
 from ..._store.backups.manifest import BACKUP_ID
 from ..observe.host_reports import Result
 from ..site import Backup, Site
@@ -111,11 +111,11 @@ def asks_for_older_backup(wanted: str) -> bool:
     return bool(_BEFORE.match(wanted.strip()) or BACKUP_ID.match(wanted.strip()))
 
 
-def check_backup_request(wanted: str) -> list[Reason]:
+def check_backup_request(wanted: str) -> list[Problem]:
     """Return the reasons to refuse a request that is not ``latest``, a backup ID or a valid ``before:`` time."""
     before = _BEFORE.match(wanted.strip())
     if before and not parse_zoned_time(before.group(1)):
-        return Reasons.of(
+        return Problems.of(
             "BACKUP_TIME_INVALID",
             f"'{before.group(1).strip()}' is not a valid time with a time zone, so the run cannot tell which backups "
             "are older",
@@ -123,18 +123,18 @@ def check_backup_request(wanted: str) -> list[Reason]:
         )
     if _asks_for_latest(wanted) or asks_for_older_backup(wanted):
         return []
-    return Reasons.of(
+    return Problems.of(
         "BACKUP_ID_INVALID",
         f"dsm_backup_id has an invalid value: '{wanted.strip()}'",
         "specify 'latest', a backup ID from list_backups, or 'before:' followed by a time in UTC",
     )
 
 
-def check_rotation_time(rotated_at: str) -> list[Reason]:
+def check_rotation_time(rotated_at: str) -> list[Problem]:
     """Return the reasons to refuse an invalid ``dsm_master_key_rotated_at``."""
     if not rotated_at or parse_zoned_time(rotated_at) is not None:
         return []
-    return Reasons.of(
+    return Problems.of(
         "ROTATION_TIME_INVALID",
         f"dsm_master_key_rotated_at is '{rotated_at}', which is not a valid time with a time zone",
         f"specify the time in UTC, ending in Z: {TIME_FORM}",

@@ -13,7 +13,7 @@ from __future__ import annotations
 import enum
 import typing as t
 
-from ..._base.reasons import Reason
+from ..._base.problems import Problem
 from ..site import RECOVERY, Backup, Cluster, Site
 from .site_facts import is_production_silent, production_works
 
@@ -41,7 +41,7 @@ class BackupObstacle(t.NamedTuple):
     #: The delivered backups that are missing from the store
     waiting: tuple[Backup, ...] = ()
     #: Why the delivery directory cannot be read
-    problem: Reason | None = None
+    problem: Problem | None = None
 
 
 def find_backup_obstacle(site: Site) -> BackupObstacle:

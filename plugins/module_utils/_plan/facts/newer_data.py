@@ -12,6 +12,7 @@ from __future__ import annotations
 from ..._base.output.playbook_commands import format_command, format_prepare_command
 from ..._base.output.rerun_offers import build_offer
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
+from ..._base.problems import OLDER_DATA
 from ..client_gate import (
     ALL_TIME,
     SETTINGS,
@@ -25,7 +26,7 @@ from ..client_gate import (
 )
 from ..messages.loss_wording import describe_age, describe_loss, describe_restart, format_gap, is_of_unapproved_recovery
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import OLDER_DATA, Goal, Refusal, name_origin
+from ..plan_types import Goal, Refusal, name_origin
 from ..site import Backup, Cluster, Site, Stage
 from .backup_choice import choose_best_backup, decrypts_no_backup, should_decrypt
 from .backup_requests import TIME_FORM
@@ -154,7 +155,9 @@ def _format_advice_with_commands(remedy: Remedy, host: str) -> str:
     """Return the text of a fix, with a complete ``fail_over`` command after each suggested rerun."""
     advice = remedy.text
     for offer in remedy.offers:
-        command = format_command("fail_over", dsm_confirm=host, **dict(offer.variables))
+        command = format_command(
+            "fail_over", dsm_confirm=host, **dict((offer.command.variables if offer.command else {}).items())
+        )
         advice = advice.replace(offer.text, f"{offer.text}: {command}")
     return advice
 

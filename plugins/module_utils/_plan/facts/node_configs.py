@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.reasons import Reason
+from ..._base.problems import Problem
 from ..._base.settings.appliance import format_appliance_keys
 from ..._cluster.config.config_addresses import build_replacement_address, strip_prefix_length
 from ..._lifecycle.guards.virtual_address import CODE
@@ -36,7 +36,7 @@ class NodeConfigs(t.NamedTuple):
         """Return production's virtual addresses that appear in a file."""
         return sorted(self.virtual & config_outline.list_addresses(source))
 
-    def objection(self, source: Outline, name: str) -> Reason | None:
+    def objection(self, source: Outline, name: str) -> Problem | None:
         """Return the reason why the recovery file cannot be generated from ``source``, or None.
 
         :param name: how messages refer to the source file
@@ -45,9 +45,9 @@ class NodeConfigs(t.NamedTuple):
         found = self.list_virtual_addresses(source)
         choose = f"set {_SETTING} to an unused address at this host's site"
         if new in self.virtual:
-            return Reason(CODE, f"{_SETTING} is {new}, which production uses", choose)
+            return Problem(CODE, f"{_SETTING} is {new}, which production uses", choose)
         if self.address_owner:
-            return Reason(CODE, f"{_SETTING} is {new}, which belongs to {self.address_owner}", choose)
+            return Problem(CODE, f"{_SETTING} is {new}, which belongs to {self.address_owner}", choose)
         if not found:
             why = (
                 f"cannot find the virtual address that {_SETTING} should replace: {name} contains neither the service "
@@ -57,13 +57,13 @@ class NodeConfigs(t.NamedTuple):
                 "check dsm_service_address, and check that all members are responding. If the file has no virtual "
                 f"address, remove {_SETTING}. Otherwise, {_BY_HAND}"
             )
-            return Reason(CODE, why, remedy)
+            return Problem(CODE, why, remedy)
         if len(found) > 1:
             why = f"{name} contains the virtual addresses {' and '.join(found)}, but {_SETTING} can replace only one"
-            return Reason(CODE, why, _BY_HAND)
+            return Problem(CODE, why, _BY_HAND)
         if (":" in new) != (":" in found[0]):
             why = f"{_SETTING} is {new}, which cannot replace {found[0]} in {name}: one is IPv4 and the other IPv6"
-            return Reason(CODE, why, f"set {_SETTING} to an address of the same IP version, or {_BY_HAND}")
+            return Problem(CODE, why, f"set {_SETTING} to an address of the same IP version, or {_BY_HAND}")
         return None
 
     def find_address_to_replace(self, source: Outline) -> str:

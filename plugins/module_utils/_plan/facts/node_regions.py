@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..._base.settings.site_task_files import can_redirect_anywhere
 from ..._cluster.event_log import EventLog
 
@@ -33,7 +33,7 @@ def is_at_home(goal: str, hosts: t.Iterable[str], home_nodes: t.Collection[str],
     return bool(production.get("home", not production.get("backup")))
 
 
-def check_redirection_home(host: str, steps: t.Mapping[str, t.Any]) -> list[Reason]:
+def check_redirection_home(host: str, steps: t.Mapping[str, t.Any]) -> list[Problem]:
     """Return the reasons why the DR site's commands cannot be used to redirect clients to a host at the home site.
 
     :param steps: the value of ``dsm_open_service_steps`` for each host
@@ -41,11 +41,11 @@ def check_redirection_home(host: str, steps: t.Mapping[str, t.Any]) -> list[Reas
     if can_redirect_anywhere(steps.get(host)) or any(other != steps[host] for other in steps.values()):
         return []
     return [
-        Reason(
+        Problem(
             "REDIRECTS_AWAY",
             f"it is at the home site, but {HOME_STEPS} is not set. {AWAY_STEPS} is the same for both sites and would "
             "send clients to the DR site",
             f"set {HOME_STEPS} to the commands that redirect clients to the home nodes",
-            hard=False,
+            risk=UNCHECKED,
         )
     ]

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.reasons import Reason
+from ..._base.problems import Problem
 from ..._cluster.event_log import EventLog
 from ..._lifecycle.guards.member_responses import find_member_address
 from ..messages.backup_wording import explain_backup_obstacle
@@ -34,12 +34,12 @@ class InventoryFacts(t.NamedTuple):
     home_nodes: t.Sequence[str] = ()
     stores: t.Mapping[str, str] = {}  # the data centres of the store and the second store
     watchers: t.Sequence[str] = ()
-    destination_problems: t.Sequence[Reason] = ()  # with a restored cluster's backup destination
+    destination_problems: t.Sequence[Problem] = ()  # with a restored cluster's backup destination
     recovery_directories: t.Sequence[str] = ()  # where a restored cluster would deliver on the store
     recovery_destination: str = ""  # the account, host and directory that it would deliver to
     recovery_pulls: t.Sequence[str] = ()  # the same, for its sources on hosts other than the store
     redirections: t.Sequence[str] = ()  # checksums of dsm_open_service_steps, which may differ between hosts
-    unreadable: t.Mapping[str, Reason] = {}  # invalid failover or readiness settings, keyed by name
+    unreadable: t.Mapping[str, Problem] = {}  # invalid failover or readiness settings, keyed by name
     choices: t.Sequence[InventoryChoice] = ()  # decisions that were left in the inventory
     removed_options: t.Sequence[RemovedOption] = ()
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import operator
 
 from ..._base.output.playbook_commands import format_prepare_command
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..._base.settings.appliance import format_appliance_keys
 from ..._lifecycle.survey import config_outline
 from ..site import Site
@@ -24,7 +24,7 @@ def list_config_sources(site: Site) -> list[str]:
     return [host for host in members if site.nodes[host].configs.of_node]
 
 
-def check_members_agree(site: Site) -> Reason | None:
+def check_members_agree(site: Site) -> Problem | None:
     """Return a reason if the members have different files, in which case production's configuration is unknown."""
     outlines = {host: site.nodes[host].configs.of_node for host in list_config_sources(site)}
     first = next(iter(outlines), "")
@@ -35,11 +35,11 @@ def check_members_agree(site: Site) -> Reason | None:
                 "outdated"
             )
             remedy = "copy the current file over the others, or delete the outdated ones"
-            return Reason("CONFIG_DIFFERS", why, remedy, hard=False)
+            return Problem("CONFIG_DIFFERS", why, remedy, risk=UNCHECKED)
     return None
 
 
-def check_config_derivation(host: str, source: str, site: Site) -> Reason | None:
+def check_config_derivation(host: str, source: str, site: Site) -> Problem | None:
     """Return the reason why a host's recovery file cannot be generated from the ``config.yaml`` on ``source``."""
     node = site.nodes[source]
     return site.nodes[host].configs.objection(node.configs.of_node, f"{node.inventory.config_path} on {source}")
@@ -51,7 +51,7 @@ def is_config_outdated(host: str, source: str, site: Site) -> bool:
     return configs.lacks_address or bool(configs.differences(site.nodes[source].configs.of_node))
 
 
-def check_recovery_config(host: str, site: Site) -> Reason | None:
+def check_recovery_config(host: str, site: Site) -> Problem | None:
     """Return a problem with a DR node's recovery file that should be fixed while production is still running."""
     configs = site.nodes[host].configs
     members = list_config_sources(site)
@@ -59,9 +59,9 @@ def check_recovery_config(host: str, site: Site) -> Reason | None:
         return None
     source = members[0]
     if configs.address and (against := check_config_derivation(host, source, site)):
-        return Reason(against.code, f"cannot generate the config.yaml for {host}: {against.message}", against.remedy)
+        return Problem(against.code, f"cannot generate the config.yaml for {host}: {against.message}", against.remedy)
     if configs.address and not configs.of_recovery:
-        return Reason(
+        return Problem(
             "CONFIG_MISSING", f"{host} does not have a recovery config.yaml yet", format_prepare_command(host)
         )
     if not configs.of_recovery:
@@ -70,12 +70,12 @@ def check_recovery_config(host: str, site: Site) -> Reason | None:
     return check_members_agree(site) or _check_config_is_current(host, source, site)
 
 
-def _check_config_is_current(host: str, source: str, site: Site) -> Reason | None:
+def _check_config_is_current(host: str, source: str, site: Site) -> Problem | None:
     if not is_config_outdated(host, source, site):
         return None
     configs = site.nodes[host].configs
     if configs.lacks_address:
-        return Reason("CONFIG_DIFFERS", _describe_missing_address(host, site), format_prepare_command(host))
+        return Problem("CONFIG_DIFFERS", _describe_missing_address(host, site), format_prepare_command(host))
     sections = ", ".join(configs.differences(site.nodes[source].configs.of_node))
     why = f"the recovery config.yaml on {host} differs from production's current file in {sections}"
     by_hand = (
@@ -83,7 +83,7 @@ def _check_config_is_current(host: str, source: str, site: Site) -> Reason | Non
         f"{format_appliance_keys('recovery_address')} and remove {format_appliance_keys('recovery_config_path')}. If "
         "the difference is intentional, declare it in dsm_attested"
     )
-    return Reason("CONFIG_DIFFERS", why, format_prepare_command(host) if configs.address else by_hand)
+    return Problem("CONFIG_DIFFERS", why, format_prepare_command(host) if configs.address else by_hand)
 
 
 def list_config_notes(host: str, site: Site) -> list[str]:

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from ..._base.output.playbook_commands import YOUR_NAME
 from ..._base.output.rerun_offers import build_offer
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..._lifecycle.reason_wording import format_reasons
 from ..plan_types import ACCEPTED_BY_NAME, QUESTIONS, Plan, Refusal
 from ..site import Site
 from ..steps.copy_step import find_backup_copy_step
 
 
-def build_refusal_reason(refusal: Refusal) -> Reason:
+def build_refusal_reason(refusal: Refusal) -> Problem:
     """Convert a refusal to the form that modules and playbooks report.
 
     If the operator overrides a refusal by giving a name, it is marked as hard so that its code is not offered as well.
@@ -25,12 +25,12 @@ def build_refusal_reason(refusal: Refusal) -> Reason:
     variable = next((name for name, codes in ACCEPTED_BY_NAME.items() if refusal.code in codes), "")
     if refusal.is_hard or not variable:
         has_no_override = refusal.is_hard or refusal.code in QUESTIONS
-        return Reason(refusal.code, refusal.why, remedy, hard=has_no_override, offers=offers)
-    if not any(variable in dict(offer.variables) for offer in offers):
+        return Problem(refusal.code, refusal.why, [remedy, *offers], risk=None if has_no_override else UNCHECKED)
+    if not any(variable in (offer.command.variables if offer.command else ()) for offer in offers):
         by_name = build_offer("To take responsibility for this, add", **{variable: YOUR_NAME})
         remedy = f"{remedy}. {by_name.text}"
         offers = (*offers, by_name)
-    return Reason(refusal.code, refusal.why, remedy, hard=True, offers=offers)
+    return Problem(refusal.code, refusal.why, [remedy, *offers], risk=None)
 
 
 def describe_plan_outcome(playbook: str, planned: Plan) -> str:

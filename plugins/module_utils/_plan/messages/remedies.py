@@ -12,7 +12,7 @@ import typing as t
 
 from ..._base.output.playbook_commands import ACCEPTED, ATTESTED, YOUR_NAME
 from ..._base.output.rerun_offers import Offer, build_offer
-from ..._base.reasons import Reason
+from ..._base.problems import Problem, Way
 from ..._base.settings import variables
 from ..site import Site
 
@@ -299,7 +299,7 @@ class Remedy(t.NamedTuple):
     @property
     def text(self) -> str:
         """The complete text of the fix, including any commands."""
-        text = self.first + "".join(part.text if isinstance(part, Offer) else part for part in self._parts())
+        text = self.first + "".join(part.text if isinstance(part, Way) else part for part in self._parts())
         if self.action is RemedyAction.SET and self.detail in variables.BY_NAME:
             return f"{text}: {variables.describe_variable(self.detail)}"
         return text
@@ -307,7 +307,7 @@ class Remedy(t.NamedTuple):
     @property
     def offers(self) -> tuple[Offer, ...]:
         """The parts of the text that offer a rerun."""
-        return (*(part for part in self._parts() if isinstance(part, Offer)), *self.offered)
+        return (*(part for part in self._parts() if isinstance(part, Way)), *self.offered)
 
     def _parts(self) -> list[str | Offer]:
         fields = {
@@ -325,9 +325,9 @@ class Remedy(t.NamedTuple):
 
 def build_remedy(*parts: str | Offer) -> Remedy:
     """Return a fix that is specific to one refusal."""
-    text = "".join(part.text if isinstance(part, Offer) else part for part in parts)
-    return Remedy(RemedyAction.OTHER, detail=text, offered=tuple(part for part in parts if isinstance(part, Offer)))
+    text = "".join(part.text if isinstance(part, Way) else part for part in parts)
+    return Remedy(RemedyAction.OTHER, detail=text, offered=tuple(part for part in parts if isinstance(part, Way)))
 
 
-def build_module_remedy(reason: Reason) -> Remedy:
-    return Remedy(RemedyAction.OTHER, detail=reason.remedy, offered=reason.offers)
+def build_module_remedy(reason: Problem) -> Remedy:
+    return Remedy(RemedyAction.OTHER, detail=reason.remedy)  # LEGACY

@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
+from ..._base.manual_steps import Action, ManualStep
 from .situation import Situation
-from .work import Action, ManualStep
 
 
 def list_absent_dr_nodes(situation: Situation) -> list[str]:

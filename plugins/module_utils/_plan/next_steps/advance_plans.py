@@ -11,6 +11,8 @@ Only hard refusals block a suggestion. Refusals that can be overridden are repor
 
 from __future__ import annotations
 
+from ..._base.manual_steps import Action, ManualStep, When
+from ..._base.problems import Problem, Way
 from ..._cluster.parsers import versions
 from ..facts.host_states import predict_power_loss
 from ..messages.remedies import RemedyAction
@@ -19,7 +21,7 @@ from ..planner import build_plan
 from ..site import NONE, Site
 from .command_goals import goals_of
 from .situation import Situation
-from .work import Action, Blocker, Groups, ManualStep, Way, When
+from .work import Groups
 
 #: These playbooks refuse an inventory that lists a former production cluster.
 NEED_CURRENT_INVENTORY = frozenset({"configure_backup", "prepare_dr_node", "rehearse", "replace_node", "test_dr_node"})
@@ -42,7 +44,7 @@ def plan_way(way: Way, situation: Situation) -> Way:
         way = _add_first_steps(way, list_inventory_steps(situation))
     if playbook in _JOINING_PLAYBOOKS and _starts_open_recovery(way, situation):
         # That recovery would block the join. The next status will list the ways to resolve it.
-        return Way(way.condition, tuple(step for step in way.first if step.action is Action.START))
+        return Way(condition=way.condition, first=tuple(step for step in way.first if step.action is Action.START))
     if any(step.action in _UNPREDICTABLE for step in way.first):
         return _add_expected_installations(way, situation)
     refusals = _list_hard_refusals(way, situation)
@@ -167,7 +169,7 @@ def _apply_goal_settings(goal: Goal, site: Site) -> Site:
     return site._replace(nodes=nodes)
 
 
-def _build_blocker(refusal: Refusal) -> Blocker:
+def _build_blocker(refusal: Refusal) -> Problem:
     remedy = refusal.remedy
     is_printable = not remedy.offers and remedy.action not in _ONLY_FOR_THE_RUN
-    return Blocker(refusal.code, refusal.why, remedy.text if is_printable else "")
+    return Problem(refusal.code, refusal.why, remedy.text if is_printable else "")

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..._base.output.command_lines import AnsibleCommand
+from ..._base.output.playbook_commands import AnsibleCommand
 from ..facts.backup_requests import NEWEST, BackupChoice, parse_backup_choice
 from ..plan_types import ACCEPTED_BY_NAME, Goal
 from ..site import Site

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.command_lines import AnsibleCommand
-from ..._base.output.playbook_commands import YOUR_NAME
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.playbook_commands import YOUR_NAME, AnsibleCommand, build_command
+from ..._base.problems import Way
 from ..facts.cluster_overview import BEGUN, RECOVERED, ClusterOverview
 from ..facts.dns_reading import read_dns
 from ..facts.site_facts import list_known_members
@@ -17,15 +18,9 @@ from ..messages.dns_wording import describe_dns_change
 from ..site import ServiceAddress
 from .inventory_needs import list_steps_to_standby
 from .situation import Situation
-from .work import Action, Condition, ManualStep, Way, When
 
 #: Stands for a machine that the operator has yet to provide
 NEW_HOST = "NEW-HOST"
-
-
-def build_command(playbook: str, **variables: str) -> AnsibleCommand:
-    """Build a playbook command, omitting any empty variables."""
-    return AnsibleCommand(playbook, {name: value for name, value in variables.items() if value})
 
 
 def join_hosts(hosts: t.Iterable[str]) -> str:
@@ -95,10 +90,10 @@ def build_going_back_way(condition: Condition, situation: Situation, loss: str) 
     members = _add_absent_members(condition.hosts, situation)
     is_listed = set(situation.groups.nodes) == set(members)
     return Way(
-        condition,
+        condition=condition,
         first=() if is_listed else (ManualStep(Action.LIST_AS_PRODUCTION, members), *_list_demotion_steps(situation)),
         command=build_command("declare_production", dsm_attested_by=YOUR_NAME),
-        purpose="record that cluster as production",
+        text="record that cluster as production",
         loss=loss,
     )
 
@@ -138,9 +133,9 @@ def build_failback_way(situation: Situation) -> Way | None:
         dsm_attested_by=YOUR_NAME if wipes_hosts else "",
     )
     return Way(
-        Condition(When.WANTS_FAILBACK, tuple(home)),
+        condition=Condition(When.WANTS_FAILBACK, tuple(home)),
         first=(ManualStep(Action.START_APART, unreachable),) if unreachable else (),
         command=command,
-        purpose="begin the failback",
+        text="begin the failback",
         preview=AnsibleCommand("fail_back", {}, check=True),
     )

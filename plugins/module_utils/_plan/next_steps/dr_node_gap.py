@@ -6,15 +6,18 @@
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import YOUR_NAME
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.playbook_commands import YOUR_NAME, build_command
+from ..._base.problems import Way
 from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup, should_decrypt
 from ..goals.standby_goals import explain_needed_preparation
 from ..plan_types import Goal
 from .advance_plans import plan_way
-from .common_ways import NEW_HOST, build_command, build_failback_way, join_hosts
+from .common_ways import NEW_HOST, build_failback_way, join_hosts
 from .situation import Situation
-from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+from .work import Kind, Work
 
 
 def find_missing_dr_node(situation: Situation) -> Work | None:
@@ -88,7 +91,7 @@ def _list_preparation_ways(hosts: list[str], situation: Situation) -> list[Way]:
     if not is_new or not situation.is_empty(host):
         return [planned[host]]
     command = build_command("test_dr_node", dsm_confirm=host)
-    test = Way(Condition(When.NOT_TESTED, (host,)), command=command, purpose="test the DR node first")
+    test = Way(condition=Condition(When.NOT_TESTED, (host,)), command=command, text="test the DR node first")
     return [test, planned[host]]
 
 
@@ -102,7 +105,7 @@ def _build_preparation_way(host: str, situation: Situation) -> Way:
     attested_by = YOUR_NAME if wipes_former_production else ""
     command = build_command("prepare_dr_node", dsm_confirm=host, dsm_attested_by=attested_by)
     verb = "wipe and prepare" if wipes_former_production else "prepare"
-    return Way(first=tuple(first), command=command, purpose=f"{verb} {host} as a DR node")
+    return Way(first=tuple(first), command=command, text=f"{verb} {host} as a DR node")
 
 
 def _list_new_node_ways(unreachable: list[str], situation: Situation) -> list[Way]:
@@ -123,16 +126,18 @@ def _list_new_node_ways(unreachable: list[str], situation: Situation) -> list[Wa
         ways.append(_build_returning_way(min(unlisted, key=situation.is_unreachable), situation))
     add = ManualStep(Action.ADD_HOST, (NEW_HOST,), "dsm_dr_nodes")
     command = build_command("prepare_dr_node", dsm_confirm=NEW_HOST)
-    return [*ways, Way(first=(add,), command=command, purpose="prepare it as a DR node")]
+    return [*ways, Way(first=(add,), command=command, text="prepare it as a DR node")]
 
 
 def _build_returning_way(host: str, situation: Situation) -> Way:
     """Return the steps to bring an unavailable host back as a DR node. A listed DR node may only need to be started."""
     condition = Condition(When.MAY_RETURN, (host,))
     if host in situation.site.inaccessible:
-        return Way(condition, first=(ManualStep(Action.REPAIR, (host,), situation.site.inaccessible[host].remedy),))
+        return Way(
+            condition=condition, first=(ManualStep(Action.REPAIR, (host,), situation.site.inaccessible[host].remedy),)
+        )
     if host in _list_dr_nodes(situation) and not situation.find_former_production(host):
-        return Way(condition, first=(ManualStep(Action.START, (host,)),))
+        return Way(condition=condition, first=(ManualStep(Action.START, (host,)),))
     return _build_preparation_way(host, situation)._replace(condition=condition)
 
 
@@ -149,4 +154,9 @@ def _build_saving_way(home: list[str], situation: Situation) -> Way | None:
         return None
     start = ManualStep(Action.START_APART, unreachable)
     save = build_command("save_former_production")
-    return Way(Condition(When.MAY_RETURN, unreachable), (start,), save, "save the old cluster's keys before a failback")
+    return Way(
+        condition=Condition(When.MAY_RETURN, unreachable),
+        first=(start,),
+        command=save,
+        text="save the old cluster's keys before a failback",
+    )

@@ -9,12 +9,15 @@ No side effects.
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import YOUR_NAME
-from .common_ways import build_command, join_hosts
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.playbook_commands import YOUR_NAME, build_command
+from ..._base.problems import Way
+from .common_ways import join_hosts
 from .outages import list_failover_ways
 from .protection_gaps import find_unusable_store
 from .situation import Situation
-from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+from .work import Kind, Work
 
 
 def find_inventory_fault(situation: Situation, has_other_clusters: bool) -> Work | None:
@@ -95,9 +98,9 @@ def _find_unidentified_production(situation: Situation, has_other_clusters: bool
         # The listed cluster is running, so this is no outage. Production can be declared when the store works again.
         return find_unusable_store(situation)
     declare = Way(
-        Condition(When.CLIENTS_USE, listed),
+        condition=Condition(When.CLIENTS_USE, listed),
         command=build_command("declare_production", dsm_attested_by=YOUR_NAME),
-        purpose="record that cluster as production",
+        text="record that cluster as production",
     )
     if len(site.clusters) > 1:
         finding = (

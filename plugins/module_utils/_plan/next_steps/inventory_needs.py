@@ -11,9 +11,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.manual_steps import Action, ManualStep
+from ..._base.problems import Way
 from ..site import Cluster
 from .situation import Situation
-from .work import Action, ManualStep, Way, Work
+from .work import Work
 
 #: These playbooks need a host in ``dsm_dr_nodes``, and their own host in the inventory.
 _NEED_DR_NODE = ("abort_recovery", "fail_over")

@@ -11,6 +11,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action, ManualStep
+from ..._base.problems import Way
 from ..._cluster.event_log import EventLog
 from ..facts.cluster_overview import BEGUN, REPLACED, ClusterOverview
 from ..messages.move_wording import has_equal_sites
@@ -25,7 +28,7 @@ from .inventory_needs import add_inventory_needs
 from .replaced_cluster import build_replaced_cluster_work
 from .situation import Situation
 from .unfinished_move import find_unfinished_move
-from .work import Action, Groups, Harm, Kind, ManualStep, Way, Work, sort_by_harm
+from .work import Groups, Kind, Work, sort_by_harm
 
 
 def list_open_work(

@@ -6,7 +6,10 @@
 
 from __future__ import annotations
 
-from ..._base.output.command_lines import AnsibleCommand
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.playbook_commands import AnsibleCommand, build_command
+from ..._base.problems import Way
 from ..._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
 from ..facts.cluster_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, ClusterOverview
@@ -17,7 +20,6 @@ from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
 from .common_ways import (
     NEW_HOST,
-    build_command,
     build_dns_step,
     build_going_back_way,
     build_replace_command,
@@ -27,12 +29,17 @@ from .common_ways import (
 from .recoveries import build_failover_way
 from .replaced_cluster import CLIENTS_UNKNOWN
 from .situation import Situation
-from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+from .work import Kind, Work
 
 
 def build_restart_way(hosts: tuple[str, ...], when: When = When.MAY_RETURN) -> Way:
     start = ManualStep(Action.START, hosts)
-    return Way(Condition(when, hosts), (start,), build_command("recover_nodes"), "wait for the nodes to rejoin")
+    return Way(
+        condition=Condition(when, hosts),
+        first=(start,),
+        command=build_command("recover_nodes"),
+        text="wait for the nodes to rejoin",
+    )
 
 
 def build_outage_work(situation: Situation, has_failover_begun: bool, offers_failover: bool) -> Work:
@@ -128,7 +135,7 @@ def _build_best_failover_way(candidates: list[str], situation: Situation) -> Way
         support = "call Fortanix support, because the inventory has no DR node that could take over"
         unreachable = tuple(filter(situation.is_unreachable, situation.production_hosts))
         condition = Condition(When.STAYS_DOWN, unreachable or situation.production_hosts)
-        return Way(condition, first=(ManualStep(Action.REPAIR, detail=support),))
+        return Way(condition=condition, first=(ManualStep(Action.REPAIR, detail=support),))
     ways = {host: build_previewed_failover_way(host, situation) for host in candidates}
 
     def rank(host: str) -> tuple[bool, int, bool]:
@@ -250,7 +257,7 @@ def build_replacement_way(lost: tuple[str, ...], situation: Situation) -> Way:
     """Return the steps to replace the first lost member."""
     broken = lost[0]
     also_dead = [host for host in lost if host != broken]
-    way = Way(Condition(When.BEYOND_REPAIR, lost), purpose=f"replace {broken}")
+    way = Way(condition=Condition(When.BEYOND_REPAIR, lost), text=f"replace {broken}")
     production = situation.site.production_with_quorum()
     members = situation.name_hosts(production.up - production.guests) if production else ()
     working = [host for host in members if host not in lost and host in situation.site.nodes]
@@ -259,7 +266,7 @@ def build_replacement_way(lost: tuple[str, ...], situation: Situation) -> Way:
         first = () if is_listed else (ManualStep(Action.ADD_TO_GROUP, (new,), "dsm_nodes"),)
         return way._replace(first=first, command=build_replace_command(broken, new, also_dead))
     if len(working) >= ENOUGH:
-        return way._replace(command=build_replace_command(broken, working[0], also_dead), purpose=f"remove {broken}")
+        return way._replace(command=build_replace_command(broken, working[0], also_dead), text=f"remove {broken}")
     add = ManualStep(Action.ADD_HOST, (NEW_HOST,), "dsm_nodes")
     return way._replace(first=(add,), command=build_replace_command(broken, NEW_HOST, also_dead))
 

@@ -8,9 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import format_command
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action
+from ..._base.output.playbook_commands import build_command
 from ..._base.output.run_notes import PlanDigest
 from ..._base.output.summary_fields import SummaryFields
+from ..._base.problems import Way
 from ..facts.cluster_overview import BEGUN, ClusterOverview
 from ..facts.goal_facts import find_move_sides
 from ..facts.newer_data import omits_noted_choice, warn_of_newer_data
@@ -22,10 +25,9 @@ from ..site import Site, Stage
 from .open_work import list_work_for_summary
 from .recoveries import build_failover_way
 from .situation import Situation
-from .work import Action, Harm, Kind, Work, select_next_work
-from .work_wording import format_next_steps, format_way
+from .work import Kind, Work, list_next_ways, select_next_work
 
-CHECK_READINESS = f"Check whether production is fully protected: {format_command('report_readiness')}"
+CHECK_READINESS = Way("check whether production is fully protected", build_command("report_readiness"))
 #: The work that need not wait if a run with this goal fails
 _INDEPENDENT_WORK = {"expand": Kind.UNFINISHED_FAILOVER, "open": Kind.TOO_FEW_NODES}
 
@@ -43,13 +45,15 @@ def add_open_work(digest: PlanDigest, goal: Goal, planned: Plan, situation: Situ
     items = list_work_for_summary(situation)
     independent = [work for work in items if work.kind is _INDEPENDENT_WORK.get(goal.kind)]
     runnable = [work for work in independent if work.ways[0].can_run and not work.ways[0].condition]
-    digest = digest._replace(after_failure=[f"Meanwhile: {step}" for step in format_next_steps(runnable)])
+    digest = digest._replace(
+        after_failure=[way._replace(text=f"meanwhile, {way.text}") for way in list_next_ways(runnable)]
+    )
     if not ends_with_open_work:
         return digest
     selected = select_next_work([work for work in items if not _is_covered_by_run(work, goal, planned)])
     fields = _allow_requested_start(digest.fields, selected, goal, site)
     fields = fields.extended(SummaryFields(warning=_list_new_warnings(selected, planned)))
-    return digest._replace(fields=fields, following=format_next_steps(selected) or [CHECK_READINESS])
+    return digest._replace(fields=fields, following=list_next_ways(selected) or [CHECK_READINESS])
 
 
 def _allow_requested_start(fields: SummaryFields, selected: t.Sequence[Work], goal: Goal, site: Site) -> SummaryFields:
@@ -68,12 +72,12 @@ def _previews_needed_failover(goal: Goal, planned: Plan, site: Site) -> bool:
     return is_preview and bool(planned.steps) and not planned.refusals and not production_works(site)
 
 
-def _list_steps_after_preview(goal: Goal, situation: Situation) -> list[str]:
+def _list_steps_after_preview(goal: Goal, situation: Situation) -> list[Way]:
     """Return the steps for the failover that was just previewed. The summary adds this run's options to the command."""
     cluster = situation.site.cluster_on(goal.host)
     is_restored = cluster is not None and bool(cluster.restored)
     way = build_failover_way(ClusterOverview(kind=BEGUN, hosts={goal.host: ""}), situation, is_restored)
-    return format_way(way._replace(condition=None))
+    return [way._replace(condition=None)]
 
 
 def _has_independent_work(goal: Goal, site: Site) -> bool:

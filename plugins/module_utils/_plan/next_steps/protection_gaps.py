@@ -10,16 +10,19 @@ No side effects.
 from __future__ import annotations
 
 from ..._base.filesystem.full_store import DISK_IS_FULL
-from ..._base.output.playbook_commands import format_command
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.playbook_commands import build_command, format_command
+from ..._base.problems import Way
 from ..._cluster.quorum import ENOUGH
 from ..facts.missing_backups import BackupCause, BackupObstacle, find_backup_obstacle
 from ..facts.site_facts import find_current_recovery
 from ..messages.backup_wording import explain_backup_obstacle
 from ..site import Cluster, Site
 from .advance_plans import list_inventory_steps
-from .common_ways import NEW_HOST, build_command, build_going_back_way, build_replace_command, join_hosts
+from .common_ways import NEW_HOST, build_going_back_way, build_replace_command, join_hosts
 from .situation import Situation
-from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+from .work import Kind, Work
 
 _CHECK_BACKUP_JOB = "check DSM's backup job, its password and the free space on the delivery host"
 
@@ -43,7 +46,7 @@ def find_unusable_store(situation: Situation) -> Work | None:
         way = Way(first=(ManualStep(Action.REPAIR, (store,), repair),))
     else:
         finding = f"The event log on {store} is damaged, so nothing can be recorded."
-        way = Way(command=build_command("verify_backups"), purpose="print the command that repairs the event log")
+        way = Way(command=build_command("verify_backups"), text="print the command that repairs the event log")
     return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
 
 
@@ -65,7 +68,7 @@ def find_emptied_store(situation: Situation) -> Work | None:
     if not mount or not production or not production.generation:
         return None
     finding = f"The backup store ({store}) is empty, although production has used a store before."
-    way = Way(first=(mount,), command=build_command("ship_backups"), purpose="ship the delivered backups")
+    way = Way(first=(mount,), command=build_command("ship_backups"), text="ship the delivered backups")
     return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
 
 
@@ -97,7 +100,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
     obstacle = find_backup_obstacle(site)
     cause = explain_backup_obstacle(obstacle).message
     if production.backup_config_problem:
-        configure = Way(command=build_command("configure_backup"), purpose="configure production's backups")
+        configure = Way(command=build_command("configure_backup"), text="configure production's backups")
         finding = "Production is not running with any backup settings."
         return Work(Kind.BACKUPS_DISABLED, Harm.NO_BACKUPS, hosts, (finding,), (configure,))
 
@@ -108,9 +111,9 @@ def find_missing_backups(situation: Situation) -> Work | None:
     finding = "The backup store has no verified backup of production."
     if is_any_verified:
         finding = f"The newest stored backup was taken at {stored[-1].taken_text} and is overdue."
-    way = Way(command=build_command("ship_backups", dsm_backup_now="true"), purpose="take and ship a backup")
+    way = Way(command=build_command("ship_backups", dsm_backup_now="true"), text="take and ship a backup")
     if obstacle.cause in (BackupCause.NOT_SHIPPED, BackupCause.NOT_CHECKED):
-        way = Way(command=build_command("ship_backups"), purpose="ship the delivered backups")
+        way = Way(command=build_command("ship_backups"), text="ship the delivered backups")
     elif obstacle.problem:
         way = way._replace(first=(ManualStep(Action.REPAIR, detail=obstacle.problem.remedy),))
     elif obstacle.cause is BackupCause.NOT_DELIVERED:
@@ -155,7 +158,7 @@ def _list_unfinished_joins(production: Cluster, site: Site) -> frozenset[str]:
 def _list_expansion_ways(situation: Situation) -> list[Way]:
     """Return the options for expanding a restored cluster."""
     site = situation.site
-    expand = Way(command=build_command("expand_cluster"), purpose="add nodes")
+    expand = Way(command=build_command("expand_cluster"), text="add nodes")
     production = site.production_with_quorum()
     settled = production.permanent_members - _list_unfinished_joins(production, site) if production else frozenset()
     standby = dict.fromkeys([*situation.groups.spare_nodes, *situation.groups.dr_nodes])
@@ -175,9 +178,9 @@ def _list_expansion_ways(situation: Situation) -> list[Way]:
 def _build_joining_way(situation: Situation) -> Way:
     """Return the steps to join an empty host from ``dsm_nodes`` to production."""
     if unjoined := situation.overview.unjoined:
-        return Way(command=build_replace_command(unjoined[0], unjoined[0]), purpose=f"join {unjoined[0]} to production")
+        return Way(command=build_replace_command(unjoined[0], unjoined[0]), text=f"join {unjoined[0]} to production")
     add = ManualStep(Action.ADD_HOST, (NEW_HOST,), "dsm_nodes")
-    return Way(first=(add,), command=build_replace_command(NEW_HOST, NEW_HOST), purpose="join it to production")
+    return Way(first=(add,), command=build_replace_command(NEW_HOST, NEW_HOST), text="join it to production")
 
 
 def find_outdated_inventory(situation: Situation) -> Work | None:
@@ -190,7 +193,7 @@ def find_outdated_inventory(situation: Situation) -> Work | None:
     if not situation.is_inventory_outdated or not is_complete or not is_confirmed_by_store:
         return None
     *first, _update = list_inventory_steps(situation)
-    way = Way(first=tuple(first), command=build_command("discover"), purpose="update the inventory")
+    way = Way(first=tuple(first), command=build_command("discover"), text="update the inventory")
     if situation.has_moved and not situation.groups.nodes:
         # ``discover`` refuses to run while ``dsm_nodes`` is empty.
         way = Way(first=(*first, ManualStep(Action.LIST_AS_PRODUCTION, situation.production_hosts)))

@@ -10,6 +10,9 @@ the operator's request.
 
 from __future__ import annotations
 
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.problems import Way
 from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup
 from ..facts.client_facts import explain_client_reach
@@ -28,7 +31,7 @@ from .common_ways import (
 )
 from .replaced_cluster import CLIENTS_UNKNOWN
 from .situation import Situation
-from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+from .work import Kind, Work
 
 
 def build_failover_way(target: ClusterOverview, situation: Situation, is_restored: bool = False) -> Way:
@@ -37,11 +40,16 @@ def build_failover_way(target: ClusterOverview, situation: Situation, is_restore
     survivors = join_hosts(situation.name_hosts(list_read_only_survivors(situation.site)))
     if survivors and not is_restored:
         purpose = f"leave {survivors} running so that clients can still read, and restore a backup on {target.names}"
-        return Way(condition, command=build_restore_command(target, situation), purpose=purpose)
+        return Way(condition=condition, command=build_restore_command(target, situation), text=purpose)
     purpose = f"restore a backup on {target.names} and redirect clients"
     if is_restored:
         purpose = f"redirect clients to {target.names}"
-    return Way(condition, _list_fencing_steps(situation), build_open_command(target, situation), purpose)
+    return Way(
+        condition=condition,
+        first=_list_fencing_steps(situation),
+        command=build_open_command(target, situation),
+        text=purpose,
+    )
 
 
 def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
@@ -51,18 +59,18 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
     if not situation.production.works:
         return _add_ways_during_outage(work, begun, situation)
     cancel = Way(
-        build_condition(When.NO_RUN_ACTIVE, begun),
+        condition=build_condition(When.NO_RUN_ACTIVE, begun),
         command=build_abort_command(begun, situation),
-        purpose="cancel the failover, because production is operational",
+        text="cancel the failover, because production is operational",
     )
     cancel = _leave_cluster_if_needed(cancel, begun, situation)
     if not begun.requested:
         return work._replace(harm=Harm.NO_SERVICE if begun.led else Harm.NO_DR_NODE, ways=(cancel,))
     # An operator who requests an earlier backup may know that production's data is corrupt.
     restore = Way(
-        build_condition(When.WANTS_EARLIER_DATA, begun),
+        condition=build_condition(When.WANTS_EARLIER_DATA, begun),
         command=build_restore_command(begun, situation),
-        purpose=f"continue the restore of {begun.requested}",
+        text=f"continue the restore of {begun.requested}",
     )
     return work._replace(ways=(restore, cancel))
 
@@ -101,13 +109,21 @@ def _list_ways_to_prepared_nodes(begun: ClusterOverview, situation: Situation) -
     if any(choose_best_backup(site, site.nodes[host]) for host in begun.hosts if host in site.nodes):
         return []
     unreachable = filter(situation.is_unreachable, list_absent_dr_nodes(situation))
-    return [Way(Condition(When.MAY_RETURN, (host,)), list_steps_to_reach(host, situation)) for host in unreachable]
+    return [
+        Way(condition=Condition(When.MAY_RETURN, (host,)), first=list_steps_to_reach(host, situation))
+        for host in unreachable
+    ]
 
 
 def _build_clearing_way(begun: ClusterOverview, situation: Situation) -> Way:
     """Return the steps to wipe a recovery that holds no data and would block the next failover."""
     purpose = f"wipe the unfinished recovery on {begun.names}, which blocks a new failover"
-    wipe = Way(build_condition(When.NO_RUN_ACTIVE, begun), (), build_abort_command(begun, situation), purpose)
+    wipe = Way(
+        condition=build_condition(When.NO_RUN_ACTIVE, begun),
+        first=(),
+        command=build_abort_command(begun, situation),
+        text=purpose,
+    )
     return _leave_cluster_if_needed(wipe, begun, situation)
 
 
@@ -149,7 +165,7 @@ def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work
     is_reachable = leftover.led or (leftover.works and not leftover.is_isolated)
     harm = Harm.TWO_CLUSTERS if is_reachable else Harm.NO_DR_NODE
     work = Work(Kind.LEFTOVER_RECOVERY, harm, tuple(leftover.hosts), (finding,))
-    wipe = Way(command=build_abort_command(leftover, situation), purpose=f"wipe {leftover.names}")
+    wipe = Way(command=build_abort_command(leftover, situation), text=f"wipe {leftover.names}")
     cluster = situation.site.clusters.get(leftover.name)
     if cluster and leftover.works and lacks_last_backup(cluster, situation.site):
         work = work._replace(cautions=("Use only abort_recovery for the wipe: it tries to take a final backup first.",))
@@ -195,9 +211,7 @@ def _build_wiping_way(restored: ClusterOverview, situation: Situation) -> Way:
 
     They include a data loss warning if clients may have reached the restored cluster.
     """
-    wipe = Way(
-        command=build_abort_command(restored, situation), purpose=f"cancel the failover and wipe {restored.names}"
-    )
+    wipe = Way(command=build_abort_command(restored, situation), text=f"cancel the failover and wipe {restored.names}")
     site = situation.site
     cluster = site.clusters.get(restored.name)
     # A node's note does not prove isolation, because an operator can remove the isolation manually.
@@ -225,13 +239,13 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
     would_contact_recovery = bool(situation.overview.restarted) and not restored.is_isolated
     can_return = _can_production_return(situation) and not would_contact_recovery
     finish = Way(
-        _build_outage_condition(situation) if can_return else None,
-        _list_fencing_steps(situation),
-        build_open_command(restored, situation),
-        f"redirect clients to {restored.names}",
+        condition=_build_outage_condition(situation) if can_return else None,
+        first=_list_fencing_steps(situation),
+        command=build_open_command(restored, situation),
+        text=f"redirect clients to {restored.names}",
     )
     ways = [finish]
-    approve = finish._replace(purpose=f"approve {restored.names} as production and enable its backups")
+    approve = finish._replace(text=f"approve {restored.names} as production and enable its backups")
     if restored.led:
         findings.append(f"The service name points to {restored.names}, which is not making backups.")
         cautions.append(f"Do not start {old_nodes}.")
@@ -254,11 +268,11 @@ def _list_ways_while_used(restored: ClusterOverview, wipe: Way, situation: Situa
     if production.led:
         first.insert(0, build_dns_step(restored.hosts, situation))
     keep = Way(
-        build_condition(When.KEEP_CLUSTER, restored),
-        tuple(first),
-        build_open_command(restored, situation, restored.choice),
-        "approve the restored cluster and enable its backups",
-        _describe_lost_writes(situation),
+        condition=build_condition(When.KEEP_CLUSTER, restored),
+        first=tuple(first),
+        command=build_open_command(restored, situation, restored.choice),
+        text="approve the restored cluster and enable its backups",
+        loss=_describe_lost_writes(situation),
     )
     return [go_back, keep]
 
@@ -269,11 +283,11 @@ def _list_ways_beside_production(restored: ClusterOverview, wipe: Way, situation
     If an operator chose the backup, switching to the restored cluster is listed first.
     """
     switch = Way(
-        Condition(When.UNUSABLE, situation.production_hosts),
-        _list_fencing_steps(situation),
-        build_open_command(restored, situation, restored.choice),
-        f"redirect clients to {restored.names}",
-        _describe_lost_writes(situation),
+        condition=Condition(When.UNUSABLE, situation.production_hosts),
+        first=_list_fencing_steps(situation),
+        command=build_open_command(restored, situation, restored.choice),
+        text=f"redirect clients to {restored.names}",
+        loss=_describe_lost_writes(situation),
     )
     if restored.choice:
         return [switch._replace(condition=build_condition(When.WANTS_EARLIER_DATA, restored)), wipe]

@@ -10,12 +10,15 @@ cluster are listed before powering it off.
 
 from __future__ import annotations
 
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.playbook_commands import build_command
+from ..._base.problems import Way
 from ..facts.cluster_overview import RECOVERED, ClusterOverview
 from ..facts.site_facts import can_serve_again
 from .advance_plans import plan_way
 from .common_ways import (
     build_abort_command,
-    build_command,
     build_condition,
     build_dns_step,
     build_failback_way,
@@ -26,7 +29,7 @@ from .common_ways import (
 )
 from .dr_node_gap import find_missing_dr_node
 from .situation import Situation
-from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+from .work import Kind, Work
 
 CLIENTS_UNKNOWN = (
     "This run cannot tell which cluster clients are using, because the service name points to a load balancer or an "
@@ -118,7 +121,7 @@ def _build_keeping_old_way(condition: Condition, situation: Situation) -> Way:
     if not _is_failover_reversible(situation) or not production.works:
         return build_going_back_way(condition, situation, loss)
     command = build_abort_command(production, situation)
-    return Way(condition, command=command, purpose=f"cancel the failover and wipe {production.names}", loss=loss)
+    return Way(condition=condition, command=command, text=f"cancel the failover and wipe {production.names}", loss=loss)
 
 
 def _build_keeping_production_way(condition: Condition | None, old: ClusterOverview, situation: Situation) -> Way:
@@ -132,7 +135,7 @@ def _build_keeping_production_way(condition: Condition | None, old: ClusterOverv
         repair = ManualStep(Action.REPAIR, hosts, f"repair {join_hosts(hosts)} and wait until DSM is operational there")
         return _build_redirection_way(condition, (repair, point_dns), loss)
     if not production.works:
-        return Way(condition, first=(point_dns,), loss=loss)
+        return Way(condition=condition, first=(point_dns,), loss=loss)
     is_isolated = any(situation.site.nodes[host].isolated for host in hosts if host in situation.site.nodes)
     observed = situation.site.production_cluster()
     is_unfinished = is_isolated or (observed is not None and not observed.makes_backups)
@@ -140,7 +143,13 @@ def _build_keeping_production_way(condition: Condition | None, old: ClusterOverv
         return _build_redirection_way(condition, (point_dns,), loss)
     # A failover removes network isolation only while the old cluster is off.
     first = (point_dns, build_power_off_step(old)) if is_isolated else (point_dns,)
-    return Way(condition, first, build_open_command(production, situation), "finish the failover", loss)
+    return Way(
+        condition=condition,
+        first=first,
+        command=build_open_command(production, situation),
+        text="finish the failover",
+        loss=loss,
+    )
 
 
 def _build_redirection_way(condition: Condition | None, steps: tuple[ManualStep, ...], loss: str) -> Way:
@@ -148,7 +157,13 @@ def _build_redirection_way(condition: Condition | None, steps: tuple[ManualStep,
 
     The other cluster keeps running, so the operator must then check the status again.
     """
-    return Way(condition, steps, build_command("cluster_status"), "check the status for the remaining steps", loss)
+    return Way(
+        condition=condition,
+        first=steps,
+        command=build_command("cluster_status"),
+        text="check the status for the remaining steps",
+        loss=loss,
+    )
 
 
 def _list_ways_during_outage(old: ClusterOverview, situation: Situation) -> list[Way]:
@@ -178,10 +193,12 @@ def _list_saving_ways(condition: Condition | None, old: ClusterOverview, situati
 
     If saving is blocked, also suggest powering off the cluster to preserve its data.
     """
-    save = Way(condition, command=build_command("save_former_production"), purpose=f"save the keys on {old.names}")
+    save = Way(
+        condition=condition, command=build_command("save_former_production"), text=f"save the keys on {old.names}"
+    )
     if plan_way(save, situation).can_run:
         return [save]
-    return [save, Way(condition, first=(build_power_off_step(old),))]
+    return [save, Way(condition=condition, first=(build_power_off_step(old),))]
 
 
 def _list_ways_to_majority(old: ClusterOverview, situation: Situation) -> list[Way]:
@@ -196,7 +213,14 @@ def _list_ways_to_majority(old: ClusterOverview, situation: Situation) -> list[W
         return []
     start = ManualStep(Action.START_APART, unreachable)
     save = build_command("save_former_production")
-    return [Way(Condition(When.MAY_RETURN, unreachable), (start,), save, "save the old cluster's keys")]
+    return [
+        Way(
+            condition=Condition(When.MAY_RETURN, unreachable),
+            first=(start,),
+            command=save,
+            text="save the old cluster's keys",
+        )
+    ]
 
 
 def _list_ways_after_saving(old: ClusterOverview, situation: Situation) -> list[Way]:

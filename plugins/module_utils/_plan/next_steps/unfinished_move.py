@@ -8,16 +8,19 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import YOUR_NAME
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.playbook_commands import YOUR_NAME, build_command
+from ..._base.problems import Way
 from ..._cluster.quorum import ENOUGH
 from ..facts.goal_facts import MoveSides, find_move_sides
 from ..messages.move_wording import clients_have_moved
 from ..plan_types import Goal, Plan, join_names
 from ..planner import build_plan
 from ..site import Site
-from .common_ways import build_command, build_dns_step, join_hosts
+from .common_ways import build_dns_step, join_hosts
 from .situation import Situation
-from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+from .work import Kind, Work
 
 
 class _Stage(t.NamedTuple):
@@ -91,7 +94,7 @@ def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
     was_requested = any(site.nodes[host].redirect_request for host in hosts if host in site.nodes)
     awaits_dns = have_all_joined and was_requested and not clients_have_moved(sides, site)
     first = (build_dns_step(hosts, situation),) if awaits_dns else ()
-    return Way(first=first, command=command, purpose=stage.purpose)
+    return Way(first=first, command=command, text=stage.purpose)
 
 
 def _build_ending_way(dead: frozenset[str], situation: Situation) -> Way:
@@ -113,7 +116,7 @@ def _build_ending_way(dead: frozenset[str], situation: Situation) -> Way:
     # The command has to log in to every survivor, including one that only the other members can reach.
     hidden = tuple(filter(situation.is_unreachable, survivors))
     first = (ManualStep(Action.START, hidden),) if hidden else ()
-    return Way(first=first, command=command, purpose=f"end the move, and keep production on {join_hosts(survivors)}")
+    return Way(first=first, command=command, text=f"end the move, and keep production on {join_hosts(survivors)}")
 
 
 def _choose_stage(sides: MoveSides, first_stage: Plan, site: Site) -> _Stage:

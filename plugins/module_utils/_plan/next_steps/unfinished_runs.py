@@ -6,7 +6,10 @@
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import YOUR_NAME
+from ..._base.harm import Harm
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.playbook_commands import YOUR_NAME, build_command
+from ..._base.problems import Way
 from ..facts.client_facts import is_seen_to_serve
 from ..facts.cluster_overview import ClusterOverview
 from ..facts.site_facts import list_guests
@@ -15,18 +18,11 @@ from ..planner import build_plan
 from ..site import Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
-from .common_ways import (
-    build_abort_command,
-    build_command,
-    build_dns_step,
-    build_open_command,
-    build_replace_command,
-    join_hosts,
-)
+from .common_ways import build_abort_command, build_dns_step, build_open_command, build_replace_command, join_hosts
 from .outages import build_replacement_way
 from .recoveries import build_begun_work
 from .situation import Situation
-from .work import Action, Condition, Harm, Kind, ManualStep, Way, When, Work
+from .work import Kind, Work
 
 # -- a failover --------------------------------------------------------------------------------------------------------
 
@@ -82,7 +78,7 @@ def _build_finishing_way(only_removes_isolation: bool, has_clients: bool, situat
     site = situation.site
     if only_removes_isolation and has_clients and not situation.overview.is_outdated:
         declare = build_command("declare_production", dsm_attested_by=YOUR_NAME)
-        return Way(command=declare, purpose="remove the remaining network isolation")
+        return Way(command=declare, text="remove the remaining network isolation")
     first = []
     replaced = site.accepted()[1:2]
     if replaced and not has_clients:
@@ -92,7 +88,7 @@ def _build_finishing_way(only_removes_isolation: bool, has_clients: bool, situat
     if not has_clients and any(site.nodes[host].is_redirecting and site.nodes[host].redirect_request for host in hosts):
         first.append(build_dns_step(situation.production_hosts, situation))
     steps = tuple(step for step in first if step.hosts)
-    return Way(first=steps, command=build_open_command(situation.production, situation), purpose="finish the failover")
+    return Way(first=steps, command=build_open_command(situation.production, situation), text="finish the failover")
 
 
 # -- members -----------------------------------------------------------------------------------------------------------
@@ -106,7 +102,7 @@ def find_unfinished_replacement(situation: Situation) -> Work | None:
     new = replacement["new"]
     dead = replacement.get("dead") or ()
     command = build_replace_command(broken, new, dead)
-    finish = Way(Condition(When.NO_RUN_ACTIVE, (new,)), command=command, purpose="finish the replacement")
+    finish = Way(condition=Condition(When.NO_RUN_ACTIVE, (new,)), command=command, text="finish the replacement")
     ways = [finish]
     if situation.is_unreachable(new):
         start = ManualStep(Action.START, (new,))
@@ -130,7 +126,7 @@ def find_emptied_member(situation: Situation) -> Work | None:
     host = emptied[0]
     # The replacement must not wait for the other emptied members.
     command = build_replace_command(host, host, emptied[1:])
-    rejoin = Way(command=command, purpose=f"remove {host} from the cluster and rejoin it")
+    rejoin = Way(command=command, text=f"remove {host} from the cluster and rejoin it")
     finding = f"Production still lists {join_hosts(emptied)}, but the data there is gone. A restart will not help."
     return Work(Kind.EMPTIED_MEMBER, Harm.TOO_FEW_NODES, emptied, (finding,), (rejoin,))
 
@@ -148,10 +144,10 @@ def find_unfinished_preparation(situation: Situation) -> Work | None:
     if situation.has_node_groups and guest not in situation.groups.dr_nodes:
         first.append(ManualStep(Action.ADD_TO_GROUP, (guest,), "dsm_dr_nodes"))
     finish = Way(
-        Condition(When.NO_RUN_ACTIVE, (guest,)),
+        condition=Condition(When.NO_RUN_ACTIVE, (guest,)),
         first=tuple(first),
         command=build_command("prepare_dr_node", dsm_confirm=guest),
-        purpose="finish the preparation",
+        text="finish the preparation",
     )
     finding = f"The preparation of {guest} is unfinished."
     return Work(Kind.UNFINISHED_PREPARATION, Harm.NO_DR_NODE, (guest,), (finding,), (finish,))
@@ -165,9 +161,7 @@ def find_removed_member(situation: Situation) -> Work | None:
     # If the new node of a replacement is already a member, only the wipe remains.
     command = build_replace_command(host, situation.choose_working_host(situation.production))
     finding = f"{host} was removed from production, but is still running with its database."
-    return Work(
-        Kind.REMOVED_MEMBER, Harm.NO_MARGIN, (host,), (finding,), (Way(command=command, purpose=f"wipe {host}"),)
-    )
+    return Work(Kind.REMOVED_MEMBER, Harm.NO_MARGIN, (host,), (finding,), (Way(command=command, text=f"wipe {host}"),))
 
 
 # -- standby hosts -----------------------------------------------------------------------------------------------------
@@ -216,5 +210,5 @@ def find_isolated_host(situation: Situation) -> Work | None:
 
 def _build_clean_up_work(kind: Kind, host: str, finding: str, situation: Situation) -> Work:
     command = build_abort_command(ClusterOverview(hosts={host: ""}), situation)
-    clean_up = Way(Condition(When.NO_RUN_ACTIVE, (host,)), command=command, purpose="clean up")
+    clean_up = Way(condition=Condition(When.NO_RUN_ACTIVE, (host,)), command=command, text="clean up")
     return Work(kind, Harm.CHORE, (host,), (finding,), (clean_up,))

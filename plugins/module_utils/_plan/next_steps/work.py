@@ -13,12 +13,8 @@ import enum
 import typing as t
 
 from ..._base.harm import Harm
-from ..._base.output.command_lines import AnsibleCommand
-
-__all__ = [
-    "Action", "Blocker", "Condition", "Groups", "Harm", "Kind", "ManualStep", "Way", "When", "Work",
-    "select_next_work", "sort_by_harm",
-]  # fmt: skip
+from ..._base.manual_steps import Condition, When
+from ..._base.problems import Way
 
 
 class Kind(enum.IntEnum):
@@ -52,96 +48,6 @@ class Kind(enum.IntEnum):
     LEFTOVER_ISOLATION = enum.auto()
     UNDETERMINED = enum.auto()  # this run cannot list the site's work
     READINESS_FINDING = enum.auto()  # any other finding of the readiness report
-
-
-class When(enum.Enum):
-    """A condition that only the operator can evaluate."""
-
-    MAY_RETURN = enum.auto()  # the hosts can be started or repaired
-    NO_FAILOVER = enum.auto()  # the same, and their cluster has not been replaced or still has the clients
-    FAILOVER_CANCELLED = enum.auto()  # the hosts can be started, and the operator decides against the failover
-    STAYS_DOWN = enum.auto()  # the hosts will not return in time
-    BEYOND_REPAIR = enum.auto()  # the hosts will never return
-    NO_RUN_ACTIVE = enum.auto()  # no other run is still working on the hosts
-    CLIENTS_USE = enum.auto()  # clients are using the cluster on the hosts
-    KEEP_CLUSTER = enum.auto()  # the operator chooses the cluster on the hosts over the other cluster
-    USED_AND_KEPT = enum.auto()  # both of the above
-    UNUSED = enum.auto()  # no client has written to the cluster on the hosts
-    UNUSABLE = enum.auto()  # clients cannot use the cluster on the hosts, or its data is corrupt
-    WANTS_EARLIER_DATA = enum.auto()  # the operator still wants the earlier backup that was chosen for the hosts
-    WANTS_FAILBACK = enum.auto()  # the operator wants production to return to the hosts now
-    NOT_TESTED = enum.auto()  # ``test_dr_node`` has not passed on the host
-
-
-class Condition(t.NamedTuple):
-    """A condition, and the hosts that it refers to."""
-
-    when: When
-    hosts: tuple[str, ...] = ()
-
-
-class Action(enum.Enum):
-    """An action that the operator must perform manually."""
-
-    START = enum.auto()
-    START_APART = enum.auto()  # start the hosts where no client can reach them
-    POWER_OFF = enum.auto()
-    KEEP_OFF = enum.auto()  # stop the old cluster, as part of a failover that the operator has decided on
-    POINT_DNS = enum.auto()  # point the service name to these hosts only; ``detail`` lists the changes
-    ADD_TO_DNS = enum.auto()
-    INSTALL = enum.auto()  # ``detail`` is the DSM version
-    ADD_HOST = enum.auto()  # provide a new, empty machine; ``detail`` is its inventory group
-    ADD_TO_GROUP = enum.auto()  # ``detail`` is the inventory group
-    LIST_AS_PRODUCTION = enum.auto()  # make these hosts the only ones in ``dsm_nodes``
-    UPDATE_INVENTORY = enum.auto()  # edit the groups, or run ``discover``
-    WAIT = enum.auto()  # ``detail`` is the whole instruction
-    REPAIR = enum.auto()  # ``detail`` is the whole instruction
-
-
-class ManualStep(t.NamedTuple):
-    """A manual action, and the hosts that it applies to."""
-
-    action: Action
-    hosts: tuple[str, ...] = ()
-    detail: str = ""
-    #: The hosts' addresses, in the same order, if the operator needs them
-    addresses: tuple[str, ...] = ()
-
-
-class Blocker(t.NamedTuple):
-    """A reason why a command would be refused even with an override."""
-
-    code: str
-    why: str
-    fix: str = ""
-
-
-class Way(t.NamedTuple):
-    """One way to resolve a work item: if the condition holds, do the manual steps, then run the command."""
-
-    condition: Condition | None = None
-    first: tuple[ManualStep, ...] = ()
-    command: AnsibleCommand | None = None
-    #: What the command does, as an imperative clause in lower case
-    purpose: str = ""
-    #: The data that this way gives up, as a sentence. It is empty if the way gives up none.
-    loss: str = ""
-    #: If set, summaries print this check instead of the steps. Its own summary then prints the steps.
-    preview: AnsibleCommand | None = None
-    blocked: tuple[Blocker, ...] = ()
-
-    def without_inventory_steps(self) -> Way:
-        done = (Action.ADD_TO_DNS, Action.UPDATE_INVENTORY)
-        return self._replace(first=tuple(step for step in self.first if step.action not in done))
-
-    @property
-    def needs_hardware(self) -> bool:
-        return any(step.action is Action.ADD_HOST for step in self.first)
-
-    @property
-    def can_run(self) -> bool:
-        """Whether there is a command that is expected to work on the existing machines."""
-        return self.command is not None and not self.blocked and not self.needs_hardware
 
 
 class Work(t.NamedTuple):
@@ -208,3 +114,16 @@ def select_next_work(items: t.Sequence[Work]) -> list[Work]:
         selected.append(work)
         has_command = has_command or work.has_command
     return selected
+
+
+def list_next_ways(items: t.Iterable[Work]) -> list[Way]:
+    """Return the entries for the ``Next`` field. Every way after an item's first is an alternative to it."""
+    ways = []
+    has_updated_inventory = False
+    for work in items:
+        for position, way in enumerate(work.ways):
+            remaining = way.without_inventory_steps() if has_updated_inventory else way
+            is_fallback = position > 0 and not way.condition
+            ways.append(remaining._replace(condition=Condition(When.OTHERWISE)) if is_fallback else remaining)
+        has_updated_inventory = has_updated_inventory or work.kind is Kind.OUTDATED_INVENTORY
+    return list(dict.fromkeys(ways))

@@ -12,8 +12,9 @@ from __future__ import annotations
 import enum
 import typing as t
 
-from ..._base.output.command_lines import AnsibleCommand
-from .work import Action, Blocker, Condition, Harm, Kind, ManualStep, Way, When, Work
+from ..._base.harm import Harm
+from ..._base.problems import Way
+from .work import Kind, Work
 
 Data = t.Mapping[str, t.Any]
 
@@ -25,6 +26,8 @@ def serialise_work(items: t.Iterable[Work]) -> list[t.Any]:
 def _serialise(value: t.Any) -> t.Any:
     if isinstance(value, enum.Enum):
         return value.name
+    if isinstance(value, Way):
+        return value.as_dict()
     if hasattr(value, "_asdict"):
         return {name: _serialise(field) for name, field in value._asdict().items()}
     if isinstance(value, tuple):
@@ -40,30 +43,9 @@ def parse_work(items: t.Iterable[Data]) -> list[Work]:
             Harm[item["harm"]],
             tuple(item["hosts"]),
             tuple(item["findings"]),
-            tuple(map(_parse_way, item["ways"])),
+            tuple(map(Way.from_dict, item["ways"])),
             tuple(item["cautions"]),
             item["forbids_start"],
         )
         for item in items
     ]
-
-
-def _parse_way(way: Data) -> Way:
-    condition = way["condition"]
-    return Way(
-        condition=Condition(When[condition["when"]], tuple(condition["hosts"])) if condition else None,
-        first=tuple(map(_parse_step, way["first"])),
-        command=_parse_command(way["command"]),
-        purpose=way["purpose"],
-        loss=way["loss"],
-        preview=_parse_command(way["preview"]),
-        blocked=tuple(Blocker(**blocker) for blocker in way["blocked"]),
-    )
-
-
-def _parse_step(step: Data) -> ManualStep:
-    return ManualStep(Action[step["action"]], tuple(step["hosts"]), step["detail"], tuple(step["addresses"]))
-
-
-def _parse_command(command: Data | None) -> AnsibleCommand | None:
-    return AnsibleCommand(**command) if command else None

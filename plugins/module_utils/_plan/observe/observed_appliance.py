@@ -10,7 +10,7 @@ import typing as t
 
 from ..._base import names
 from ..._base.output.playbook_commands import format_prepare_command
-from ..._base.reasons import Reason
+from ..._base.problems import Problem
 from ..._base.settings.appliance import format_appliance_keys
 from ..._lifecycle.guards import virtual_address
 from ..._lifecycle.survey import config_outline
@@ -20,13 +20,13 @@ from .host_reports import NodeReport, ReportedEndpoint, ReportedIdentity, Result
 from .node_identities import NodeIdentities
 
 
-def find_common_mismatches(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
+def find_common_mismatches(members: t.Iterable[NodeReport]) -> tuple[Problem, ...]:
     """Return the mismatches that all members report.
 
     A mismatch on only some members indicates a fault rather than a wrong setting.
     """
     found = [report.get("misfits") or () for report in members if report.get("cluster")]
-    common = [Reason.from_dict(fields) for fields in next(iter(found), ())]
+    common = [Problem.from_dict(fields) for fields in next(iter(found), ())]
     for of_member in found:
         codes = {fields["code"] for fields in of_member}
         common = [reason for reason in common if reason.code in codes]
@@ -38,7 +38,7 @@ def check_creation_config(
     reports: t.Mapping[str, NodeReport],
     endpoints: t.Iterable[ReportedEndpoint],
     known: NodeIdentities,
-) -> tuple[Reason, ...]:
+) -> tuple[Problem, ...]:
     """Return the problems with the configuration file from which a host would create a cluster.
 
     :param endpoints: the endpoints from ``health_info``, including those of the service name
@@ -55,7 +55,7 @@ def check_creation_config(
                 f"copy production's config.yaml to {host.config_path} on that host, so that the run can generate the "
                 f"file. If production is running: {format_prepare_command(host.name)}"
             )
-        return (Reason("CONFIG_MISSING", f"{config['path']} does not exist", remedy),)
+        return (Problem("CONFIG_MISSING", f"{config['path']} does not exist", remedy),)
     # A host without the file receives a copy from another host.
     copied = (report.get("create_config") or {} for report in reports.values())
     source = config if config["readable"] else next((other for other in copied if other.get("readable")), config)

@@ -14,7 +14,8 @@ from bisect import bisect_left, bisect_right
 
 from ..._base.names import normalise_name
 from ..._base.output.playbook_commands import format_command
-from ..._base.reasons import Reason, read_failure_reasons
+from ..._base.problems import Problem
+from ..._base.reasons import read_failure_reasons
 from ..._base.settings.variables import TARGET_WITHOUT_SCHEDULE, THREE_DAYS
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import AttemptRecord, SealRecord
@@ -159,7 +160,7 @@ def _read_unshipped_delivery(entry: Result) -> Backup:
     )
 
 
-def read_delivery_problems(result: Result) -> tuple[Reason, ...]:
+def read_delivery_problems(result: Result) -> tuple[Problem, ...]:
     """Return the reasons why the store cannot read the delivery host.
 
     The absence of a finished backup is not an error.

@@ -10,7 +10,7 @@ import math
 import typing as t
 
 from ..._base.names import normalise_names
-from ..._base.reasons import Reason
+from ..._base.problems import Problem
 from ..._cluster.event_log import EventLog
 from ..._cluster.quorum import is_majority
 from ..._lifecycle import restore_states
@@ -260,7 +260,7 @@ class ObservedCluster:
                 return str(answer.get("why") or "unknown")
         return ""
 
-    def _kubectl_problem(self) -> Reason | None:
+    def _kubectl_problem(self) -> Problem | None:
         """Return the reason why kubectl fails on members that accept writes.
 
         Failures are ignored if there is no quorum, because they are then only a symptom.
@@ -277,7 +277,7 @@ class ObservedCluster:
             return None
         first = next(iter(failures.values()))
         message = f"kubectl fails on {', '.join(failures)}: {first['message'].rstrip('.')}"
-        return Reason("CLUSTER_UNAVAILABLE", message, first["remedy"].rstrip("."))
+        return Problem("CLUSTER_UNAVAILABLE", message, first["remedy"].rstrip("."))
 
     def _copies(self) -> ReplicaLayout | None:
         """Return the replica layout, if the database reported it completely."""

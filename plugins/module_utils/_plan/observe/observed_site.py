@@ -13,7 +13,8 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.playbook_commands import format_person
-from ..._base.reasons import Reason, read_failure_reasons
+from ..._base.problems import Problem
+from ..._base.reasons import read_failure_reasons
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import FoldedLog
 from ..._store.backups.backup_time import BackupTime
@@ -315,7 +316,7 @@ class _SiteBuilder:
         tried = next((result for result in self._canaries.values() if result["checked"]), {})
         return NEVER if tried.get("sequence") == 1 else str(tried.get("created_at") or "")
 
-    def _canary_problems(self, site: Site) -> tuple[Reason, ...]:
+    def _canary_problems(self, site: Site) -> tuple[Problem, ...]:
         """Return the reasons why the canary could not be written or checked, in production or in a recovery."""
         # A former production cluster or an unrelated cluster has different API keys.
         with_other_keys: set[str] = set()
@@ -323,7 +324,7 @@ class _SiteBuilder:
             if not site.is_production(cluster) and cluster.stage is not Stage.RESTORED:
                 with_other_keys |= cluster.members
         remedy = "check dsm_api_key, dsm_api_ca and dsm_api_host"
-        found: list[Reason] = []
+        found: list[Problem] = []
         for address, result in self._canaries.items():
             if not result.get("failed") or self._known.name(address) in with_other_keys:
                 continue
@@ -361,6 +362,6 @@ def _read_cluster_name(host: str, report: NodeReport) -> str:
     return f"{UNKNOWN_CLUSTER}{host}"
 
 
-def _read_reasons(result: Result) -> tuple[Reason, ...]:
+def _read_reasons(result: Result) -> tuple[Problem, ...]:
     """Return the problems that a module found in check mode."""
-    return tuple(Reason.from_dict(reason) for reason in result.get("reasons") or ())
+    return tuple(Problem.from_dict(reason) for reason in result.get("reasons") or ())

@@ -14,6 +14,7 @@ import typing as t
 from ..._base.names import may_be_same_node
 from ..._base.output.playbook_commands import format_command
 from ..._base.output.rerun_offers import build_offer
+from ..._base.problems import DELAY
 from ..._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, has_another_backup
 from ..facts.client_facts import is_seen_to_serve
@@ -27,7 +28,7 @@ from ..facts.site_facts import (
     was_taken_back,
 )
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DELAY, Goal, Refusal, join_names
+from ..plan_types import Goal, Refusal, join_names
 from ..site import RECOVERING, Cluster, Site, Stage
 from ..steps.host_steps import RESET
 from ..steps.recovery_steps import CREATE

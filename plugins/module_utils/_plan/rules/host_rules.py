@@ -11,9 +11,10 @@ import typing as t
 from ..._base.hostnames import check_hostname
 from ..._base.names import may_be_same_node, normalise_name
 from ..._base.output.playbook_commands import format_command
+from ..._base.problems import DELAY
 from ..facts.site_facts import production_works
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DELAY, Goal, Refusal, Step
+from ..plan_types import Goal, Refusal, Step
 from ..site import Site
 from .shared_refusals import build_module_refusals, check_cluster_was_asked, refuse_untrusted_certificate
 

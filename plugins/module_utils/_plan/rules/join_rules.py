@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.problems import DELAY
 from ..._cluster import topology
 from ..._cluster.parsers import versions
 from ..._cluster.quorum import is_majority
 from ..._lifecycle.guards.membership_guards import NO_REMOVAL_WITHOUT_QUORUM
 from ..facts.goal_facts import find_move_sides
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DELAY, Goal, Refusal, Step, join_names
+from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NONE, REHEARSAL, Cluster, Node, Site
 from .shared_refusals import (
     advise_regaining_quorum,

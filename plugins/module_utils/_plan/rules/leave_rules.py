@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.problems import DATA_LOSS, DELAY
 from ..._cluster.quorum import ENOUGH, is_majority, survives_removal
 from ..facts.new_members import is_half_joined
 from ..messages.remedies import Remedy, RemedyAction
-from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Step, join_names
+from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import Cluster, Site
 
 

@@ -9,10 +9,11 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.rerun_offers import build_offer
+from ..._base.problems import DELAY, Risk
 from ..facts.goal_facts import find_move_sides
 from ..facts.new_members import is_half_joined, list_new_members, list_starting_members
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DELAY, Goal, Refusal, Risk, Step, join_names
+from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import Cluster, Site
 
 

@@ -13,11 +13,12 @@ import typing as t
 
 from ..._base.output.playbook_commands import format_command
 from ..._base.output.rerun_offers import build_offer
+from ..._base.problems import DELAY
 from ..facts.back_out_facts import is_absent_guest, is_store_unread
 from ..facts.new_members import list_joined_members
 from ..facts.site_facts import find_current_recovery, serves_clients
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DELAY, Goal, Refusal
+from ..plan_types import Goal, Refusal
 from ..site import Site
 from ..steps.service_steps import ACCEPT
 from .rehearsal_rules import spares_are_seen_empty

@@ -9,12 +9,13 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.playbook_commands import format_command
+from ..._base.problems import DATA_LOSS, OLDER_DATA, Risk
 from ..facts.backup_choice import is_newer_backup
 from ..facts.client_facts import ClientUse, judge_client_use
 from ..facts.newer_data import check_data_loss
 from ..facts.site_facts import any_cluster_serves_clients, serves_clients
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, join_names, name_origin
+from ..plan_types import Goal, Refusal, Step, join_names, name_origin
 from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, RECOVERING, Cluster, Site, Stage
 from .host_rules import commands_are_for_the_host
 from .shared_refusals import advise_on_unusable_store

@@ -13,7 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.rerun_offers import build_offer
-from ..._base.reasons import Reason
+from ..._base.problems import Problem
 from ..._base.settings import unreadable_variables, variables
 from ..messages.remedies import build_remedy
 from ..plan_types import Goal, Refusal, Step
@@ -40,7 +40,7 @@ def step_can_read_settings(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
             yield _refuse_setting(name, reason)
 
 
-def _refuse_setting(name: str, reason: Reason) -> Refusal:
+def _refuse_setting(name: str, reason: Problem) -> Refusal:
     """Return a refusal that ``-e`` can resolve. Never offer a command that disables a check or makes a decision."""
     variable = variables.BY_NAME[name]
     if unreadable_variables.has_vault_remedy(reason.remedy):

@@ -14,11 +14,11 @@ import typing as t
 
 from ..._base.output.rerun_offers import build_offer
 from ..._base.parsers.json_documents import format_utc_time
-from ..._base.reasons import Reason
+from ..._base.problems import DELAY, OLDER_DATA, UNCHECKED, Problem, Risk
 from ..._base.settings import unreadable_variables
 from ..facts import recovery_config
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Risk, Step
+from ..plan_types import Goal, Refusal, Step
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
 from .shared_refusals import build_module_refusals
 
@@ -106,7 +106,7 @@ def address_can_be_replaced(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     reason = recovery_config.check_config_derivation(step.host, step.source, site)
     if reason and goal.traits.is_failover:
         message = f"{reason.message}. If you override this refusal, the cluster will be created from the unchanged file"
-        reason = Reason(reason.code, message, reason.remedy, hard=False)
+        reason = Problem(reason.code, message, reason.remedy, risk=UNCHECKED)
     yield from build_module_refusals(step.host, [reason] if reason else [])
 
 
@@ -123,7 +123,9 @@ def members_agree_on_the_config(goal: Goal, step: Step, site: Site) -> t.Iterato
 def backups_can_be_enabled(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The restored cluster's backup settings must be complete, or the run would fail after redirecting clients."""
     yield from check_recovery_backups(step.host, site)
-    yield from build_module_refusals(_BACKUP, [reason for reason in site.recovery_backup_problems if not reason.hard])
+    yield from build_module_refusals(
+        _BACKUP, [reason for reason in site.recovery_backup_problems if not reason.is_hard]
+    )
 
 
 def check_recovery_backups(host: str, site: Site) -> list[Refusal]:
@@ -147,7 +149,7 @@ def check_recovery_backups(host: str, site: Site) -> list[Refusal]:
     for reason in site.recovery_backup_problems:
         if unreadable_variables.has_vault_remedy(reason.remedy):
             found.append(Refusal(reason.code, _BACKUP, reason.message, build_remedy(reason.remedy)))
-        elif reason.hard:
+        elif reason.is_hard:
             found.append(
                 Refusal(reason.code, _BACKUP, f"{reason.message}, {result}", build_remedy(reason.remedy), DELAY)
             )

@@ -8,17 +8,18 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.reasons import TYPED_LENGTH, Reason
+from ..._base.problems import DELAY, Problem, Risk
+from ..._base.reasons import TYPED_LENGTH
 from ..facts.site_facts import can_serve_again, is_production_inaccessible, list_known_members
 from ..messages.remedies import Remedy, RemedyAction, build_module_remedy, build_remedy
-from ..plan_types import DELAY, Refusal, Risk, join_names
+from ..plan_types import Refusal, join_names
 from ..site import Cluster, Site
 
 
-def build_module_refusals(subject: str, reasons: t.Iterable[Reason]) -> t.Iterator[Refusal]:
+def build_module_refusals(subject: str, reasons: t.Iterable[Problem]) -> t.Iterator[Refusal]:
     """Convert the problems that a module reported about a host, or another subject, into refusals."""
     for reason in reasons:
-        risk: Risk | None = None if reason.hard else DELAY
+        risk: Risk | None = None if reason.is_hard else DELAY
         yield Refusal(reason.code, subject, f"{subject}: {reason.message}", build_module_remedy(reason), risk)
 
 

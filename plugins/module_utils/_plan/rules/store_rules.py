@@ -11,9 +11,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.problems import OLDER_DATA
 from ..facts.goal_facts import has_tried_last_backup
 from ..messages.remedies import Remedy, RemedyAction
-from ..plan_types import OLDER_DATA, Goal, Refusal, Step
+from ..plan_types import Goal, Refusal, Step
 from ..site import Site
 from .join_rules import cluster_has_quorum
 from .shared_refusals import (

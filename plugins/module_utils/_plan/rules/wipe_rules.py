@@ -10,6 +10,7 @@ import typing as t
 
 from ..._base.output.playbook_commands import YOUR_NAME, format_command
 from ..._base.output.rerun_offers import build_offer
+from ..._base.problems import DATA_LOSS, DELAY, Risk
 from ..._base.reasons import TYPED_LENGTH
 from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import can_be_restored_again, decrypts_no_backup, has_another_backup
@@ -27,7 +28,7 @@ from ..facts.goal_facts import (
 )
 from ..facts.site_facts import has_last_backup, list_nodes_clients_reach, list_writers_without_login, production_works
 from ..messages.remedies import Remedy, RemedyAction, build_remedy
-from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Risk, Step, join_names
+from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Backup, Cluster, Node, Site, Stage
 from .shared_refusals import (
     advise_enabling_last_backup,

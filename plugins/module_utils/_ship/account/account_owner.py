@@ -14,7 +14,7 @@ import re
 import typing as t
 from urllib.parse import quote, unquote
 
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from .account_rules import OTHER_ACCOUNT
 
 _RECORD = re.compile(r" ?kmsops-owner\(cluster=(\S*) service=(\S*) id=(\S*)\)")
@@ -87,7 +87,7 @@ def is_same_cluster(recorded: Owner, claim: Claim) -> bool | None:
     return True if is_unidentified else None
 
 
-def check_owner(user: str, recorded: Owner | None, claim: Claim) -> list[Reason]:
+def check_owner(user: str, recorded: Owner | None, claim: Claim) -> list[Problem]:
     """Check that this run's cluster is allowed to change an existing account."""
     is_same = None if recorded is None else is_same_cluster(recorded, claim)
     if is_same:
@@ -101,7 +101,7 @@ def check_owner(user: str, recorded: Owner | None, claim: Claim) -> list[Reason]
             f"{OTHER_ACCOUNT}. Only if the other cluster no longer exists, delete the recorded owner on the store "
             f"(usermod --comment '' {user}) and rerun"
         )
-        return [Reason("DROP_USER_TAKEN", message, remedy)]
+        return [Problem("DROP_USER_TAKEN", message, remedy)]
     has_known_owner = recorded is not None and any(recorded)
     if claim.has_password or (claim.is_alone_in_store and not has_known_owner):
         return []
@@ -111,4 +111,4 @@ def check_owner(user: str, recorded: Owner | None, claim: Claim) -> list[Reason]
         "stop the other cluster's backups after a failover"
     )
     remedy = f"if another cluster uses the account, {OTHER_ACCOUNT}. Otherwise, correct the password or override this"
-    return [Reason("DROP_USER_TAKEN", message, remedy, hard=False, about=user)]
+    return [Problem("DROP_USER_TAKEN", message, remedy, risk=UNCHECKED, scope=user)]

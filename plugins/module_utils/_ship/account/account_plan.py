@@ -12,7 +12,7 @@ import typing as t
 from ..._base import names
 from ..._base.errors import DsmError, refuse_unless_accepted
 from ..._base.module import ModuleContext
-from ..._base.reasons import Reason, Reasons
+from ..._base.problems import Problem, Problems
 from ..._store.store import ClusterStore, read_store_identities
 from ..recovery_places import BACKUP
 from . import account_owner, account_rules, local_account, login_routes, sshd_config, sshd_rule
@@ -102,16 +102,16 @@ def plan_account(context: ModuleContext) -> AccountPlan:
     is_confined = all(sshd_rule.is_confined(wanted, login.settings) for login in rule.before)
     reasons = account_rules.check_other_uses(wanted, account, producing, login_groups)
     reasons += account_rules.check_home(wanted, local_account.read_home(wanted, account), bool(account), is_confined)
-    of_owner: list[Reason] = []
+    of_owner: list[Problem] = []
     warnings = list(rule.warnings)
     if account:
         of_owner = account_owner.check_owner(wanted.user, account_owner.parse_owner(account.comment), claim)
         if reasons:
             # An override would not help.
-            of_owner = [reason for reason in of_owner if reason.hard]
+            of_owner = [reason for reason in of_owner if reason.is_hard]
         reasons += account_rules.check_expiry(wanted.user, account, has_password, time.time())
         warnings += account_rules.list_expiry_warnings(wanted.user, account)
-    other_owner = [reason.as_dict() for reason in of_owner if reason.hard]
+    other_owner = [reason.as_dict() for reason in of_owner if reason.is_hard]
     refuse_unless_accepted([*of_owner, *reasons, *rule.reasons], params["accept"], _REFUSAL, other_owner=other_owner)
     return AccountPlan(
         wanted=wanted,
@@ -157,10 +157,10 @@ def _choose_comment(account: Account | None, cluster: Owner) -> str:
     return account_owner.format_comment(account.comment, owner)
 
 
-def _check_server(server: str | None, own: t.AbstractSet[str]) -> list[Reason]:
+def _check_server(server: str | None, own: t.AbstractSet[str]) -> list[Problem]:
     if not server or login_routes.is_this_host(server, own):
         return []
-    return Reasons.of(
+    return Problems.of(
         "DROP_PATH_BAD",
         f"{BACKUP} delivers to {server}, which is not the store ({', '.join(sorted(own))})",
         f"set its server_ip to one of the store's addresses, or create the account on that host manually ({BY_HAND})",

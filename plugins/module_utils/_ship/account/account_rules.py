@@ -11,7 +11,7 @@ import posixpath
 import re
 import typing as t
 
-from ..._base.reasons import Reason, Reasons
+from ..._base.problems import Problem, Problems
 from ..recovery_places import BACKUP, SOURCES, Known
 
 BY_HAND = 'docs/reference/backups.md, "Create the account by hand"'
@@ -93,15 +93,15 @@ class HomeState(t.NamedTuple):
     obstacles: t.Sequence[str] = ()
 
 
-def check_scp_section(scp: Known, store_path: str) -> list[Reason]:
+def check_scp_section(scp: Known, store_path: str) -> list[Problem]:
     """Return the reasons why an account cannot be created from the ``scp`` section."""
     if (scp["authmode"] or "password") != "password":
         remedy = (
             "set its authmode to password. For key authentication, create an account with dsm_drop_user "
             "(docs/reference/backups.md)"
         )
-        return Reasons.of("SCP_INCOMPLETE", f"{BACKUP} does not use password authentication", remedy)
-    found = Reasons()
+        return Problems.of("SCP_INCOMPLETE", f"{BACKUP} does not use password authentication", remedy)
+    found = Problems()
     if lacking := [key for key in ("server_ip", "username", "password", "path") if not scp[key]]:
         found.add(
             "SCP_INCOMPLETE",
@@ -135,7 +135,7 @@ def _explain_unfit_path(directory: str, store: str) -> str:
 
 def check_other_uses(
     wanted: Destination, account: Account | None, producing: t.Container[str], login_groups: t.Container[str]
-) -> list[Reason]:
+) -> list[Problem]:
     """Return a reason if confining the account or changing its password could disrupt another use.
 
     :param producing: the accounts that production uses to deliver to this host
@@ -157,7 +157,7 @@ def check_other_uses(
     remedy = OTHER_ACCOUNT
     if account and account.is_locked and len(uses) == 1:
         remedy = f"ask the store's administrator to unlock the account (usermod --unlock {wanted.user}), or {remedy}"
-    return Reasons.of(
+    return Problems.of(
         "DROP_USER_TAKEN", f"{wanted.user} appears to be used for another purpose: {'; '.join(uses)}", remedy
     )
 
@@ -172,9 +172,9 @@ def is_system_account(uid: int, comment: str, login_defs: str) -> bool:
     return uid == 0 or not (has_ordinary_id or comment.startswith(CREATED_COMMENT))
 
 
-def check_expiry(user: str, account: Account, has_password: bool, now: float) -> list[Reason]:
+def check_expiry(user: str, account: Account, has_password: bool, now: float) -> list[Problem]:
     """Return a reason if an administrator has expired the account or the password given in the inventory."""
-    found = Reasons()
+    found = Problems()
     if account.expiry_day is not None and account.expiry_day * _DAY <= now:
         message = f"the account {user} expired on {_format_day(account.expiry_day)}, so sshd refuses its logins"
         found.add("SSHD_REFUSES", message, f"ask the store's administrator to run: chage --expiredate -1 {user}")
@@ -199,7 +199,7 @@ def _format_day(day: int) -> str:
     return datetime.date.fromordinal(min(ordinal, datetime.date.max.toordinal())).isoformat()
 
 
-def check_home(wanted: Destination, home: HomeState, has_account: bool, is_confined: bool) -> list[Reason]:
+def check_home(wanted: Destination, home: HomeState, has_account: bool, is_confined: bool) -> list[Problem]:
     """Return a reason if the home directory has another use or sshd would reject it as a chroot.
 
     An account that is already confined there may have extra directories, for example from an earlier recovery.
@@ -216,5 +216,5 @@ def check_home(wanted: Destination, home: HomeState, has_account: bool, is_confi
         return []
     message = f"{wanted.user} cannot be confined to {wanted.home}: {why}"
     if has_account:
-        return Reasons.of("DROP_USER_TAKEN", message, OTHER_ACCOUNT)
-    return Reasons.of("DROP_PATH_BAD", message, _OTHER_PATH)
+        return Problems.of("DROP_USER_TAKEN", message, OTHER_ACCOUNT)
+    return Problems.of("DROP_PATH_BAD", message, _OTHER_PATH)

@@ -11,8 +11,8 @@ import os
 import typing as t
 
 from ..._base.errors import Refused
+from ..._base.problems import Problem
 from ..._base.process.runner import Runner
-from ..._base.reasons import Reason
 from . import sshd_config, sshd_rule
 from .account_rules import Account, Destination
 from .login_routes import Routes
@@ -27,7 +27,7 @@ class RulePlan(t.NamedTuple):
     addition: Addition | None
     before: t.Sequence[Login]
     after: t.Sequence[Login]
-    reasons: t.Sequence[Reason]
+    reasons: t.Sequence[Problem]
     warnings: t.Sequence[str] = ()
 
 
@@ -67,7 +67,7 @@ def _read_logins(runner: Runner, path: str, wanted: Destination, routes: Routes)
     return [sshd_config.read_login(runner, path, wanted.user, client, routes.server) for client in clients]
 
 
-def _check_other_accounts(runner: Runner, candidate: str, wanted: Destination, server: str) -> list[Reason]:
+def _check_other_accounts(runner: Runner, candidate: str, wanted: Destination, server: str) -> list[Problem]:
     """Check that the rule does not affect root, this run's user or an arbitrary unrelated account."""
     reasons = []
     for user in sorted({"root", os.environ.get("SUDO_USER", "root"), "nobody"} - {wanted.user}):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.reasons import Reason, Reasons
+from ..._base.problems import Problem, Problems
 from .account_rules import BY_HAND, Destination
 from .sshd_access import Login, Settings, list_exclusions
 
@@ -62,7 +62,7 @@ def format_missing_rule(wanted: Destination, logins: t.Sequence[Login], may_allo
 
 def check_logins(
     wanted: Destination, groups: t.Sequence[str], before: t.Sequence[Login], after: t.Sequence[Login]
-) -> list[Reason]:
+) -> list[Problem]:
     """Return a reason listing any existing settings that conflict with the rule or block the login."""
     conflicts: list[str] = []
     addresses = []
@@ -78,7 +78,7 @@ def check_logins(
         conflicts += found
     if not conflicts:
         return []
-    return Reasons.of(
+    return Problems.of(
         "SSHD_REFUSES",
         f"sshd would not confine {wanted.user}, or would refuse its password login, from {', '.join(addresses)}. "
         f"The playbook does not relax existing settings: {', '.join(dict.fromkeys(conflicts))}",
@@ -86,13 +86,13 @@ def check_logins(
     )
 
 
-def check_other_account(user: str, before: Settings, after: Settings) -> list[Reason]:
+def check_other_account(user: str, before: Settings, after: Settings) -> list[Problem]:
     """Return a reason if the rule changes anything for another account."""
     changed = sorted(name for name in {*before, *after} if before.get(name) != after.get(name))
     if not changed:
         return []
     message = f"the new sshd rule would also change {', '.join(changed)} for {user}"
-    return Reasons.of("SSHD_REFUSES", message, f"add the rule manually ({BY_HAND})")
+    return Problems.of("SSHD_REFUSES", message, f"add the rule manually ({BY_HAND})")
 
 
 def _list_differences(rule: Settings, login: Login) -> list[str]:

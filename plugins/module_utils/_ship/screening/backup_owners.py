@@ -13,7 +13,7 @@ import typing as t
 
 from ..._base.output.rerun_offers import build_offer
 from ..._base.parsers.json_documents import parse_utc_time
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..._cluster.event_log import EventLog, list_node_aliases
 from ..._cluster.quorum import is_majority
 from ..._store.ledger.delivery_trail import read_time_written
@@ -164,7 +164,7 @@ class SourceOwnership:
             (cluster for cluster in self._others if cluster in times and written <= parse_utc_time(times[cluster])), ""
         )
 
-    def check_shared_directory(self, name: str) -> list[Reason]:
+    def check_shared_directory(self, name: str) -> list[Problem]:
         """Return a reason if the rival cluster is known to be running.
 
         This is the case if it is an unfinished recovery or has delivered here more recently than this cluster.
@@ -176,7 +176,7 @@ class SourceOwnership:
             f"{name} may be a backup of either cluster {self._mine[:16]} or cluster {self.rival[:16]}: both "
             "deliver there."
         )
-        return [Reason("SHARED_DIRECTORY", what, REMEDY, hard=False)]
+        return [Problem("SHARED_DIRECTORY", what, REMEDY, risk=UNCHECKED)]
 
 
 def list_recoveries(log: EventLog) -> list[str]:
@@ -201,15 +201,19 @@ def _put_latecomers_first(records: t.Sequence[Record], mine: str) -> list[Record
     return [*late, *others]
 
 
-def build_foreign_sources_reason(foreign_places: t.Sequence[str]) -> Reason:
+def build_foreign_sources_reason(foreign_places: t.Sequence[str]) -> Problem:
     """Return the refusal for a cluster whose sources all belong to another one."""
     take_over = build_offer("If this cluster has taken over that location, add", dsm_accept="SHARED_DIRECTORY")
-    return Reason(
+    return Problem(
         "FORMER_PRODUCTION_DELIVERS",
         f"only another cluster has delivered to {', '.join(foreign_places)}; this cluster delivers elsewhere",
-        "set dsm_recovery_sources to this cluster's delivery location, then run ship_backups from a controller, which "
-        f"also updates the store's timers. {take_over.text}",
-        offers=(take_over,),
+        [
+            (
+                "set dsm_recovery_sources to this cluster's delivery location, then run ship_backups from a controller, which "
+                f"also updates the store's timers. {take_over.text}"
+            ),
+            *(take_over,),
+        ],
     )
 
 

@@ -14,7 +14,7 @@ import collections
 import posixpath
 import typing as t
 
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 
 #: A gap of this many seconds between file writes separates two backups.
 PAUSE = 1800
@@ -32,7 +32,7 @@ class DeliveredFile(t.NamedTuple):
     mtime: int
 
 
-def check_single_backup(name: str, files: t.Sequence[DeliveredFile], is_named_by_wildcard: bool) -> list[Reason]:
+def check_single_backup(name: str, files: t.Sequence[DeliveredFile], is_named_by_wildcard: bool) -> list[Problem]:
     """Return a reason if a delivery should not be stored as a single backup."""
     found = find_separate_backups(files, is_named_by_wildcard)
     if not found:
@@ -41,7 +41,7 @@ def check_single_backup(name: str, files: t.Sequence[DeliveredFile], is_named_by
         f"{name} would be stored as one backup, but it appears to contain {len(found)}, from {found[0]!r} to "
         f"{found[-1]!r}."
     )
-    return [Reason("STRAY_FILE", message, REMEDY, hard=False)]
+    return [Problem("STRAY_FILE", message, REMEDY, risk=UNCHECKED)]
 
 
 def find_separate_backups(files: t.Sequence[DeliveredFile], is_named_by_wildcard: bool) -> list[str]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.playbook_commands import format_command
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..._report.formatting import format_count
 from ..._store.backups.backup_time import read_manifest_time
 from ..._store.backups.manifest import Manifest
@@ -54,6 +54,6 @@ def report_other_cluster_backups(
             "list that location as production's backup source in the inventory. Then override this check once: "
             f"{take_over}"
         )
-        if not run.passes([Reason("SHARED_DIRECTORY", doubt, remedy, hard=False)]):
+        if not run.passes([Problem("SHARED_DIRECTORY", doubt, remedy, risk=UNCHECKED)]):
             return
     run.notes.append(f"FORMER_PRODUCTION_DELIVERS: {what}")

@@ -10,7 +10,7 @@ import contextlib
 
 from ..._base.errors import DsmError
 from ..._base.output.playbook_commands import format_command
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..._store.backups.backup_time import read_manifest_time
 from .. import arguments
 from ..deliveries import DeliveryCollector
@@ -51,5 +51,5 @@ def report_skipped_sources(run: IntakeRun, history: DeliveryHistory, arrivals: D
                 f"former production cluster, run: {format_command('save_former_production')}"
             )
             is_newest = last.latest > max(times, default=0) and not run.options["snapshot_started"]
-            if not is_newest or run.passes([Reason("SOURCE_SKIPPED", what, _REMEDY, hard=False)]):
+            if not is_newest or run.passes([Problem("SOURCE_SKIPPED", what, _REMEDY, risk=UNCHECKED)]):
                 run.notes.append(f"SOURCE_SKIPPED: {what}")

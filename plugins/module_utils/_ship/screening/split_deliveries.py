@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.errors import DsmError
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from ..._store.archives import split_files
 from ..sources import Delivery
 from .merged_backups import PAUSE
@@ -40,7 +40,7 @@ def refuse_split_file_parts(found: t.Iterable[Delivery], settled: t.Container[st
                     "be parts of one split file."
                 )
             for part in new:
-                part.reasons.append(Reason("STRAY_FILE", message, REMEDY, hard=False))
+                part.reasons.append(Problem("STRAY_FILE", message, REMEDY, risk=UNCHECKED))
 
 
 def _are_written_without_a_pause(parts: t.Iterable[Delivery]) -> bool:

@@ -21,7 +21,8 @@ from ..._base.output import tables
 from ..._base.output.playbook_commands import format_command
 from ..._base.parsers.cron import CronSchedule
 from ..._base.parsers.json_documents import DocumentProblem, hash_json
-from ..._base.reasons import Reason, Reasons, split_by_acceptance
+from ..._base.problems import UNCHECKED, Problem, Problems
+from ..._base.reasons import split_by_acceptance
 from .. import bundles
 from ..ad_hoc_commands import format_store_command
 from ..archives import archive_check
@@ -172,7 +173,7 @@ class Verification:
         self.write = write
         self.turn = request.turn
         self.verdicts: list[BackupVerdict] = []
-        self.reasons = Reasons()  # about the store as a whole
+        self.reasons = Problems()  # about the store as a whole
         self.notes: list[str] = []
         #: backups that were read and are as intact as before, which is not recorded yet
         self._unchanged: set[str] = set()
@@ -216,7 +217,9 @@ class Verification:
     def _check_event_log(self, entries: t.Sequence[BackupEntry]) -> None:
         """Add a reason if the event log is damaged or disagrees with the store. A damaged log is never written to."""
         log = self.store.ledger
-        damage = [Reason("LEDGER_BROKEN", problem.message, log.remedy, hard=False) for problem in log.chain().problems]
+        damage = [
+            Problem("LEDGER_BROKEN", problem.message, log.remedy, risk=UNCHECKED) for problem in log.chain().problems
+        ]
         if damage:
             self.reasons += damage
             self.write = False
@@ -271,7 +274,9 @@ class Verification:
             )
 
     def _doubt(self, code: str, message: str, remedy: str = "") -> None:
-        self.reasons.add(code, f"{message}.", remedy or _REMEDIES[code], hard=code == "NO_BACKUP")
+        self.reasons.add(
+            code, f"{message}.", remedy or _REMEDIES[code], risk=None if code == "NO_BACKUP" else UNCHECKED
+        )
 
     def _doubt_suspects(self, suspect: t.Sequence[BackupEntry]) -> None:
         """Report that the newest backups are suspect, so a failover would use an older backup."""
@@ -465,7 +470,7 @@ class Verification:
         summary = f"{headline} {self._not_checked()}".strip()
         remedy = f"Ship the backup again while the delivery host still has it: {format_command('ship_backups')}."
         damage = [
-            Reason(code, f"{verdict.id}: {why}", remedy) for verdict in self.verdicts for code, why in verdict.reasons
+            Problem(code, f"{verdict.id}: {why}", remedy) for verdict in self.verdicts for code, why in verdict.reasons
         ]
         codes = {reason.code for reason in standing + damage}
         if codes and not report_only:
@@ -486,7 +491,7 @@ class Verification:
             "notes": self.notes,
         }
 
-    def _summary(self, standing: t.Sequence[Reason], entries: t.Sequence[BackupEntry]) -> str:
+    def _summary(self, standing: t.Sequence[Problem], entries: t.Sequence[BackupEntry]) -> str:
         """Summarise the result in one sentence."""
         if not self.verdicts:
             return "Verification failed: no backup was read."

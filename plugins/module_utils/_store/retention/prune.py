@@ -24,7 +24,8 @@ from ..._base.filesystem.full_store import LEAST_FREE, STORE_FULL
 from ..._base.output import tables
 from ..._base.output.playbook_commands import format_command
 from ..._base.parsers.json_documents import DocumentProblem, format_utc_time
-from ..._base.reasons import Reason, Reasons, parse_accepted_codes
+from ..._base.problems import UNCHECKED, Problem, Problems
+from ..._base.reasons import parse_accepted_codes
 from .. import bundles
 from ..backups.backup_status import FOREIGN, BackupEntry, compute_entry_positions, group_equal_backups
 from ..backups.backup_time import BackupPosition, is_undated
@@ -313,7 +314,7 @@ class PruneRun:
         self.needed = needed
         self.run_id = run_id
         self.write = write
-        self.failures = Reasons()
+        self.failures = Problems()
         #: what this run changes
         self.before: dict[str, list[str]] = {"backups": [], "incoming": [], "unpublished": []}
         #: the held backups, and how many more would be held if the store had enough space
@@ -374,7 +375,7 @@ class PruneRun:
             "accepted": [reason.as_dict() for reason in accepted],
         }
 
-    def _hold_large_expiry(self, accept: t.Sequence[str]) -> list[Reason]:
+    def _hold_large_expiry(self, accept: t.Sequence[str]) -> list[Problem]:
         """Remove held backups from the deletion plan.
 
         If an operator overrode the hold, return the overridden reason.
@@ -388,7 +389,7 @@ class PruneRun:
             not_due = tuple(name for name in record.held if name not in self.plan.going)
             self.expiry = record._replace(held=not_due, until=int(time.time()))
             remedy = "check the retention settings"
-            return [Reason(LARGE_EXPIRY, "most of the history has expired at once", remedy, hard=False)]
+            return [Problem(LARGE_EXPIRY, "most of the history has expired at once", remedy, risk=UNCHECKED)]
         self.plan, self.expiry = expiry_hold.apply_hold(self.plan, self.policy, record, self._measure_free_space())
         self.unheld_for_room = len(record.held) - len(self.expiry.held)
         return []
@@ -523,7 +524,7 @@ class PruneRun:
             checked |= relied_on
             for name, problem in sorted(lacking.items()):
                 entries[name] = _mark_distrusted(entries[name], problem)
-                reason = Reason(problem.code, problem.message, _LACKING)
+                reason = Problem(problem.code, problem.message, _LACKING)
                 if reason not in self.failures:
                     self.failures.append(reason)
 

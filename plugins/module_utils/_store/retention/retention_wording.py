@@ -10,7 +10,7 @@ import typing as t
 
 from ..._base.filesystem.full_store import STORE_FULL
 from ..._base.parsers.json_documents import DocumentProblem
-from ..._base.reasons import Reason
+from ..._base.problems import UNCHECKED, Problem
 from .retention_policy import RetentionItem, RetentionPlan
 
 _VERIFIED = {"ok": "yes", "unverified": "not yet", "failed": "FAILED"}
@@ -49,7 +49,7 @@ def describe_retention_reasons(reasons: t.Iterable[DocumentProblem]) -> str:
     return ", ".join(dict.fromkeys(_IN_SHORT.get(reason.code, reason.message) for reason in reasons))
 
 
-def explain_lack_of_space(plan: RetentionPlan) -> Reason:
+def explain_lack_of_space(plan: RetentionPlan) -> Problem:
     """Explain why the next backup does not fit. The reason can be overridden if deleting good backups would help."""
     if not plan.in_the_way:
         message = f"The next backup needs another {plan.missing}, which is more than pruning can free."
@@ -57,7 +57,7 @@ def explain_lack_of_space(plan: RetentionPlan) -> Reason:
             "Enlarge the file system or remove other files from it. Otherwise, remove pins, release golden backups "
             "(except the last one for each node), or reduce dsm_keep."
         )
-        return Reason(STORE_FULL, message, remedy)
+        return Problem(STORE_FULL, message, remedy)
     first, *others = plan.in_the_way
     backups = (
         f"{len(plan.in_the_way)} good backups, starting with {first.id}" if others else f"the good backup {first.id}"
@@ -67,4 +67,4 @@ def explain_lack_of_space(plan: RetentionPlan) -> Reason:
         "Enlarge the file system or remove other files from it. An override makes room for one backup only, so also "
         "set or lower dsm_max_age or dsm_max_copies."
     )
-    return Reason(STORE_FULL, message, remedy, hard=False)
+    return Problem(STORE_FULL, message, remedy, risk=UNCHECKED)

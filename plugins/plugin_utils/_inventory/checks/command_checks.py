@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._base.output.tables import group_by_key
+from ....module_utils._base.problems import UNCHECKED, Problem
 from ....module_utils._base.process.site_commands import PLACEHOLDER, check_argv_characters, redact_program
-from ....module_utils._base.reasons import Reason
 from ....module_utils._base.settings import site_task_files, variables
 from ....module_utils._lifecycle import restore_rules
 
@@ -32,14 +32,16 @@ def list_needed_programs(given: Given, where: str) -> list[str]:
     return list(dict.fromkeys(found))
 
 
-def check_required_variables(given: Given, names: t.Container[str], articles: str = variables.ARTICLES) -> list[Reason]:
+def check_required_variables(
+    given: Given, names: t.Container[str], articles: str = variables.ARTICLES
+) -> list[Problem]:
     """Return a reason for each missing variable that a later step requires. Hard reasons make recovery impossible."""
     return [
-        Reason(
+        Problem(
             "REHEARSAL_NOT_ALLOWED" if name == "dsm_rehearsal_allowed" else "TEMPLATE_MISSING",
             f"{name} is not set, but {purpose} requires it",
             f"set it to {variables.describe_variable(name, articles)}",
-            hard=purpose == "a DR node" or name == "dsm_restore_steps",
+            risk=None if purpose == "a DR node" or name == "dsm_restore_steps" else UNCHECKED,
         )
         for purpose, needed in variables.NEEDED.items()
         for name in _list_needed_variables(needed, given)
@@ -59,7 +61,7 @@ def _list_needed_variables(needed: t.Sequence[str], given: Given) -> t.Iterator[
 
 def check_site_commands(
     given: Given, looked: t.Iterable[t.Mapping[str, t.Any]], articles: str = variables.ARTICLES
-) -> list[Reason]:
+) -> list[Problem]:
     """Return a reason for each command that is missing or cannot run.
 
     :param looked: the result of each program search: ``program``, ``host`` (empty for the controller) and ``rc``
@@ -73,7 +75,7 @@ def check_site_commands(
         started = {redact_program(argv[0]) for argv in argvs}
         absent = group_by_key((program, host or "the controller") for program, host in missing if program in started)
         reasons += [
-            Reason(
+            Problem(
                 "BINARY_MISSING",
                 f"{command.name}: the program {program} was not found on {', '.join(dict.fromkeys(hosts))}",
                 f"install it there, or correct {command.name}",
@@ -82,7 +84,7 @@ def check_site_commands(
         ]
         unknown = {name for argv in argvs for word in argv for name in PLACEHOLDER.findall(word)}
         reasons += [
-            Reason(
+            Problem(
                 "PLACEHOLDER_UNKNOWN",
                 f"{command.name}: {{{name}}} is not a placeholder",
                 f"use {', '.join(f'{{{known}}}' for known in command.placeholders) or 'none'} there",
@@ -92,20 +94,20 @@ def check_site_commands(
         spoiled = dict.fromkeys(reason for argv in argvs for reason in check_argv_characters(argv))
         if argvs:
             reasons += [
-                Reason(found.code, f"{command.name}: {found.message}", found.remedy)
+                Problem(found.code, f"{command.name}: {found.message}", found.remedy)
                 for found in [*spoiled, *_check_steps(command, given.get(command.name))]
             ]
     return reasons
 
 
-def _check_steps(variable: variables.Variable, value: t.Any) -> list[Reason]:
+def _check_steps(variable: variables.Variable, value: t.Any) -> list[Problem]:
     """Return the problems with the steps in a variable."""
     if variable.type != variables.STEPS:
         return []
     steps = [{**step, "argv": argv} for step in _list_steps(value) for argv in _list_argvs(variable, [step])]
     reasons = []
     if not all(step.get("name") for step in steps):
-        reasons.append(Reason("STEPS_INVALID", "a step has no name", "add a name that describes what the step does"))
+        reasons.append(Problem("STEPS_INVALID", "a step has no name", "add a name that describes what the step does"))
     return reasons + (restore_rules.check_restore_steps(steps) if variable.name == "dsm_restore_steps" else [])
 
 

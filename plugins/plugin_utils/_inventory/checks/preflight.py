@@ -14,7 +14,7 @@ from ....module_utils._base import host_access
 from ....module_utils._base.filesystem.text_encoding import list_printed_lines
 from ....module_utils._base.names import normalise_name, parse_item_list
 from ....module_utils._base.output.rerun_offers import build_offer
-from ....module_utils._base.reasons import Reason
+from ....module_utils._base.problems import Problem
 from ....module_utils._base.releases import describe_ansible_upgrade
 from ....module_utils._cluster.parsers.versions import is_older
 from ....module_utils._cluster.quorum import ENOUGH
@@ -39,13 +39,13 @@ def check_preconditions(options: Result, host: str, python: Result, config: Resu
     return {"reasons": [*(reason.as_dict() for reason in found), *others], "warnings": warnings}
 
 
-def _check_software(given: Result, python: Result) -> t.Iterator[Reason]:
+def _check_software(given: Result, python: Result) -> t.Iterator[Problem]:
     ansible = given["ansible_version"]
     oldest = given["ansible_minimum"]
     needed = given["python_minimum"]
     if is_older(ansible, oldest):
         remedy = describe_ansible_upgrade(oldest)
-        yield Reason("ANSIBLE_TOO_OLD", f"ansible-core {ansible} is older than {oldest}", remedy)
+        yield Problem("ANSIBLE_TOO_OLD", f"ansible-core {ansible} is older than {oldest}", remedy)
     if not is_older(ansible, "2.20") and is_older(needed, "3.9"):
         needed = "3.9"
     version = _find_python_version(str(python.get("stdout") or ""))
@@ -54,21 +54,21 @@ def _check_software(given: Result, python: Result) -> t.Iterator[Reason]:
     complaint = host_access.recognise_complaint(f"{python.get('stderr') or ''}\n{python.get('stdout') or ''}")
     if python.get("rc") != 0 and complaint:
         if not any(complaint.why in reason["message"] for reason in given["reasons"]):
-            yield Reason("HOST_UNREACHABLE", complaint.why, complaint.remedy)
+            yield Problem("HOST_UNREACHABLE", complaint.why, complaint.remedy)
     elif python.get("rc") != 0:
         remedy = f"install Python {needed} or newer on the host, or set ansible_python_interpreter"
-        yield Reason("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)
+        yield Problem("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)
     elif not version:
         remedy = (
             "check that the Ansible user has a shell on the host and that ansible_python_interpreter points to Python"
         )
-        yield Reason("PYTHON_MISSING", f"{given['python']} did not print its version", remedy)
+        yield Problem("PYTHON_MISSING", f"{given['python']} did not print its version", remedy)
     elif is_older(version, needed):
         remedy = f"set ansible_python_interpreter to Python {needed} or newer"
         only_ansible_needs_it = not is_older(version, given["python_minimum"])
         if only_ansible_needs_it:
             remedy += ", or use an ansible-core version older than 2.20"
-        yield Reason("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
+        yield Problem("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
 
 
 def _find_python_version(printed: str) -> str:
@@ -77,44 +77,44 @@ def _find_python_version(printed: str) -> str:
     return versions[-1] if versions else ""
 
 
-def _check_target_host(given: Result, host: str) -> t.Iterator[Reason]:
+def _check_target_host(given: Result, host: str) -> t.Iterator[Problem]:
     name = str(given["host_name"])
     confirm = str(given["confirm"] or "")
     allowed = parse_item_list(given["allowed_hosts"])
     confirming = build_offer("add", dsm_confirm=name)
     if given["confirm_required"] and not confirm:
         why = f"this run changes {name} irreversibly and has not been confirmed"
-        yield Reason("CONFIRM_MISSING", why, confirming.text, offers=(confirming,))
+        yield Problem("CONFIRM_MISSING", why, [confirming.text, *(confirming,)])
     elif given["confirm_required"] and confirm not in (name, normalise_name(name), host, normalise_name(host)):
         elsewhere = build_offer("also add", dsm_dr_host=confirm)
         why = f"the confirmation is for {confirm}, but this host is {name}{'' if name == host else f' ({host})'}"
         remedy = f"check the target; to continue here, {confirming.text}; for {confirm}, {elsewhere.text}"
-        yield Reason("CONFIRM_OTHER_HOST", why, remedy, offers=(confirming, elsewhere))
+        yield Problem("CONFIRM_OTHER_HOST", why, [remedy, *(confirming, elsewhere)])
     if allowed and host not in allowed:
         why = f"this operation is allowed only on {', '.join(allowed)}, not on {host}"
         remedy = "if this is the right host, add it to the same inventory group as those hosts"
-        yield Reason("HOST_NOT_DECLARED", why, remedy)
+        yield Problem("HOST_NOT_DECLARED", why, remedy)
 
 
-def _check_dsm_setup(given: Result, config: Result) -> t.Iterator[Reason]:
+def _check_dsm_setup(given: Result, config: Result) -> t.Iterator[Problem]:
     version = given["dsm_version"]
     oldest = given["dsm_minimum"]
     path = given["config_path"]
     if version and is_older(version, oldest):
         why = f"DSM {version} is older than {oldest} and does not support disaster recovery"
-        yield Reason("DSM_TOO_OLD", why, f"upgrade DSM to {oldest} or newer first")
+        yield Problem("DSM_TOO_OLD", why, f"upgrade DSM to {oldest} or newer first")
     if path and not config.get("exists"):
-        yield Reason("CONFIG_MISSING", f"{path} does not exist", given["config_remedy"])
+        yield Problem("CONFIG_MISSING", f"{path} does not exist", given["config_remedy"])
     if path and (config.get("roth") or config.get("woth")):
         why = f"all users can read {path}, which may contain a password"
-        yield Reason("CONFIG_WORLD_READABLE", why, f"chmod 0600 {shlex.quote(path)}")
+        yield Problem("CONFIG_WORLD_READABLE", why, f"chmod 0600 {shlex.quote(path)}")
     if missing := {
         template["name"]: given["articles"] + template["article"]
         for template in given["templates"]
         if not template["value"]
     }:
         articles = " and ".join(dict.fromkeys(missing.values()))
-        yield Reason("TEMPLATE_MISSING", f"not set: {', '.join(missing)}", f"read {articles}")
+        yield Problem("TEMPLATE_MISSING", f"not set: {', '.join(missing)}", f"read {articles}")
 
 
 def _list_site_warnings(given: Result, host: str) -> t.Iterator[str]:

@@ -12,7 +12,7 @@ import typing as t
 from dataclasses import replace
 
 from ....module_utils._base import names
-from ....module_utils._base.reasons import Reason, Reasons
+from ....module_utils._base.problems import UNCHECKED, Problem, Problems
 from ....module_utils._lifecycle import backup_config_rules
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.recovery_places import (
@@ -71,7 +71,7 @@ class DeliveryPlaces(t.NamedTuple):
 # -- what a failover would refuse --------------------------------------------------------------------------------------
 
 
-def check_recovery_backup_settings(given: Known, production: t.Iterable[Known] = ()) -> list[Reason]:
+def check_recovery_backup_settings(given: Known, production: t.Iterable[Known] = ()) -> list[Problem]:
     """Return the reasons why a restored cluster's backups could not be enabled. Soft reasons can be overridden.
 
     :param given: the DR node's variables
@@ -95,9 +95,9 @@ def check_recovery_backup_settings(given: Known, production: t.Iterable[Known] =
     }
     subject = BACKUP if name == BACKUP else f"{BACKUP} is not set, and its default dsm_backup"
     if not given.get(name):
-        return Reasons.of("TEMPLATE_MISSING", f"{BACKUP} is missing", _COMPLETE)
+        return Problems.of("TEMPLATE_MISSING", f"{BACKUP} is missing", _COMPLETE)
     if not _has_destination(given[name]):
-        return Reasons.of("BACKUP_NOT_CONFIGURED", f"{subject} specifies no destination", _COMPLETE)
+        return Problems.of("BACKUP_NOT_CONFIGURED", f"{subject} specifies no destination", _COMPLETE)
     reasons = backup_config_rules.check_backup_blocks(blocks)
     if not backup_config_rules.list_codes_to_accept(given.get("dsm_backup_exclude"), production):
         reasons += backup_config_rules.check_audit_directory(blocks)
@@ -124,15 +124,15 @@ def list_directories_on_store(given: Known) -> list[str]:
     return [directory for directory in directories if directory.startswith("/") and not _has_wildcard(directory)]
 
 
-def _check_keys_and_types(name: str, value: t.Any) -> list[Reason]:
+def _check_keys_and_types(name: str, value: t.Any) -> list[Problem]:
     """Check a backup section for invalid keys and types. The schedule is checked separately."""
     return [reason for reason in value_checks.check_variable_value(name, value) if not reason.code.startswith("CRON_")]
 
 
-def _check_buckets(recovery: t.Iterable[Known]) -> t.Iterator[Reason]:
+def _check_buckets(recovery: t.Iterable[Known]) -> t.Iterator[Problem]:
     for bucket in (source["bucket"] for source in recovery if isinstance(source.get("bucket"), t.Mapping)):
         if wrong := "; ".join(bucket_settings.check_bucket_settings(bucket)):
-            yield Reason(
+            yield Problem(
                 "BUCKET_INVALID", f"a bucket in {SOURCES}: {wrong}", "use the format shown in docs/options/buckets.md"
             )
 
@@ -152,31 +152,31 @@ def _has_destination(option: t.Any) -> bool:
     return any(option.get(key) for key in ("scp", "settings", "secret_settings"))
 
 
-def _check_scp_keys(blocks: Known, subject: str) -> t.Iterator[Reason]:
+def _check_scp_keys(blocks: Known, subject: str) -> t.Iterator[Problem]:
     """Yield a reason for each incomplete ``scp`` section, naming the inventory variable that defines it."""
     if missing := backup_config_rules.list_missing_scp_keys(blocks["backup"]):
-        yield Reason("SCP_INCOMPLETE", f"{subject} lacks {', '.join(missing)} under scp", _COMPLETE)
+        yield Problem("SCP_INCOMPLETE", f"{subject} lacks {', '.join(missing)} under scp", _COMPLETE)
     if missing := backup_config_rules.list_missing_scp_keys(blocks["auditBackup"]):
-        yield Reason("SCP_INCOMPLETE", f"{AUDIT_BACKUP} lacks {', '.join(missing)} under scp", "add the missing keys")
+        yield Problem("SCP_INCOMPLETE", f"{AUDIT_BACKUP} lacks {', '.join(missing)} under scp", "add the missing keys")
 
 
-def _reword_for_inventory(reason: Reason, subject: str) -> Reason:
+def _reword_for_inventory(reason: Problem, subject: str) -> Problem:
     """Rephrase a reason about a ``config.yaml`` section in terms of the inventory variables."""
     remedy = reason.remedy.replace("dsm_audit_backup", "audit_backup").replace("audit_backup", AUDIT_BACKUP)
-    return replace(reason, message=f"{subject} cannot be used: {reason.message}", remedy=remedy)
+    return replace(reason, message=f"{subject} cannot be used: {reason.message}", ways=remedy)
 
 
 # -- what puts the backups at risk -------------------------------------------------------------------------------------
 
 
-def check_recovery_destination(given: Known, places: DeliveryPlaces) -> list[Reason]:
+def check_recovery_destination(given: Known, places: DeliveryPlaces) -> list[Problem]:
     """Return the reasons why a restored cluster's backups could be lost or confused with production's.
 
     None of them stops a failover.
     """
     recovery = list_recovery_sources(given)
     destination = read_scp_destination(given.get(BACKUP) or given.get("dsm_backup"))
-    reasons = Reasons()
+    reasons = Problems()
     if why := _describe_shared_destination(given, recovery, places):
         reasons.add("DIRECTORY_REUSED", f"a restored cluster has no backup destination of its own: {why}", _OWN_PLACE)
     elif destination and _is_lost_with_production(destination, given, places):
@@ -192,7 +192,7 @@ def check_recovery_destination(given: Known, places: DeliveryPlaces) -> list[Rea
             "refers to the store itself"
         )
         reasons.add("SOURCE_MISSING", message, remedy)
-    return [replace(reason, hard=False) for reason in reasons]
+    return [replace(reason, risk=UNCHECKED) for reason in reasons]
 
 
 def list_second_store_notes(given: Known, store: DestinationHost) -> list[str]:
@@ -292,10 +292,10 @@ def _has_wildcard(text: str) -> bool:
     return any(character in text for character in "*?[")
 
 
-def check_source_patterns(backup: t.Any, its_sources: t.Iterable[Known]) -> list[Reason]:
+def check_source_patterns(backup: t.Any, its_sources: t.Iterable[Known]) -> list[Problem]:
     """Find sources that match DSM's delivery directory itself, which would make all its backups count as one."""
     scp = read_scp_destination(backup)
-    reasons = Reasons()
+    reasons = Problems()
     for source in its_sources:
         path = str(source.get("path") or "")
         if source.get("bucket"):
@@ -305,6 +305,6 @@ def check_source_patterns(backup: t.Any, its_sources: t.Iterable[Known]) -> list
         if is_whole:
             message = f"the source {path} is a directory, so its entire contents would count as one backup"
             reasons.add(
-                "BAD_SOURCE", message, "end the path with /* so that each backup is matched separately", hard=False
+                "BAD_SOURCE", message, "end the path with /* so that each backup is matched separately", risk=UNCHECKED
             )
     return reasons

@@ -12,7 +12,7 @@ import typing as t
 
 import jinja2
 
-from ....module_utils._base.reasons import Reason, Reasons
+from ....module_utils._base.problems import Problem, Problems
 from ..._settings import setting_lookup, value_checks
 from ..._settings.role_needs import ROLE_NEEDS
 from .. import inventory_filters
@@ -36,7 +36,7 @@ def is_called_directly(context: t.Any, role: str) -> bool:
     return _IS_CHECKED not in context and not is_nested_call(context, role)
 
 
-def check_batch_size(role: str, play_hosts: t.Sequence[str], serial: t.Sequence[object]) -> list[Reason]:
+def check_batch_size(role: str, play_hosts: t.Sequence[str], serial: t.Sequence[object]) -> list[Problem]:
     """Return a reason if a role that must change one node at a time would run on several.
 
     The batch itself cannot be used, because it shrinks as soon as its first host is refused.
@@ -45,7 +45,7 @@ def check_batch_size(role: str, play_hosts: t.Sequence[str], serial: t.Sequence[
     if has_single_batches or not ROLE_NEEDS[role].is_serial:
         return []
     why = f"the {role} role would run on {', '.join(play_hosts)} at once, but it must change one node at a time"
-    return Reasons.of("BAD_ARGUMENT", why, "add serial: 1 to the play, or run the play on one host")
+    return Problems.of("BAD_ARGUMENT", why, "add serial: 1 to the play, or run the play on one host")
 
 
 @setting_lookup.reads_undefined
@@ -101,7 +101,7 @@ def check_role_inventory(context: t.Any, role: str) -> list[dict[str, t.Any]]:
     return found
 
 
-def _check_decisions(hosts: t.Sequence[str], settings: setting_lookup.Settings) -> list[Reason]:
+def _check_decisions(hosts: t.Sequence[str], settings: setting_lookup.Settings) -> list[Problem]:
     """Check the hosts, backup and time that the play or the role call gives. ``hostvars`` does not show them."""
     nodes = [str(settings.value_for(host, "dsm_node_name")) for host in hosts]
     return value_checks.check_run_variables(settings.read_for_play(value_checks.TYPED), [*hosts, *filter(None, nodes)])

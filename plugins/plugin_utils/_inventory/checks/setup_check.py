@@ -13,7 +13,7 @@ from ....module_utils._api import canary_app
 from ....module_utils._base import host_access, names
 from ....module_utils._base.output.playbook_commands import format_command, format_prepare_command
 from ....module_utils._base.output.tables import group_by_key
-from ....module_utils._base.reasons import Reason, Reasons
+from ....module_utils._base.problems import UNCHECKED, Problem, Problems
 from ....module_utils._base.settings import site_task_files, unreadable_variables
 from ....module_utils._cluster import topology
 from ....module_utils._cluster.event_log import EventLog
@@ -37,7 +37,7 @@ _FINDINGS = {"COPIES_UNKNOWN": "COPIES_NOT_SHOWN", "RING_UNKNOWN": "RING_NOT_SHO
 _NOT_REACHED = [f"API_{kind.upper()}" for kind in ("no_route", "timeout", "refused")]
 
 
-def check_variables(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Mapping[str, str]]) -> list[Reason]:
+def check_variables(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Mapping[str, str]]) -> list[Problem]:
     """Check for unknown variable names, values of the wrong type and templates that fail to evaluate.
 
     :param hosts: the variables that have this collection's prefixes, keyed by host
@@ -52,7 +52,7 @@ def check_variables(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Mappi
     ]
 
 
-def _check_host_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def _check_host_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterator[Problem]:
     """Yield the problems with one host's variables."""
     for name, value in known.items():
         yield from value_checks.check_variable_name(name) or value_checks.check_variable_value(name, value)
@@ -63,26 +63,26 @@ def _check_host_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterat
             message = (
                 f"{' and '.join(several)} point to the same file, {path}, so the jobs overwrite each other's output"
             )
-            yield Reason("FILE_SHARED", message, "use a separate file for each variable")
+            yield Problem("FILE_SHARED", message, "use a separate file for each variable")
     for name, why in broken.items():
         yield unreadable_variables.build_unreadable_reason(name, why)
 
 
-def check_spare_count(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list[Reason]:
+def check_spare_count(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list[Problem]:
     """Check that there are enough nodes for a restored cluster, which needs three."""
     number = len({*dr_nodes, *spares})
     if number >= 3:
         return []
-    return Reasons.of(
+    return Problems.of(
         "TOO_FEW_SPARES",
         f"dsm_dr_nodes and dsm_spare_nodes contain only {format_count(number, 'node')} in total, but a restored "
         "cluster needs three to survive a node failure",
         f"add {format_count(3 - number, 'empty node')} with the same DSM version to dsm_spare_nodes",
-        hard=False,
+        risk=UNCHECKED,
     )
 
 
-def check_duplicate_hosts(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
+def check_duplicate_hosts(identities: t.Mapping[str, t.Iterable[str]]) -> list[Problem]:
     """Find hosts that share an address, serial number or node name.
 
     A command meant for one of them could reach the other.
@@ -92,7 +92,7 @@ def check_duplicate_hosts(identities: t.Mapping[str, t.Iterable[str]]) -> list[R
     spelled = {host: names.normalise_names(filter(None, (host, *others))) for host, others in identities.items()}
     found = group_by_key((spelling, host) for host in spelled for spelling in spelled[host])
     return [
-        Reason(
+        Problem(
             "HOSTS_ALIKE",
             f"{' and '.join(hosts)} are both known as {spelling}",
             "correct ansible_host, dsm_address, dsm_serial or dsm_node_name for one of these hosts, or remove that "
@@ -103,16 +103,16 @@ def check_duplicate_hosts(identities: t.Mapping[str, t.Iterable[str]]) -> list[R
     ]
 
 
-def explain_unreachable_host(host: str, result: Known) -> Reason:
+def explain_unreachable_host(host: str, result: Known) -> Problem:
     """Return the reason why commands cannot be run on a host."""
     said = str(result.get("msg") or result.get("stderr") or "no response")
     problem = host_access.diagnose_result(result) or host_access.diagnose_connection(said)
-    return Reason(
-        "HOST_UNREACHABLE", f"{host}: {problem.why}", f"{problem.remedy}. {host_access.format_login_test(['all'])}"
+    return Problem(
+        "HOST_UNREACHABLE", f"{host}: {problem.why}", [problem.remedy, host_access.build_login_test(["all"])]
     )
 
 
-def check_host_results(host: str, seen: Known, config_path: str, needs_config: bool) -> list[Reason]:
+def check_host_results(host: str, seen: Known, config_path: str, needs_config: bool) -> list[Problem]:
     """Return the problems found in a host's results.
 
     :param seen: the results named ``user`` (``id -u``), ``cluster`` (``cluster_info``), ``config`` and ``authority``
@@ -123,8 +123,8 @@ def check_host_results(host: str, seen: Known, config_path: str, needs_config: b
     if "rc" not in user or user["rc"] != 0:
         return [explain_unreachable_host(host, user)]
     if str(user.get("stdout")).strip() != "0":
-        return [Reason("NOT_PERMITTED", f"{host}: commands do not run as root", "run with ansible_become: true")]
-    reasons = Reasons()
+        return [Problem("NOT_PERMITTED", f"{host}: commands do not run as root", "run with ansible_become: true")]
+    reasons = Problems()
     cluster = seen.get("cluster") or {}
     config = seen.get("config") or {}
     authority = seen.get("authority") or {}
@@ -136,7 +136,7 @@ def check_host_results(host: str, seen: Known, config_path: str, needs_config: b
             "CONFIG_MISSING",
             f"{host}: {config_path} is missing, but rehearse and fail_over require it",
             f"copy it from production with {format_prepare_command(host)}",
-            hard=False,
+            risk=UNCHECKED,
         )
     if "stat" in authority and not authority["stat"]["exists"]:
         reasons.add(
@@ -147,12 +147,12 @@ def check_host_results(host: str, seen: Known, config_path: str, needs_config: b
     return reasons + _check_membership(host, cluster)
 
 
-def _check_membership(host: str, cluster: Known) -> list[Reason]:
+def _check_membership(host: str, cluster: Known) -> list[Problem]:
     """Return the reasons why a host's cluster or API cannot be read.
 
     :param cluster: the ``cluster_info`` result
     """
-    reasons = Reasons()
+    reasons = Problems()
     failure = cluster.get("kubectl_failure")
     if failure and failure["quorum"]:
         message = f"{host}: DSM is operational, but kubectl is failing: {failure['message'].rstrip('.')}"
@@ -185,7 +185,7 @@ def check_create_configs(
     dr_nodes: t.Container[str],
     reports: t.Mapping[str, Known],
     service: t.Sequence[ReportedEndpoint],
-) -> list[Reason]:
+) -> list[Problem]:
     """Return the reasons why a plan would refuse the configuration file that a DR node creates its cluster from.
 
     :param reports: ``cluster_info`` results, keyed by host
@@ -197,7 +197,7 @@ def check_create_configs(
     configs = {node.name: observed_appliance.read_node_configs(node, answers, service, known) for node in answering}
     members = [host for host in configs if host not in dr_nodes and answers[host]["membership"] == "member"]
     source = next((host for host in members if configs[host].of_node), "")
-    found: list[Reason] = []
+    found: list[Problem] = []
     for node in answering:
         if node.name not in dr_nodes:
             continue
@@ -212,11 +212,11 @@ def check_create_configs(
     return found
 
 
-def check_dsm_release(host: str, version: str, production: str) -> list[Reason]:
+def check_dsm_release(host: str, version: str, production: str) -> list[Problem]:
     """Check that a DR or spare node runs the same DSM version as production."""
     if not versions.releases_differ(version, production):
         return []
-    return Reasons.of(
+    return Problems.of(
         "VERSION",
         f"{host}: it runs DSM {version}, but production runs {production}, so it can neither join production nor "
         "decrypt new backups",
@@ -224,19 +224,19 @@ def check_dsm_release(host: str, version: str, production: str) -> list[Reason]:
     )
 
 
-def check_backup_decryptable(node: Node, site: Site) -> list[Reason]:
+def check_backup_decryptable(node: Node, site: Site) -> list[Problem]:
     """Check that a prepared DR node can still decrypt a backup with its current hardware and DSM version."""
     newest = next(list_skipped_backups(site, node, 0), None)
     if choose_best_backup(site, node) or not newest:
         return []
-    return Reasons.of(
+    return Problems.of(
         newest.code,
         f"{node.name}: it can no longer decrypt any backup; the newest is {newest.backup.name}, and {newest.why}",
         format_prepare_command(node.name),
     )
 
 
-def check_production_cluster(shown: t.Iterable[Known]) -> list[Reason]:
+def check_production_cluster(shown: t.Iterable[Known]) -> list[Problem]:
     """Return production's weak spots as reported by one member, preferably a member that can read the database ring.
 
     :param shown: the ``cluster`` value from each production node's ``cluster_info`` result
@@ -249,16 +249,16 @@ def check_production_cluster(shown: t.Iterable[Known]) -> list[Reason]:
     for spot in fullest.get("thin_spots") or ():
         code = str(spot["code"])
         remedy = topology.REMEDIES.get(code, topology.LOOK)
-        reasons.append(Reason(_FINDINGS.get(code, code), str(spot["message"]), remedy, hard=False))
+        reasons.append(Problem(_FINDINGS.get(code, code), str(spot["message"]), remedy, risk=UNCHECKED))
     version = str(fullest.get("version") or "")
     if versions.is_unsupported_release(version):
         oldest = ".".join(map(str, versions.OLDEST))
         message = f"production runs DSM {version}, but disaster recovery on other nodes requires {oldest} or newer"
-        reasons.append(Reason("DSM_TOO_OLD", message, "upgrade DSM first"))
+        reasons.append(Problem("DSM_TOO_OLD", message, "upgrade DSM first"))
     return reasons
 
 
-def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.Sequence[Known]) -> list[Reason]:
+def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.Sequence[Known]) -> list[Problem]:
     """Check that a site without SGX stores and restores its Kubernetes secrets, which are needed to decrypt backups.
 
     :param modes: the ``server_mode`` of each production node that reported one
@@ -267,38 +267,38 @@ def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.
     if "Software" not in modes:
         return []
     without = "production runs without SGX, so its Kubernetes secrets are required to decrypt a backup, but"
-    reasons = Reasons()
+    reasons = Problems()
     if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
         remedy = "encrypt them and set dsm_secrets_bundle (docs/options/without-sgx.md), then store them"
         remedy += (
             f": {format_command('escrow_parts')}" if backups else " with escrow_parts, after prepare_dr_node has run"
         )
-        reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", remedy, hard=False)
+        reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", remedy, risk=UNCHECKED)
     if steps and "{secrets}" not in str(steps):
         remedy = "use {secrets} in dsm_restore_steps, at the point where the vendor's procedure restores them"
-        reasons.add("SECRETS_NOT_RESTORED", f"{without} no restore step uses them", remedy, hard=False)
+        reasons.add("SECRETS_NOT_RESTORED", f"{without} no restore step uses them", remedy, risk=UNCHECKED)
     return reasons
 
 
-def check_recovery_directories(store: str, looked: t.Iterable[Known]) -> list[Reason]:
+def check_recovery_directories(store: str, looked: t.Iterable[Known]) -> list[Problem]:
     """Find the ``dsm_recovery_sources`` directories that are missing on the store.
 
     :param looked: the ``stat`` results for those directories
     """
     return [
-        Reason(
+        Problem(
             "SOURCE_UNREADABLE",
             f"{store}: {result['__setup_check_directory']}, the backup destination for a restored cluster, is missing",
             "create the directory and the account specified in dsm_recovery_backup: "
             f"{format_command('create_recovery_account')}",
-            hard=False,
+            risk=UNCHECKED,
         )
         for result in looked
         if "stat" in result and not result["stat"]["exists"]
     ]
 
 
-def check_audit_log_separation(sources: t.Sequence[Known], given: Known, configs: t.Iterable[Known]) -> list[Reason]:
+def check_audit_log_separation(sources: t.Sequence[Known], given: Known, configs: t.Iterable[Known]) -> list[Problem]:
     """Find sources that would mistake audit log backups for database backups.
 
     :param sources: the backup sources for production and for a restored cluster
@@ -323,7 +323,7 @@ def check_audit_log_separation(sources: t.Sequence[Known], given: Known, configs
     ]
     if not shared:
         return []
-    return Reasons.of(
+    return Problems.of(
         "AUDIT_LOG_IN_BACKUPS",
         f"database backups and audit log backups are both delivered to {', '.join(dict.fromkeys(shared))}, so a "
         "failover could restore a backup that contains no keys",
@@ -332,7 +332,7 @@ def check_audit_log_separation(sources: t.Sequence[Known], given: Known, configs
     )
 
 
-def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.Iterable[Known]) -> list[Reason]:
+def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.Iterable[Known]) -> list[Problem]:
     """Find buckets with invalid settings or missing credentials.
 
     If there are none, find buckets that the store cannot read.
@@ -340,7 +340,7 @@ def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.It
     :param credentials: ``dsm_bucket_credentials``
     :param listings: results of ``backup_ship`` with the state ``listed``
     """
-    reasons = Reasons()
+    reasons = Problems()
     for bucket in (source["bucket"] for source in sources if source.get("bucket")):
         if not isinstance(bucket, t.Mapping):
             reasons.add(
@@ -363,15 +363,20 @@ def check_buckets(sources: t.Iterable[Known], credentials: t.Any, listings: t.It
     return reasons or [reason for listing in listings for reason in _check_bucket_listing(listing)]
 
 
-def _check_bucket_listing(listing: Known) -> t.Iterator[Reason]:
+def _check_bucket_listing(listing: Known) -> t.Iterator[Problem]:
     """Yield the reasons why a bucket could not be listed, or why the first shipment would reject its contents."""
     if code := listing.get("error_code"):
         # The first shipment installs the packages.
-        yield Reason(code, _read_error_line(listing), str(listing.get("remedy")).rstrip("."), hard=code != "NO_RCLONE")
+        yield Problem(
+            code,
+            _read_error_line(listing),
+            str(listing.get("remedy")).rstrip("."),
+            risk=None if code != "NO_RCLONE" else UNCHECKED,
+        )
     elif listing.get("rc"):
         what = f"the store's Python environment could not list a bucket: {_read_error_line(listing)}"
-        yield Reason(
-            "NO_RCLONE", what, f"to install the environment, run: {format_command('ship_backups')}", hard=False
+        yield Problem(
+            "NO_RCLONE", what, f"to install the environment, run: {format_command('ship_backups')}", risk=UNCHECKED
         )
     for note in listing.get("notes") or ():
         code, _colon, text = str(note).partition(": ")
@@ -379,22 +384,22 @@ def _check_bucket_listing(listing: Known) -> t.Iterator[Reason]:
             f"correct the entry in the bucket, exclude it with dsm_backup_exclude, or override {code} when "
             "shipping backups"
         )
-        yield Reason(code, text, merged_backups.REMEDY if code == "STRAY_FILE" else usual, hard=False)
+        yield Problem(code, text, merged_backups.REMEDY if code == "STRAY_FILE" else usual, risk=UNCHECKED)
 
 
-def check_empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Known]) -> list[Reason]:
+def check_empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Known]) -> list[Problem]:
     """Find production bucket sources whose path matches nothing. Recovery sources are empty until a failover."""
     places = {read_source_location(source) for source in production}
     listed = [at_source for listing in listings for at_source in listing.get("at_sources") or ()]
     remedy = "compare the path with the object keys in the bucket, and check that DSM's backup job has run"
     return [
-        Reason("SOURCE_EMPTY", f"no backup was found at {one['place']}{one['path']}", remedy, hard=False)
+        Problem("SOURCE_EMPTY", f"no backup was found at {one['place']}{one['path']}", remedy, risk=UNCHECKED)
         for one in listed
         if (one["place"], one["path"]) in places and not one["backups"]
     ]
 
 
-def check_execution_environment(given: Known) -> list[Reason]:
+def check_execution_environment(given: Known) -> list[Problem]:
     """Find commands and files that would be located in an execution environment, which is discarded after each job.
 
     :param given: the site's variables
@@ -417,16 +422,16 @@ def check_execution_environment(given: Known) -> list[Reason]:
     if not here:
         return []
     listed = ", ".join(here)
-    return Reasons.of(
+    return Problems.of(
         "CONTROL_HOST_MISSING",
         "localhost is an execution environment, which is discarded after each job, but these variables point to it: "
         f"{listed}",
         "set dsm_control_host to a permanent host, such as the backup store",
-        hard=False,
+        risk=UNCHECKED,
     )
 
 
-def check_datacenters(production: t.Collection[str], standing_by: t.Mapping[str, str]) -> list[Reason]:
+def check_datacenters(production: t.Collection[str], standing_by: t.Mapping[str, str]) -> list[Problem]:
     """Find hosts that share a data centre with production, and data centre names that are not valid labels.
 
     :param production: the production nodes' data centres, from their labels and from the inventory
@@ -436,14 +441,15 @@ def check_datacenters(production: t.Collection[str], standing_by: t.Mapping[str,
     found = group_by_key((place, host) for host, place in standing_by.items() if place.casefold() in taken)
     used = {place for place in (*production, *standing_by.values()) if place}
     return [
-        replace(reason, hard=False) for reason in topology.check_label_syntax(used) + topology.check_label_case(used)
+        replace(reason, risk=UNCHECKED)
+        for reason in topology.check_label_syntax(used) + topology.check_label_case(used)
     ] + [
-        Reason(
+        Problem(
             "SAME_DATACENTER",
             f"production is in the same data centre ({place}) as {', '.join(hosts)}, so one disaster would affect all "
             "of them",
             "keep DR nodes, spare nodes and the store in another data centre, or correct dsm_datacenter",
-            hard=False,
+            risk=UNCHECKED,
         )
         for place, hosts in found.items()
     ]
@@ -470,41 +476,42 @@ def merge_refusals(refusals: t.Iterable[ForeseenRefusal]) -> list[dict[str, t.An
     return reasons
 
 
-def merge_host_reasons(reasons: t.Iterable[Reason]) -> list[Reason]:
+def merge_host_reasons(reasons: t.Iterable[Problem]) -> list[Problem]:
     """Merge identical reasons from several hosts. Each message must start with the host name."""
-    found: dict[tuple[str, str, str, bool], list[str]] = {}
+    found: dict[Problem, list[str]] = {}
     for reason in reasons:
         host, _colon, text = reason.message.partition(": ")
-        found.setdefault((reason.code, text, reason.remedy, reason.hard), []).append(host)
+        found.setdefault(replace(reason, message=text), []).append(host)
     return [
-        Reason(code, f"{', '.join(hosts)}: {text}", remedy, hard) for (code, text, remedy, hard), hosts in found.items()
+        replace(reason, message=f"{', '.join(hosts)}: {reason.message}", subject=",".join(hosts))
+        for reason, hosts in found.items()
     ]
 
 
-def check_canary_app(api_key: bool, asked: Known) -> list[Reason]:
+def check_canary_app(api_key: bool, asked: Known) -> list[Problem]:
     """Check that the API key is set and has the permissions that the canary needs.
 
     :param asked: the result of the ``canary`` module in check mode
     """
     if not api_key:
         message = "dsm_api_key is not set, but rehearsals require it. Set it before you prepare the DR node"
-        return [Reason("API_KEY_MISSING", message, canary_app.HOW, hard=False)]
+        return [Problem("API_KEY_MISSING", message, canary_app.HOW, risk=UNCHECKED)]
     if asked.get("error_code") in _NOT_REACHED:
         remedy = (
             "check that DSM is running and that its port is open to dsm_api_host (by default, the controller). If you "
             "use a jump host, set dsm_api_host to a host that can reach the nodes, such as the backup store"
         )
-        return Reasons.of(asked["error_code"], f"cannot reach the API: {_read_error_line(asked)}", remedy)
+        return Problems.of(asked["error_code"], f"cannot reach the API: {_read_error_line(asked)}", remedy)
     if asked.get("failed") or asked.get("error_code"):
         code = str(asked.get("error_code") or "CANARY_NOT_WRITTEN")
-        return Reasons.of(
+        return Problems.of(
             code,
             f"the app for dsm_api_key: {_read_error_line(asked)}",
             f"{asked.get('remedy') or ''} Or {canary_app.HOW}".strip(),
         )
     lacking = asked.get("lacking_permissions") or []
     if lacking:
-        return Reasons.of(
+        return Problems.of(
             "APP_PERMISSIONS",
             f"the app for dsm_api_key lacks {', '.join(lacking)} in its default group",
             canary_app.HOW,

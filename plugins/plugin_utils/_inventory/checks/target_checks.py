@@ -14,7 +14,7 @@ import re
 import typing as t
 
 from ....module_utils._base.names import normalise_name, normalise_names
-from ....module_utils._base.reasons import Reason, Reasons
+from ....module_utils._base.problems import UNCHECKED, Problem, Problems
 
 Groups = t.Mapping[str, t.Sequence[str]]
 
@@ -49,7 +49,7 @@ def check_inventory(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]] | None = None,
     variables: t.Mapping[str, t.Iterable[str]] | None = None,
     identities: t.Mapping[str, t.Iterable[str]] | None = None,
-) -> list[Reason]:
+) -> list[Problem]:
     """Return all problems with the inventory.
 
     :param needed: the groups that must not be empty
@@ -63,7 +63,7 @@ def check_inventory(
     """
     runs_on = list(runs_on)
     empty = [group for group in needed if not groups.get(group)]
-    found = Reasons(_check_empty_groups(groups, empty))
+    found = Problems(_check_empty_groups(groups, empty))
     is_plain_name = bool(_PLAIN_HOST.match(host))
     is_in_inventory = host in groups.get("all", ()) or host in groups
     if is_plain_name and not is_in_inventory:
@@ -119,7 +119,7 @@ def _list_unknown_hosts(groups: Groups, wanted: set[str], named_host: str) -> li
     return sorted(name for name in wanted - {"localhost", named_host} if _PLAIN_HOST.match(name))
 
 
-def _check_empty_groups(groups: Groups, empty: t.Sequence[str]) -> list[Reason]:
+def _check_empty_groups(groups: Groups, empty: t.Sequence[str]) -> list[Problem]:
     """Return a single reason that covers all required groups that are empty."""
     if not empty:
         return []
@@ -134,14 +134,14 @@ def _check_empty_groups(groups: Groups, empty: t.Sequence[str]) -> list[Reason]:
             "specify your inventory with -i, or generate one: ansible-playbook -i NODE, kmsops.fortanix_dsm.discover"
         )
     message = f"the inventory has no host in {', '.join(empty)}, so the tasks for these hosts would be skipped"
-    return Reasons.of("GROUP_EMPTY", message, remedy)
+    return Problems.of("GROUP_EMPTY", message, remedy)
 
 
 def _check_required_variables(
     groups: Groups, variables: t.Mapping[str, t.Iterable[str]], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
-) -> list[Reason]:
+) -> list[Problem]:
     """Return a reason for each required variable that is missing on any host."""
-    found = Reasons()
+    found = Problems()
     for variable, names in variables.items():
         hosts = sorted(_expand_groups(groups, names))
         without = [host for host in hosts if host in hostvars and not hostvars[host].get(variable)]
@@ -154,7 +154,7 @@ def _check_required_variables(
     return found
 
 
-def check_scp_destination(backup: t.Any) -> Reason | None:
+def check_scp_destination(backup: t.Any) -> Problem | None:
     """Return a reason if ``dsm_backup.scp`` is set but does not specify where the store should pull from."""
     if not isinstance(backup, t.Mapping) or "scp" not in backup:
         return None
@@ -162,7 +162,7 @@ def check_scp_destination(backup: t.Any) -> Reason | None:
     missing = [key for key in _SCP_KEYS if not scp.get(key)]
     if not missing:
         return None
-    return Reason(
+    return Problem(
         "VARIABLE_MISSING",
         f"dsm_backup.scp lacks {' and '.join(missing)}, so the store cannot pull the backups",
         "set " + ", and ".join(f"{key} to {_SCP_KEYS[key]}" for key in missing),
@@ -171,13 +171,13 @@ def check_scp_destination(backup: t.Any) -> Reason | None:
 
 def _check_group_overlap(
     groups: Groups, production: str, set_aside: t.Sequence[str], identities: t.Mapping[str, t.Iterable[str]]
-) -> list[Reason]:
+) -> list[Problem]:
     """Return a reason if a production node is also in one of the ``set_aside`` groups."""
     both = _list_overlapping_hosts(groups, production, set_aside, identities)
     if not both:
         return []
     verb = "is" if len(both) == 1 else "are"
-    return Reasons.of(
+    return Problems.of(
         "HOST_IN_BOTH_GROUPS",
         f"{', '.join(both)} {verb} in both {production} and {' or '.join(set_aside)}: a production node would be "
         "removed from production and wiped",
@@ -204,7 +204,7 @@ def _list_overlapping_hosts(
 
 def check_hosts_in_commands(
     commands: t.Mapping[str, t.Any], host: str, hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
-) -> list[Reason]:
+) -> list[Problem]:
     """Return a reason for each command that refers to a host other than its target.
 
     A command without any host name is accepted, because it may find the host itself or act on a whole site.
@@ -212,7 +212,7 @@ def check_hosts_in_commands(
     :param commands: a command or a list of steps, keyed by variable name
     :param hosts: the hosts that such a command may refer to
     """
-    found = Reasons()
+    found = Problems()
     for variable, command in commands.items():
         words = " ".join(_list_command_words(command)).lower()
         named = [
@@ -224,7 +224,7 @@ def check_hosts_in_commands(
                 f"{variable} refers to {', '.join(named)}, but this run is for {host}",
                 f"use {{{{ inventory_hostname }}}} or {{{{ dsm_address }}}} in {variable} instead of the fixed name. "
                 "If the command is also correct for this host, override this check",
-                hard=False,
+                risk=UNCHECKED,
             )
     return found
 

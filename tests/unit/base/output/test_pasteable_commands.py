@@ -27,7 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.r
     build_offer,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
@@ -57,14 +57,14 @@ ACCEPT = build_offer("pass", dsm_accepted_by="YOUR-NAME")
 START_OVER = build_offer("to start over, add", dsm_start_over="true", dsm_attested_by="YOUR-NAME")
 
 
-def reason(code: str, *remedy: str | Offer, hard: bool = True) -> Reason:
+def reason(code: str, *remedy: str | Offer, hard: bool = True) -> Problem:
     words = "; ".join(part.text if isinstance(part, Offer) else part for part in remedy or ["wait"])
-    return Reason(code, "why", words, hard, offers=tuple(part for part in remedy if isinstance(part, Offer)))
+    return Problem(code, "why", words, hard, offers=tuple(part for part in remedy if isinstance(part, Offer)))
 
 
-def failed(*refusal: str | Reason, file: dict[str, Any] | None = None, **typed: Any) -> RunNotes:
+def failed(*refusal: str | Problem, file: dict[str, Any] | None = None, **typed: Any) -> RunNotes:
     """Return a run of ``fail_over`` that ended with these lines and reasons."""
-    reasons = [part.as_dict() for part in refusal if isinstance(part, Reason)]
+    reasons = [part.as_dict() for part in refusal if isinstance(part, Problem)]
     result = reason_wording.build_refusal_result(reasons, notes=[part for part in refusal if isinstance(part, str)])
     run = RunNotes(
         "fail_over",
@@ -241,7 +241,7 @@ def test_a_name_that_was_given_is_not_asked_for_again() -> None:
         pytest.param([f"It said: {BEGIN}fail_over -e 'dsm_x=1 and more"], [""], id="a quote that does not end"),
     ],
 )
-def test_the_commands_of_a_refusal(refusal: list[str | Reason], options: list[str]) -> None:
+def test_the_commands_of_a_refusal(refusal: list[str | Problem], options: list[str]) -> None:
     assert commands(failed(*refusal)) == [f"fail_over {one}".strip() for one in options]
 
 

@@ -68,7 +68,7 @@ def test_reasons_are_soft_and_name_versions_and_addresses():
     changed = db_schema.build_schema_change_reason(seen(["10.0.0.1"]), seen(new=["10.0.0.1"]), "2026-11-22T00:10:00Z")
     assert f"Before: {OLD} on 10.0.0.1. After: {NEW} on 10.0.0.1." in changed.message
     assert "2026-11-22T00:10:00Z" in changed.message and "start another" in changed.remedy
-    assert [(one.code, one.hard) for one in (split, changed)] == [("SCHEMA_SPLIT", False), ("SCHEMA_CHANGED", False)]
+    assert [(one.code, one.is_hard) for one in (split, changed)] == [("SCHEMA_SPLIT", False), ("SCHEMA_CHANGED", False)]
 
 
 @pytest.mark.parametrize("versions", [seen("abc"), seen("ab", "c"), seen("a", unreachable="bc")])

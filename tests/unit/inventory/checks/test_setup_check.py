@@ -142,7 +142,7 @@ def test_the_member_with_the_best_view_tells_where_production_is_thin() -> None:
     whole = {"nodes": [{}], "ring_known": True, "version": "3.14.1", "thin_spots": [spot]}
     blind = {"nodes": [{}], "ring_known": False, "thin_spots": [{"code": "RING_UNKNOWN", "message": "?"}]}
     reasons = setup_check.check_production_cluster([{}, blind, whole])
-    assert [(one.code, one.hard) for one in reasons] == [("UNLABELLED", False), ("DSM_TOO_OLD", True)]
+    assert [(one.code, one.is_hard) for one in reasons] == [("UNLABELLED", False), ("DSM_TOO_OLD", True)]
     assert "label_datacenters" in reasons[0].remedy and "3.15" in reasons[1].message
     assert [one.code for one in setup_check.check_production_cluster([blind])] == ["RING_NOT_SHOWN"]
     assert setup_check.check_production_cluster([{}]) == []
@@ -151,7 +151,7 @@ def test_the_member_with_the_best_view_tells_where_production_is_thin() -> None:
 def test_what_one_disaster_takes_is_told_however_the_place_is_written() -> None:
     places = {"dr1": "Paris", "store1": "Paris", "dr2": "oor", "s": ""}
     other, reason = setup_check.check_datacenters(["paris", "", "madrid"], places)
-    assert (other.code, other.hard) == ("NAME_SPELLING", False)
+    assert (other.code, other.is_hard) == ("NAME_SPELLING", False)
     assert reason.code == "SAME_DATACENTER"
     assert "as dr1, store1, so" in reason.message
     assert setup_check.check_datacenters([""], {"dr1": ""}) == []
@@ -216,7 +216,7 @@ def test_localhost_ends_with_the_job_in_an_execution_environment() -> None:
     site = {"dsm_isolate_argv": ["isolate", "{node}"], "dsm_open_service_steps": [{}], "dsm_open_service_host": "lb1"}
     (found,) = setup_check.check_execution_environment({**site, "dsm_report_directory": "reports"})
     assert found.message.endswith(": dsm_isolate_host, dsm_control_host")
-    assert not found.hard
+    assert not found.is_hard
     assert setup_check.check_execution_environment({**site, "dsm_control_host": "store1"}) == []
     assert (
         setup_check.check_execution_environment({"dsm_open_service_steps": [{}], "dsm_open_service_host": "lb1"}) == []

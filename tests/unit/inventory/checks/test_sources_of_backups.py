@@ -73,7 +73,7 @@ def test_the_settings_of_a_bucket(bucket: Any, codes: list[str]) -> None:
 )
 def test_what_the_listing_of_a_bucket_has_shown(listing: dict[str, Any], expected: list[tuple[str, bool]]) -> None:
     found = setup_check.check_buckets([{"bucket": S3, "path": "/*"}], CREDENTIALS, [listing])
-    assert [(one.code, one.hard) for one in found] == expected
+    assert [(one.code, one.is_hard) for one in found] == expected
 
 
 def test_only_the_bucket_of_production_should_have_backups() -> None:
@@ -84,7 +84,7 @@ def test_only_the_bucket_of_production_should_have_backups() -> None:
     ]
     production = [{"bucket": S3, "path": "/full/*"}, {"bucket": S3, "path": "mistyped//*"}]
     (found,) = setup_check.check_empty_buckets(production, [{"at_sources": at_sources}])
-    assert (found.code, found.hard) == ("SOURCE_EMPTY", False)
+    assert (found.code, found.is_hard) == ("SOURCE_EMPTY", False)
     assert found.message.endswith("/mistyped/*")
 
 

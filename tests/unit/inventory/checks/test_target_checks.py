@@ -35,5 +35,5 @@ def test_a_command_for_this_host_passes(command):
 @pytest.mark.parametrize("command", WRONG.values(), ids=WRONG)
 def test_a_command_for_another_host_is_told(command):
     (found,) = target_checks.check_hosts_in_commands({"dsm_isolate_argv": command}, "dr1", HOSTVARS, HOSTVARS)
-    assert (found.code, found.hard) == ("COMMAND_NAMES_OTHER_HOST", False)
+    assert (found.code, found.is_hard) == ("COMMAND_NAMES_OTHER_HOST", False)
     assert "dr10, but this run is for dr1" in found.message

@@ -76,7 +76,7 @@ def test_only_a_recovery_may_be_where_the_service_leads(silence, is_recovery):
 
 def test_a_service_address_that_cannot_be_looked_for_is_refused(silence):
     reasons = isolation_check.probe_isolation({**ISOLATION, "service_address": "192.0.2.600"}, ["192.0.2.60"])
-    assert [(reason.code, reason.hard) for reason in reasons] == [("SERVICE_ADDRESS_INVALID", True)]
+    assert [(reason.code, reason.is_hard) for reason in reasons] == [("SERVICE_ADDRESS_INVALID", True)]
 
 
 def test_the_silence_of_a_name_without_an_address_proves_nothing(monkeypatch):
@@ -86,7 +86,7 @@ def test_the_silence_of_a_name_without_an_address_proves_nothing(monkeypatch):
         lambda address, port, _seconds: ConnectionAttempt(address, port, "unresolved"),
     )
     reasons = isolation_check.probe_isolation(ISOLATION, ["198.51.100.7"])
-    assert [(reason.code, reason.hard) for reason in reasons] == [("ISOLATION_UNPROVED", False)]
+    assert [(reason.code, reason.is_hard) for reason in reasons] == [("ISOLATION_UNPROVED", False)]
 
 
 def test_a_host_that_was_a_node_of_production_is_not_asked_for_itself(monkeypatch):

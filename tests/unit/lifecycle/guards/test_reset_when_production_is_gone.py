@@ -68,7 +68,7 @@ def reset(because, events, witnesses=None, health=None, **more):
         **more,
     }
     reasons = reset_guards.check_reset(because, reset_guards.ResetCase(**given))
-    return {reason.code: reason.hard for reason in reasons}
+    return {reason.code: reason.is_hard for reason in reasons}
 
 
 REMOVED = ("removed", "dr1", {})

@@ -7,7 +7,7 @@ from __future__ import annotations
 from plan_sites import RECORDED, accepted_recovery, backup, cases, names, production, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import CHECK_BACKUP_JOB
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.missing_backups import (
     BackupCause,
     find_backup_obstacle,
@@ -21,7 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping.ship
 HEALTHY = site(production(), backups=[backup()])
 FAILED_OVER = site(accepted_recovery(), recorded=(*RECORDED, ProductionGeneration(3, "rec", names("d1"))))
 EMPTY = {"unshipped": None, "has_no_delivery": True}
-NO_LOGIN = (Reason("SSH_AUTH", "the delivery host rejects the key", "install the key"),)
+NO_LOGIN = (Problem("SSH_AUTH", "the delivery host rejects the key", "install the key"),)
 FAILURE = {"error_code": "SOURCE_EMPTY", "msg": "No backup was found.", "remedy": "Check the path."}
 
 

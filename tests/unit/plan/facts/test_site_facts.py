@@ -20,7 +20,7 @@ from plan_sites import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import site_facts
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     STARTING,
@@ -61,7 +61,7 @@ def test_a_cluster_serves_clients_if_they_reach_it_and_no_other(seen, serves):
 
 
 ALL = names("p1 p2 p3")
-NO_KUBECTL = Reason("KUBECTL_FAILED", "kubectl has failed", "repair it")
+NO_KUBECTL = Problem("KUBECTL_FAILED", "kubectl has failed", "repair it")
 LOGIN_REFUSED = diagnose_connection("Permission denied (publickey).")
 
 

@@ -21,7 +21,7 @@ from plan_sites import (
     words,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import OLDER_DATA, Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.unreadable_variables import (
     build_unreadable_reason,
 )
@@ -31,7 +31,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages
     build_remedy,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
-    OLDER_DATA,
     BackupChoice,
     Goal,
     Refusal,
@@ -54,7 +53,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
 
 DAY = 86400
 OPEN = Goal("open", "d1", accept=names("IS_IT_OFF"))
-LOGIN_FAILED = (Reason("API_STATUS", "it cannot be checked: 401", "check the key"), Reason("OTHER", "too", "wait"))
+LOGIN_FAILED = (Problem("API_STATUS", "it cannot be checked: 401", "check the key"), Problem("OTHER", "too", "wait"))
 
 
 def step(name):

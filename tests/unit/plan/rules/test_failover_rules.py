@@ -10,7 +10,7 @@ import plan_sites
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import choose_best_backup
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
@@ -264,7 +264,7 @@ def test_the_status_says_that_a_load_balancer_has_no_node_of_a_working_productio
 
 
 def test_a_person_can_stand_for_keys_that_the_canary_does_not_prove() -> None:
-    wrong_key = (Reason("AUTH_FAILED", "401", "check dsm_api_key"),)
+    wrong_key = (Problem("AUTH_FAILED", "401", "check dsm_api_key"),)
     site, tried = (
         lost(on_dr=RECOVERED._replace(keys_proved=False), canary_problems=wrong_key),
         advance_goal(OPEN, Step(CHECK_KEYS, "dr")),

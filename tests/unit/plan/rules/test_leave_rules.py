@@ -6,12 +6,13 @@ from __future__ import annotations
 
 from plan_sites import HARD, Refused, cases, names, production, site, verdict, with_host, words
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, DELAY
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import (
     Keyspace,
     ReplicaLayout,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import DATA_LOSS, DELAY, Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import leave_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import REMOVE
 

@@ -19,8 +19,9 @@ from plan_sites import (
     words,
 )
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DELAY
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import DELAY, Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.result_rules import (
     check_expanded_size,

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from plan_sites import HARD, IN_WORDS, Refused, cases, names, production, site, verdict, with_host, words
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import DELAY, Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DELAY
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.goal_rules import (
     move_is_meant,
     replacement_keeps_the_size,

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from plan_sites import HARD, IN_WORDS, Refused, rehearsal, site, verdict, with_host
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
 
@@ -50,7 +50,7 @@ def test_not_even_a_rehearsal_is_wiped_on_another_machine_than_the_inventory_say
         return verdict(refusal for rule in step.kind.rules for refusal in rule(goal, step, seen))
 
     isolated = site(rehearsal(), isolated="d1")
-    other = (Reason("WRONG_HOST", "it has another serial number", "correct the inventory"),)
+    other = (Problem("WRONG_HOST", "it has another serial number", "correct the inventory"),)
     assert against_wiping(isolated) == []
     assert against_wiping(with_host(isolated, "d1", identity_problems=other)) == [
         Refused("WRONG_HOST", "d1", HARD, IN_WORDS)

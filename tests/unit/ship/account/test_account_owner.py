@@ -29,7 +29,7 @@ PRODUCTION = Owner("aaaa", "dsm.example.test")
 )
 def test_fingerprints_outrank_the_inventory(recorded: Owner | None, claim: Claim, outcome: str) -> None:
     hardness = {"allowed": [], "refused": [True], "needs an override": [False]}
-    assert [reason.hard for reason in account_owner.check_owner("dsm", recorded, claim)] == hardness[outcome]
+    assert [reason.is_hard for reason in account_owner.check_owner("dsm", recorded, claim)] == hardness[outcome]
 
 
 def test_a_comment_keeps_other_text_and_holds_any_owner() -> None:

@@ -162,7 +162,7 @@ def test_daily_runs_keep_what_one_late_run_would_and_what_check_setup_expects(sc
 @pytest.mark.parametrize("counts", [{"dayly": 7}, {"daily": -1}, {"daily": "7d"}, {"weekly": True}, {"monthly": 1.5}])
 def test_wrong_counts_are_refused(counts: dict[str, Any]) -> None:
     assert [problem.code for problem in RetentionPolicy(keep=1, keep_history=counts).problems()] == ["BAD_POLICY"]
-    assert [reason.hard for reason in value_checks.check_variable_value("dsm_keep_history", counts)] == [True]
+    assert [reason.is_hard for reason in value_checks.check_variable_value("dsm_keep_history", counts)] == [True]
 
 
 @pytest.mark.parametrize("hours", [pytest.param(1, marks=pytest.mark.slow(reason="8,760 backups")), 24, 168, 720])

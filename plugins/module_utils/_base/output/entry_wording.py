@@ -1,0 +1,190 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Turns problems and ways into sentences and commands. All wording for conditions and manual steps is defined here.
+
+No side effects.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+import typing as t
+
+from ..manual_steps import Action, Condition, ManualStep, When
+from ..problems import Problem, Way
+from .playbook_commands import AnsibleCommand, build_command
+from .summary_fields import LABELS, Entry, SummaryFields
+from .terminal import format_terminal_text
+
+_CONDITIONS = {
+    When.OTHERWISE: "otherwise",
+    When.MAY_RETURN: "if possible",
+    When.NO_FAILOVER: "if no failover has moved clients to another cluster",
+    When.FAILOVER_CANCELLED: "only if you decide against the failover",
+    When.STAYS_DOWN: "if {hosts} will not return in time",
+    When.BEYOND_REPAIR: "only if {hosts} cannot be repaired",
+    When.NO_RUN_ACTIVE: "unless another run is still working on {hosts}",
+    When.CLIENTS_USE: "if clients are using {hosts}",
+    When.KEEP_CLUSTER: "if you are keeping the cluster on {hosts}",
+    When.USED_AND_KEPT: "if clients are using {hosts} and you want to keep that cluster",
+    When.UNUSED: "if no client has written to {hosts}",
+    When.UNUSABLE: "only if clients cannot use {hosts} or the data there is corrupt",
+    When.WANTS_EARLIER_DATA: "if you still want the earlier backup on {hosts}",
+    When.WANTS_FAILBACK: "if you want to fail back to {hosts} now",
+    When.NOT_TESTED: "if test_dr_node has not passed on {hosts} yet",
+}
+_ACTIONS = {
+    Action.START: "start {hosts} or repair the network connection",
+    Action.START_APART: "start {hosts} where no client can connect",
+    Action.POWER_OFF: "power off {hosts}, but do not wipe any data",
+    Action.KEEP_OFF: "make sure that the old cluster ({hosts}) is powered off and stays off",
+    Action.POINT_DNS: "point the service name or its load balancer to {hosts} only",
+    Action.ADD_TO_DNS: "add {addresses} to DNS or the load balancer, unless you have already done so",
+    Action.INSTALL: "install DSM {detail} on {hosts}",
+    Action.ADD_HOST: "add an empty appliance ({hosts}) to {detail} in the inventory",
+    Action.ADD_TO_GROUP: "add {hosts} to {detail} in the inventory",
+    Action.LIST_AS_PRODUCTION: "list only {hosts} in dsm_nodes in the inventory",
+    Action.UPDATE_INVENTORY: "update the inventory",
+    Action.WAIT: "{detail}",
+    Action.REPAIR: "{detail}",
+}
+_PREVIEWS = {"fail_over": "call Fortanix support or preview a failover", "fail_back": "preview the failback"}
+#: A preview changes nothing, so these steps wait until the operator has seen it.
+_AFTER_PREVIEW = (Action.KEEP_OFF, Action.POWER_OFF)
+#: A plain first word. Names of hosts, programs and variables keep their case.
+_FIRST_WORD = re.compile(r"(?!(?:ansible|kubectl|pip|ssh|sudo|systemctl)\b)[a-z]+(?=[ ,:]|\.?$)")
+
+
+class Clause(t.NamedTuple):
+    """A piece of text, and the commands that are printed after it."""
+
+    text: str
+    command: AnsibleCommand | None = None
+    shell: tuple[str, ...] = ()
+
+
+def word_entry(entry: Entry) -> list[Clause]:
+    """Return the sentences and commands of an entry."""
+    if isinstance(entry, str):
+        return [Clause(entry)]
+    if isinstance(entry, Problem):
+        return [Clause(format_cause(entry)), *word_fix(entry)]
+    return [clause for step in word_steps(entry) for clause in step]
+
+
+def format_cause(problem: Problem) -> str:
+    """Return a problem without its fix. A finding of the assessment is a sentence, and any other has its code."""
+    if problem.harm or not problem.code:
+        return problem.message
+    return f"{problem.code}: {problem.message.rstrip('.')}."
+
+
+def word_fix(problem: Problem) -> list[Clause]:
+    """Return a problem's labelled fix. The assessment selects the ways of its own findings for ``Next`` instead."""
+    if problem.harm or not problem.ways:
+        return []
+    first, *others = [clause for way in problem.ways for clause in word_entry(way)]
+    return [first._replace(text=f"Fix: {first.text}"), *others]
+
+
+def word_steps(way: Way) -> list[list[Clause]]:
+    """Return the steps of a way. Conditional steps are combined into one, so that the condition covers all of them."""
+    clauses = _list_clauses(way)
+    if not way.condition:
+        steps = [[_finish(clause)] for clause in clauses]
+        if way.loss:
+            steps[0].insert(0, Clause(way.loss))
+        return steps
+    opening = _format_condition(way.condition)
+    if way.loss:
+        return [list(map(_finish, [Clause(f"{opening}, do the following. {way.loss}"), *clauses]))]
+    introductions = [f"{opening},", *["then"] * len(clauses)]
+    return [
+        [
+            _finish(clause._replace(text=f"{introduction} {_lower_first(clause.text)}"))
+            for introduction, clause in zip(introductions, clauses)
+        ]
+    ]
+
+
+def format_entry(entry: Entry) -> str:
+    """Return an entry as plain text, for readers who see no summary."""
+    lines = []
+    for clause in word_entry(entry):
+        text = " ".join(filter(None, [clause.text, clause.command and clause.command.line]))
+        lines += [re.sub(":$", ".", text) if clause.command else text, *clause.shell]
+    return format_terminal_text(lines)
+
+
+def format_label(field: str) -> str:
+    """Return a field's label in progress output. Results, plans and notes are printed without one."""
+    return "" if field in ("result", "plan", "note", "table") else f"{LABELS[field]}: "
+
+
+def format_fields(fields: SummaryFields, has_labels: bool = True) -> list[str]:
+    """Return all entries as plain text."""
+    lines: list[str] = []
+    for field in LABELS:
+        label = format_label(field) if has_labels else ""
+        lines += [label + format_entry(entry) for entry in getattr(fields, field)]
+    return lines
+
+
+def capitalise(text: str) -> str:
+    """Capitalise the first letter, unless the text starts with a name."""
+    return text[0].upper() + text[1:] if _FIRST_WORD.match(text) else text
+
+
+def _list_clauses(way: Way) -> list[Clause]:
+    """Return the instructions for ``way``, in order."""
+    clauses = [_word_step(step) for step in way.first if not way.preview or step.action not in _AFTER_PREVIEW]
+    for blocker in way.blocked:
+        cause = f"resolve {blocker.code}, which blocks the next command: {blocker.message.rstrip('.')}."
+        clauses += [Clause(cause), *(clause for fix in blocker.ways for clause in _list_clauses(fix))]
+    if way.preview:
+        clauses.append(Clause(_PREVIEWS[way.preview.playbook], way.preview))
+    elif way.text or way.command or way.shell:
+        clauses.append(Clause(way.text or "run this command", way.command, way.shell))
+    return clauses
+
+
+def _format_condition(condition: Condition) -> str:
+    return _CONDITIONS[condition.when].format(hosts=", ".join(condition.hosts) or "production")
+
+
+def _word_step(step: ManualStep) -> Clause:
+    if step.action is Action.POINT_DNS and step.detail:
+        return Clause(step.detail)
+    addresses = dict(zip(step.hosts, step.addresses))
+    text = _ACTIONS[step.action].format(
+        hosts=", ".join(step.hosts) or "production's nodes",
+        detail=step.detail,
+        addresses=", ".join(f"{address} ({host})" for host, address in addresses.items()),
+    )
+    if step.action is Action.START and step.detail:
+        return Clause(f"{text}. {step.detail}")
+    if step.action is Action.ADD_TO_GROUP and addresses:
+        return Clause(f"{text}, at {', '.join(step.addresses)} (discover keeps earlier inventories as hosts.yml.*~)")
+    if step.action is Action.UPDATE_INVENTORY:
+        return Clause(text, build_command("discover"))
+    if step.action is Action.POWER_OFF:
+        lines = [f"ssh {shlex.quote(address or host)} sudo poweroff  # {host}" for host, address in addresses.items()]
+        return Clause(text, shell=tuple(lines))
+    return Clause(text)
+
+
+def _finish(clause: Clause) -> Clause:
+    """Capitalise a clause, and end it with a colon before its commands or otherwise with a full stop."""
+    text = capitalise(clause.text)
+    if clause.command or clause.shell:
+        return clause._replace(text=f"{text.rstrip('.:')}:")
+    is_complete = "\n" in text or text.endswith((".", "?"))
+    return clause._replace(text=text if is_complete else f"{text}.")
+
+
+def _lower_first(text: str) -> str:
+    """Return an instruction for use in the middle of a sentence. Acronyms keep their capital letters."""
+    return text if text[:2].isupper() else text[:1].lower() + text[1:]
