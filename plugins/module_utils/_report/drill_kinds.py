@@ -2,28 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Distinguishes rehearsal records from records of real recoveries. No side effects."""
+"""LEGACY: re-exports."""
 
 from __future__ import annotations
 
-from .formatting import Record, coerce_records, coerce_text
-
-
-def is_rehearsal(drill: Record) -> bool:
-    """Return whether a drill is a rehearsal rather than a real recovery.
-
-    The kind is taken from the ID if it was generated, and from the scenario otherwise.
-    """
-    name = coerce_text(drill.get("id"))
-    if name.startswith(("drill", "recovery-")):
-        return name.startswith("drill")
-    return drill.get("scenario") == "rehearsal"
-
-
-def is_restored_unchecked(drill: Record) -> bool:
-    """Return whether a real recovery restored successfully, but an operator vouched for the keys without proof."""
-    last = (coerce_records(drill.get("steps")) or [{}])[-1]
-    # An overridden key check is recorded as a successful step, but proves nothing.
-    has_ended_well = last.get("name") in ("restore", "prove") and last.get("result") == "ok"
-    is_only_unproved = has_ended_well and drill.get("result") == "failed" and not drill.get("differences")
-    return is_only_unproved and not is_rehearsal(drill)
+from .._store.drill_kinds import is_rehearsal as is_rehearsal
+from .._store.drill_kinds import is_restored_unchecked as is_restored_unchecked

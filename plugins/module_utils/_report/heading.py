@@ -7,8 +7,9 @@
 from __future__ import annotations
 
 from .._base.settings.variables import TARGET_WITHOUT_SCHEDULE
+from .._store.drill_kinds import describe_completeness as describe_completeness
+from .._store.drill_kinds import is_rehearsal, is_restored_unchecked
 from .charts import draw_icon, draw_target_bar
-from .drill_kinds import is_rehearsal, is_restored_unchecked
 from .formatting import (
     Record,
     coerce_number,
@@ -126,21 +127,6 @@ def render_targets(document: Record) -> Html:
         _render_target_card("Recovery time (RTO)", time, RECOVERY_TIME + estimate),
     )
     return render_section("Targets", render_tag("div", cards, class_="cards"), intro=_render_recovery_choice(document))
-
-
-def describe_completeness(document: Record) -> str:
-    """Describe the completeness of the backup that a recovery would use, if verification could not confirm it."""
-    recovery = coerce_record(document.get("recovery"))
-    why = coerce_text(recovery.get("not_checked"))
-    if not why:
-        return ""
-    passed = [drill for drill in coerce_records(document.get("drills")) if drill.get("result") == "passed"]
-    if any(
-        is_rehearsal(drill) and coerce_record(drill.get("backup")).get("id") == recovery.get("backup")
-        for drill in passed
-    ):
-        return "That backup was restored in a rehearsal."
-    return f"That backup was not checked for completeness: {why}."
 
 
 def _render_recovery_choice(document: Record) -> Html | None:
