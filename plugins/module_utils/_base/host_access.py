@@ -13,24 +13,42 @@ from __future__ import annotations
 import re
 import shlex
 import typing as t
+from dataclasses import dataclass
 
-from .output.playbook_commands import AnsibleCommand, escape_command_lookalikes, format_prepare_command
-from .problems import Way
+from .output.playbook_commands import AnsibleCommand, build_prepare_command
+from .problems import Fix, Problem, Way, read_ways
 
 Result = t.Mapping[str, t.Any]
 AccessKind = t.Literal["silent", "jump host", "host key", "login", "module", "new store", "lost store"]
 
+#: The code of a problem that states why its subject could not be queried
+UNREACHABLE = "HOST_UNREACHABLE"
+_STORE_MISSING = "STORE_MISSING"
 
-class AccessProblem(t.NamedTuple):
+
+@dataclass(frozen=True, init=False)
+class AccessProblem(Problem):
     """The reason why a run could not query a host, and how to fix it."""
 
     kind: AccessKind
-    why: str
-    remedy: str
+
+    def __init__(self, kind: AccessKind, message: str, ways: Fix, code: str = UNREACHABLE, **fields: t.Any) -> None:
+        super().__init__(code, message, ways, **fields)
+        vars(self).update(kind=kind)
 
     @classmethod
-    def from_result(cls, result: Result) -> AccessProblem:
-        return cls(result["kind"], result["why"], result["remedy"])
+    def from_dict(cls, data: Result) -> AccessProblem:
+        return cls(data["kind"], data["message"], read_ways(data), data["code"])
+
+    def as_dict(self) -> dict[str, t.Any]:
+        return {**super().as_dict(), "kind": self.kind}
+
+    from_result = from_dict  # LEGACY
+    _asdict = as_dict  # LEGACY
+
+    @property
+    def why(self) -> str:  # LEGACY
+        return self.message
 
     @property
     def is_silence(self) -> bool:
@@ -42,11 +60,9 @@ class AccessProblem(t.NamedTuple):
         return self.kind in ("login", "module")
 
     def describe(self, host: str) -> str:
-        return f"{host} {'is not responding' if self.is_silence else 'could not be queried'}: {self.why}"
+        return f"{host} {'is not responding' if self.is_silence else 'could not be queried'}: {self.message}"
 
 
-#: The code of a problem that states why its subject could not be queried
-UNREACHABLE = "HOST_UNREACHABLE"
 CHECK_CONTROLLER = Way("check this controller's network connection, including any VPN")
 START = "start any hosts that are down, or check ansible_host, the network and SSH"
 _CHECK_LOGIN = "check the user (-u) and the SSH key (--private-key)"
@@ -135,7 +151,7 @@ def recognise_complaint(said: str) -> AccessProblem | None:
 def diagnose_result(result: Result) -> AccessProblem | None:
     """Diagnose why a task received no result from its host. Return None if the module did return a result."""
     if result.get("access"):
-        return AccessProblem.from_result(result["access"])
+        return AccessProblem.from_dict(result["access"])
     message = str(result.get("msg") or "")
     if result.get("unreachable") or result.get("no_response"):
         return diagnose_connection(message)
@@ -153,22 +169,23 @@ def diagnose_result(result: Result) -> AccessProblem | None:
 def describe_module_failure(result: Result) -> AccessProblem:
     """Describe the problem when the query module ran on a host but failed."""
     why = _quote(_list_telling_lines(str(result.get("msg") or "a module failed"))[:1])
-    return AccessProblem("module", why, str(result.get("remedy") or _LOG_IN).rstrip("."))
+    return AccessProblem("module", why, read_ways(result) or _LOG_IN)
 
 
 def diagnose_missing_store(result: Result) -> AccessProblem | None:
     """Return the problem if a module ran on the store host but could not list the store directory."""
-    if result.get("error_code") != "STORE_MISSING":
+    if result.get("error_code") != _STORE_MISSING:
         return None
     if is_new_store(result):
-        remedy = f"if the store held backups, mount its disk. Otherwise, set it up: {format_prepare_command()}"
-        return AccessProblem("new store", "has not been set up yet", remedy)
-    return AccessProblem("lost store", "cannot list its directory", "mount its disk, or correct dsm_store_path")
+        fix: Fix = ["if the store held backups, mount its disk", Way("otherwise, set it up", build_prepare_command())]
+        return AccessProblem("new store", "has not been set up yet", fix, _STORE_MISSING)
+    fix = "mount its disk, or correct dsm_store_path"
+    return AccessProblem("lost store", "cannot list its directory", fix, _STORE_MISSING)
 
 
 def is_new_store(result: Result) -> bool:
     """Return whether a module failed because the backup store has never been set up on its host."""
-    return result.get("error_code") == "STORE_MISSING" and bool((result.get("details") or {}).get("is_new"))
+    return result.get("error_code") == _STORE_MISSING and bool((result.get("details") or {}).get("is_new"))
 
 
 def quote_program_failure(result: Result) -> str:
@@ -190,6 +207,6 @@ def _list_telling_lines(said: str) -> list[str]:
 
 
 def _quote(lines: t.Sequence[str]) -> str:
-    """Return a host's output on one line, neutralising control characters and text that resembles our commands."""
+    """Return a host's output on one line, without control characters."""
     printable = "".join(letter if letter.isprintable() else " " for letter in " ".join(lines))
-    return escape_command_lookalikes(printable[:_LONGEST_QUOTE].rstrip(". "))
+    return printable[:_LONGEST_QUOTE].rstrip(". ")

@@ -177,14 +177,14 @@ class ModuleAction(ActionBase):
             unasked = self._note_unasked(problem)
             return unasked if self._variable(SKIP_SILENT) else result
         if missing_store := host_access.diagnose_missing_store(result):
-            self._cache.put("missing_store", self._host, missing_store._asdict())
+            self._cache.put("missing_store", self._host, missing_store.as_dict())
         if "catalogue" in result:
             self._keep_catalogue(result)
         if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:
             as_if_read = {"changed": False, "events": []} if appends else {}
             self._cache.put(self._module, self._host, {**_strip_ansible_keys(result), **as_if_read}, question)
         elif self._module == "cluster_info" and result.get("failed"):
-            self._cache.put("failed", self._host, host_access.describe_module_failure(result)._asdict())
+            self._cache.put("failed", self._host, host_access.describe_module_failure(result).as_dict())
         return result
 
     def _note_unasked(self, problem: AccessProblem) -> Data:
@@ -267,8 +267,8 @@ class ModuleAction(ActionBase):
         return {**SHOWN_AS_SKIPPED, "msg": f"{self._host} was not queried because {other} has already responded"}
 
     def _silence(self, problem: AccessProblem) -> Data:
-        message = f"no response ({problem.why})" if problem.is_silence else problem.why
-        return {**SHOWN_AS_SKIPPED, "no_response": self._host, "msg": message, "access": problem._asdict()}
+        message = f"no response ({problem.message})" if problem.is_silence else problem.message
+        return {**SHOWN_AS_SKIPPED, "no_response": self._host, "msg": message, "access": problem.as_dict()}
 
     def _change_cluster(self) -> Data:
         gets_observations = self._handling.gets_observations

@@ -109,7 +109,7 @@ class ObservationCache:
 
     def note_silence(self, host: str, problem: AccessProblem) -> None:
         """Record that a host could not be queried."""
-        self._write("silent", host, result=problem._asdict())
+        self._write("silent", host, result=problem.as_dict())
 
     def silence(self, host: str, max_age: float) -> AccessProblem | None:
         """Return the reason why a host was unreachable, or None if it has responded since or ``max_age`` has passed."""
@@ -117,7 +117,7 @@ class ObservationCache:
         report = self._read("cluster_info", host)
         if silent is None or (report is not None and report["at"] >= silent["at"]):
             return None
-        return AccessProblem.from_result(silent["result"]) if self._clock() - silent["at"] <= max_age else None
+        return AccessProblem.from_dict(silent["result"]) if self._clock() - silent["at"] <= max_age else None
 
     def _read(self, kind: str, host: str) -> dict[str, t.Any] | None:
         try:

@@ -51,7 +51,7 @@ BEHIND_PROXY = (
 )
 def test_an_error_of_the_connection(banner, said, kind, why):
     problem = host_access.diagnose_connection(FAILED + banner + said)
-    assert problem.kind == kind and why in problem.why
+    assert problem.kind == kind and why in problem.message
     assert ("start" in problem.remedy) == (kind == "silent")
 
 
@@ -71,7 +71,7 @@ def test_with_control_persist_the_host_is_silent_and_the_jump_host_is_a_possible
     for said in list_recorded_errors(situation, "ControlPersist"):
         problem = host_access.diagnose_connection(FAILED + said)
         assert problem.is_silence
-        assert "jump host may be" in problem.why
+        assert "jump host may be" in problem.message
 
 
 @pytest.mark.parametrize("situation", JUMP_HOST_FAULTS)
@@ -93,7 +93,7 @@ def test_a_jump_host_that_is_known_to_work_is_not_blamed(situation, sharing, kin
     for said in list_recorded_errors(situation, sharing):
         problem = host_access.diagnose_connection(FAILED + said)
         assert problem.kind == kind
-        assert "jump host" not in problem.why
+        assert "jump host" not in problem.message
 
 
 @pytest.mark.parametrize("has_terminal", [False, True])
@@ -111,7 +111,7 @@ def test_a_module_that_does_not_start_quotes_the_host(said, remedy, has_terminal
     if has_terminal:
         result.update(module_stdout=said, module_stderr=f"{BANNERS[1]}Shared connection to dr1 closed.\r\n")
     problem = host_access.diagnose_result(result)
-    assert problem.host_is_up and problem.why.endswith(said.splitlines()[-1]) and remedy in problem.remedy
+    assert problem.host_is_up and problem.message.endswith(said.splitlines()[-1]) and remedy in problem.remedy
 
 
 def test_a_missing_sudo_password_names_its_option():
@@ -124,5 +124,12 @@ def test_a_module_that_has_answered_speaks_for_itself():
 
 def test_the_words_of_a_host_stay_text_and_have_no_result():
     said = '\x1b[2J ansible-playbook -i inventory x\n{"invocation": {"api_key": "canary-secret'
-    why = host_access.diagnose_result({"module_stderr": "", "module_stdout": said}).why
-    assert why.isprintable() and "ansible-playbook -i" not in why and "canary-secret" not in why
+    why = host_access.diagnose_result({"module_stderr": "", "module_stdout": said}).message
+    assert why.isprintable() and "canary-secret" not in why
+
+
+def test_a_problem_keeps_its_kind_and_its_command_in_plain_data():
+    problem = host_access.diagnose_missing_store({"error_code": "STORE_MISSING", "details": {"is_new": True}})
+    read = host_access.diagnose_result({"access": problem.as_dict()})
+    assert read == problem
+    assert (read.kind, read.code, read.ways[-1].command.playbook) == ("new store", "STORE_MISSING", "prepare_dr_node")

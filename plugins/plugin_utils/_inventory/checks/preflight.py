@@ -13,8 +13,8 @@ import typing as t
 from ....module_utils._base import host_access
 from ....module_utils._base.filesystem.text_encoding import list_printed_lines
 from ....module_utils._base.names import normalise_name, parse_item_list
-from ....module_utils._base.output.rerun_offers import build_offer
-from ....module_utils._base.problems import Problem
+from ....module_utils._base.output.playbook_commands import build_rerun
+from ....module_utils._base.problems import Fix, Problem, Way
 from ....module_utils._base.releases import describe_ansible_upgrade
 from ....module_utils._cluster.parsers.versions import is_older
 from ....module_utils._cluster.quorum import ENOUGH
@@ -30,7 +30,7 @@ def check_preconditions(options: Result, host: str, python: Result, config: Resu
     """
     given = {name[len("preflight_") :]: value for name, value in options.items()}
     found = (
-        *_check_software(given, python),
+        *_check_software(given, host, python),
         *_check_target_host(given, host),
         *_check_dsm_setup(given, config.get("stat") or {}),
     )
@@ -39,7 +39,7 @@ def check_preconditions(options: Result, host: str, python: Result, config: Resu
     return {"reasons": [*(reason.as_dict() for reason in found), *others], "warnings": warnings}
 
 
-def _check_software(given: Result, python: Result) -> t.Iterator[Problem]:
+def _check_software(given: Result, host: str, python: Result) -> t.Iterator[Problem]:
     ansible = given["ansible_version"]
     oldest = given["ansible_minimum"]
     needed = given["python_minimum"]
@@ -53,8 +53,8 @@ def _check_software(given: Result, python: Result) -> t.Iterator[Problem]:
         return
     complaint = host_access.recognise_complaint(f"{python.get('stderr') or ''}\n{python.get('stdout') or ''}")
     if python.get("rc") != 0 and complaint:
-        if not any(complaint.why in reason["message"] for reason in given["reasons"]):
-            yield Problem("HOST_UNREACHABLE", complaint.why, complaint.remedy)
+        if not _is_refused_by_caller(given, host):
+            yield Problem(complaint.code, complaint.message, complaint.ways, subject=host)
     elif python.get("rc") != 0:
         remedy = f"install Python {needed} or newer on the host, or set ansible_python_interpreter"
         yield Problem("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)
@@ -71,6 +71,13 @@ def _check_software(given: Result, python: Result) -> t.Iterator[Problem]:
         yield Problem("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
 
 
+def _is_refused_by_caller(given: Result, host: str) -> bool:
+    """Whether the calling role already refuses because of this host, as a plan does if it cannot query the host."""
+    refusals = map(Problem.from_dict, given["reasons"])
+    subjects = {name for refusal in refusals if refusal.is_hard for name in refusal.subject.split(",")}
+    return host in subjects or normalise_name(str(given["host_name"])) in subjects
+
+
 def _find_python_version(printed: str) -> str:
     """Return the Python version, or "". Login scripts, ``su`` and ``sudo`` may print other lines around it."""
     versions = [line for line in list_printed_lines(printed) if re.fullmatch(r"[23](\.\d+){1,2}", line)]
@@ -81,15 +88,18 @@ def _check_target_host(given: Result, host: str) -> t.Iterator[Problem]:
     name = str(given["host_name"])
     confirm = str(given["confirm"] or "")
     allowed = parse_item_list(given["allowed_hosts"])
-    confirming = build_offer("add", dsm_confirm=name)
+    confirming = build_rerun(dsm_confirm=name)
     if given["confirm_required"] and not confirm:
         why = f"this run changes {name} irreversibly and has not been confirmed"
-        yield Problem("CONFIRM_MISSING", why, [confirming.text, *(confirming,)])
+        yield Problem("CONFIRM_MISSING", why, Way("to confirm", confirming), subject=host)
     elif given["confirm_required"] and confirm not in (name, normalise_name(name), host, normalise_name(host)):
-        elsewhere = build_offer("also add", dsm_dr_host=confirm)
         why = f"the confirmation is for {confirm}, but this host is {name}{'' if name == host else f' ({host})'}"
-        remedy = f"check the target; to continue here, {confirming.text}; for {confirm}, {elsewhere.text}"
-        yield Problem("CONFIRM_OTHER_HOST", why, [remedy, *(confirming, elsewhere)])
+        fix: Fix = [
+            "check which host you want to change",
+            Way(f"to change {name}", confirming),
+            Way(f"to change {confirm} instead", build_rerun(dsm_dr_host=confirm)),
+        ]
+        yield Problem("CONFIRM_OTHER_HOST", why, fix, subject=host)
     if allowed and host not in allowed:
         why = f"this operation is allowed only on {', '.join(allowed)}, not on {host}"
         remedy = "if this is the right host, add it to the same inventory group as those hosts"
@@ -107,7 +117,11 @@ def _check_dsm_setup(given: Result, config: Result) -> t.Iterator[Problem]:
         yield Problem("CONFIG_MISSING", f"{path} does not exist", given["config_remedy"])
     if path and (config.get("roth") or config.get("woth")):
         why = f"all users can read {path}, which may contain a password"
-        yield Problem("CONFIG_WORLD_READABLE", why, f"chmod 0600 {shlex.quote(path)}")
+        yield Problem(
+            "CONFIG_WORLD_READABLE",
+            why,
+            Way("restrict its permissions on that host", shell=(f"chmod 0600 {shlex.quote(path)}",)),
+        )
     if missing := {
         template["name"]: given["articles"] + template["article"]
         for template in given["templates"]
