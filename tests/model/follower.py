@@ -62,13 +62,13 @@ class Move(NamedTuple):
 
     def __str__(self) -> str:
         ending = [self.outcome.result, *(refusal.token for refusal in self.outcome.refusals), self.outcome.why]
-        return f"{self.work.kind.name}: {describe_way(self.way)} -> {' '.join(ending).strip()}"
+        return f"{self.work.code}: {describe_way(self.way)} -> {' '.join(ending).strip()}"
 
     @property
     def label(self) -> str:
         """The item and the way, without the details that differ between similar findings."""
         actions = " ".join(step.action.name for step in self.way.first)
-        return f"{self.way.command.playbook if self.way.command else actions} for {self.work.kind.name}"
+        return f"{self.way.command.playbook if self.way.command else actions} for {self.work.code}"
 
 
 class Walk(NamedTuple):
@@ -135,7 +135,7 @@ def _describe_situation(world: World, move: Move) -> object:
     """Return what is the same each time round a loop. Time passes meanwhile, and logs and backups pile up."""
     hosts = tuple((host.up, host.starting, host.release, host.cluster, host.isolated) for host in world.hosts.values())
     has_faults = world != _repair_surroundings(world)
-    return move.work.kind, describe_way(move.way), hosts, world.service, world.groups, has_faults
+    return move.work.code, describe_way(move.way), hosts, world.service, world.groups, has_faults
 
 
 # -- what the operator does -------------------------------------------------------------------------------------------
@@ -317,7 +317,7 @@ def _judge_success(move: Move, operator: Operator) -> Iterator[Finding]:
     for work in list_open_work(world):
         # A failback has several stages, and each stage has its own command.
         way = _choose_way(world, work, operator)
-        is_same_item = (work.kind, work.hosts) == (move.work.kind, move.work.hosts)
+        is_same_item = (work.code, work.subject) == (move.work.code, move.work.subject)
         if is_same_item and way and way.can_run and (way.first, way.command) == (move.way.first, command):
             yield Finding(STILL_OPEN, f"{move.label} succeeds, and is advised again")
 
@@ -338,7 +338,7 @@ def _judge_end(world: World, operator: Operator) -> End | Finding:
     if any(not way.blocked for way in ways):
         return End.KEEPS_DATA
     codes = sorted({blocker.code for way in ways for blocker in way.blocked})
-    kinds = " ".join(work.kind.name for work in items)
+    kinds = " ".join(work.code for work in items)
     return Finding(NO_WAY, f"{exposure}, and no way resolves {kinds} {' '.join(codes)}".strip())
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
@@ -58,9 +59,9 @@ def broken_advice(kind: Kind, fault: Fault) -> Iterator[None]:
 
     def list_broken_work(*observed: object) -> Iterator[Work]:
         for work in intact(*observed):
-            ways = fault(work) if work.kind is kind else work.ways
+            ways = fault(work) if work.code == kind else work.ways
             if ways is not None:
-                yield work._replace(ways=tuple(ways))
+                yield replace(work, ways=tuple(ways))
 
     follower.forget()
     try:
@@ -250,7 +251,7 @@ def test_the_store_learns_that_production_has_returned_to_the_former_cluster(ret
 @pytest.mark.parametrize("fault", ["store full", "store becomes read-only", "store dies"])
 def test_a_running_cluster_that_the_store_cannot_record_yet_is_not_an_outage(fault: str) -> None:
     world = play(f"{BALANCER}; {fault}; somebody uses d2")
-    assert [work.kind for work in follower.list_open_work(world)] == [Kind.STORE_UNUSABLE]
+    assert [work.code for work in follower.list_open_work(world)] == [Kind.STORE_UNUSABLE]
 
 
 def test_an_inventory_without_production_hosts_still_gets_a_failover() -> None:

@@ -17,7 +17,7 @@ from ..plan_types import Goal
 from .advance_plans import plan_way
 from .common_ways import NEW_HOST, build_failback_way, join_hosts
 from .situation import Situation
-from .work import Kind, Work
+from .work import Kind, Work, build_work
 
 
 def find_missing_dr_node(situation: Situation) -> Work | None:
@@ -43,7 +43,7 @@ def find_missing_dr_node(situation: Situation) -> Work | None:
     ways = (
         _list_preparation_ways(able or reachable, situation) if reachable else _list_new_node_ways(dr_nodes, situation)
     )
-    return Work(Kind.NO_DR_NODE, harm, tuple(dr_nodes), (finding,), tuple(ways))
+    return build_work(Kind.NO_DR_NODE, harm, dr_nodes, finding, ways)
 
 
 def _list_dr_nodes(situation: Situation) -> list[str]:

@@ -17,7 +17,7 @@ from .common_ways import join_hosts
 from .outages import list_failover_ways
 from .protection_gaps import find_unusable_store
 from .situation import Situation
-from .work import Kind, Work
+from .work import Kind, Work, build_work
 
 
 def find_inventory_fault(situation: Situation, has_other_clusters: bool) -> Work | None:
@@ -32,9 +32,9 @@ def find_inventory_fault(situation: Situation, has_other_clusters: bool) -> Work
     )
 
 
-def _build_work(hosts: tuple[str, ...], finding: str, ways: list[Way], situation: Situation) -> Work:
+def _build_fault(hosts: tuple[str, ...], finding: str, ways: list[Way], situation: Situation) -> Work:
     harm = Harm.NO_MARGIN if situation.production.works else Harm.NO_SERVICE
-    return Work(Kind.OUTDATED_INVENTORY, harm, hosts, (finding,), tuple(ways), forbids_start=True)
+    return build_work(Kind.OUTDATED_INVENTORY, harm, hosts, finding, ways, forbids_start=True)
 
 
 def _find_confused_host(situation: Situation, has_other_clusters: bool) -> Work | None:
@@ -47,7 +47,7 @@ def _find_confused_host(situation: Situation, has_other_clusters: bool) -> Work 
     correct = ManualStep(Action.REPAIR, (host,), f"correct the address of {host} in the inventory")
     # The steps for another cluster could name the wrong machine, so the correction is listed before them.
     harm = Harm.TWO_CLUSTERS if has_other_clusters else Harm.NO_MARGIN
-    return Work(Kind.OWN_CONNECTION, harm, (host,), (finding,), (Way(first=(correct,)),))
+    return build_work(Kind.OWN_CONNECTION, harm, (host,), finding, Way(first=(correct,)))
 
 
 def _list_unqueried(hosts: tuple[str, ...], situation: Situation) -> tuple[str, ...]:
@@ -68,7 +68,7 @@ def _find_unlisted_members(situation: Situation, has_other_clusters: bool) -> Wo
     is_disaster = not situation.groups.nodes and not situation.production.works
     if is_disaster and not has_other_clusters:
         ways = [ways[0]._replace(condition=Condition(When.MAY_RETURN, missing)), *list_failover_ways(situation)]
-    return _build_work(missing, _describe_unlisted(missing), ways, situation)
+    return _build_fault(missing, _describe_unlisted(missing), ways, situation)
 
 
 def _find_unlisted_move_hosts(situation: Situation) -> Work | None:
@@ -81,7 +81,7 @@ def _find_unlisted_move_hosts(situation: Situation) -> Work | None:
     if not missing:
         return None
     add = ManualStep(Action.ADD_TO_GROUP, missing, "dsm_spare_nodes")
-    return _build_work(missing, _describe_unlisted(missing), [Way(first=(add,))], situation)
+    return _build_fault(missing, _describe_unlisted(missing), [Way(first=(add,))], situation)
 
 
 def _find_unidentified_production(situation: Situation, has_other_clusters: bool) -> Work | None:
@@ -89,7 +89,7 @@ def _find_unidentified_production(situation: Situation, has_other_clusters: bool
     site = situation.site
     if not situation.production_hosts and not has_other_clusters:
         finding = "Cannot tell which hosts are production: dsm_nodes is empty, and no record lists them."
-        return _build_work((), finding, [Way(first=(ManualStep(Action.LIST_AS_PRODUCTION),))], situation)
+        return _build_fault((), finding, [Way(first=(ManualStep(Action.LIST_AS_PRODUCTION),))], situation)
     listed = tuple(situation.groups.nodes)
     is_listed_operational = any(cluster and cluster.has_quorum for cluster in map(site.cluster_on, listed))
     if situation.production.name or not is_listed_operational:
@@ -106,10 +106,10 @@ def _find_unidentified_production(situation: Situation, has_other_clusters: bool
         finding = (
             "Cannot tell which cluster is production: several are running, and the backup store has no record yet."
         )
-        return Work(Kind.UNDETERMINED, Harm.NO_BACKUPS, listed, (finding,), (declare,))
+        return build_work(Kind.UNDETERMINED, Harm.NO_BACKUPS, listed, finding, declare)
     # The service name may point to a member that has failed, so the repair of that member is listed first.
     finding = (
         "Cannot confirm which cluster is production: clients were not detected on a running node, and the backup store "
         "has no record yet."
     )
-    return Work(Kind.UNDETERMINED, Harm.NO_MARGIN, listed, (finding,), (declare,))
+    return build_work(Kind.UNDETERMINED, Harm.NO_MARGIN, listed, finding, declare)

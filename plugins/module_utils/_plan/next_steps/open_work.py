@@ -10,6 +10,7 @@ Every summary takes its next steps from this list. No side effects.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, ManualStep
@@ -28,7 +29,7 @@ from .inventory_needs import add_inventory_needs
 from .replaced_cluster import build_replaced_cluster_work
 from .situation import Situation
 from .unfinished_move import find_unfinished_move
-from .work import Groups, Kind, Work, sort_by_harm
+from .work import Groups, Kind, Work, build_work, list_hosts, sort_by_harm
 
 
 def list_open_work(
@@ -45,7 +46,7 @@ def list_work_for_summary(situation: Situation) -> list[Work]:
     except Exception as error:
         finding = f"The next steps could not be determined because of an internal error: {error!r}."
         runbook = Way(first=(ManualStep(Action.REPAIR, detail="follow the runbook (docs/disaster-runbook.md)"),))
-        return [Work(Kind.UNDETERMINED, Harm.CHORE, findings=(finding,), ways=(runbook,))]
+        return [build_work(Kind.UNDETERMINED, Harm.CHORE, (), finding, runbook)]
 
 
 def _list_planned_work(situation: Situation) -> list[Work]:
@@ -75,12 +76,12 @@ def _build_doubt_work(situation: Situation) -> Work:
     if mount := protection_gaps.find_mount_step(situation):
         # The missing records would identify production. Without a quorum, nothing shows whether there were any.
         ways = (Way(first=(mount,)), *ways)
-    return Work(Kind.UNDETERMINED, Harm.NO_SERVICE, listed, (finding,), ways)
+    return build_work(Kind.UNDETERMINED, Harm.NO_SERVICE, listed, finding, ways)
 
 
 def _plan_ways(work: Work, situation: Situation) -> Work:
     planned = [plan_way(way, situation) for way in work.ways]
-    return work._replace(ways=tuple(add_inventory_needs(way, situation) for way in planned))
+    return replace(work, ways=tuple(add_inventory_needs(way, situation) for way in planned))
 
 
 def _drop_missing(*items: Work | None) -> list[Work]:
@@ -150,7 +151,7 @@ def _list_outage_work(of_other_clusters: t.Sequence[Work], situation: Situation)
     production = situation.site.production_cluster()
     if production and production.certificate_problem:
         return [outages.build_untrusted_api_work(situation, production.certificate_problem)]
-    failovers = [work for work in of_other_clusters if work.kind in (Kind.OPEN_RECOVERY, Kind.BEGUN_RECOVERY)]
+    failovers = [work for work in of_other_clusters if work.code in (Kind.OPEN_RECOVERY, Kind.BEGUN_RECOVERY)]
     found = [] if failovers else _drop_missing(unfinished_runs.find_isolated_host(situation))
     failovers += found
     if not failovers and not _is_production_disputed(situation):
@@ -192,14 +193,14 @@ def _list_production_work(situation: Situation) -> list[Work]:
         # Without the store's records, DR nodes would appear to be unprepared and backups would appear to be missing.
         return [*found, *_drop_missing(emptied_store, protection_gaps.find_outdated_inventory(situation))]
 
-    is_preparing = any(work.kind is Kind.UNFINISHED_PREPARATION for work in membership)
+    is_preparing = any(work.code == Kind.UNFINISHED_PREPARATION for work in membership)
     dr_node = None if is_preparing else find_missing_dr_node(situation)
     found += _drop_missing(dr_node, protection_gaps.find_outdated_inventory(situation))
     backups = None if failover else protection_gaps.find_missing_backups(situation)
     # The first preparation takes and ships the first backup.
     is_first_day = not situation.site.backups and situation.site.production().generation <= 1
     awaits_first_preparation = is_first_day and (is_preparing or dr_node is not None)
-    if backups and not (awaits_first_preparation and backups.kind is Kind.BACKUPS_MISSING):
+    if backups and not (awaits_first_preparation and backups.code == Kind.BACKUPS_MISSING):
         found.append(backups)
     return found
 
@@ -211,7 +212,7 @@ def _add_end_of_failover(misdirected: Work, failover: Work | None) -> Work:
     (redirect,) = misdirected.ways
     (finish,) = failover.ways
     other_steps = [step for step in finish.first if step.action is not Action.POINT_DNS]
-    return misdirected._replace(ways=(finish._replace(first=(*other_steps, *redirect.first)),))
+    return replace(misdirected, ways=(finish._replace(first=(*other_steps, *redirect.first)),))
 
 
 def _points_to_empty_hosts(situation: Situation) -> bool:
@@ -223,7 +224,7 @@ def _points_to_empty_hosts(situation: Situation) -> bool:
 def _list_membership_work(situation: Situation) -> list[Work]:
     """Return the work items for production's members. An unfinished membership change takes priority over a new one."""
     change = unfinished_runs.find_unfinished_replacement(situation) or unfinished_runs.find_emptied_member(situation)
-    handled = set(map(situation.name_node, change.hosts)) if change else set()
+    handled = set(map(situation.name_node, list_hosts(change))) if change else set()
     move = situation.site.move
     if move:
         # The move's own work item covers its unreachable members, including a DR node that was being prepared.
@@ -246,4 +247,4 @@ def _find_kubectl_problem(situation: Situation) -> Work | None:
     if not problem:
         return None
     repair = Way(first=(ManualStep(Action.REPAIR, detail=problem.remedy),))
-    return Work(Kind.NODE_FAULT, Harm.NO_MARGIN, situation.production_hosts, (f"{problem.message}.",), (repair,))
+    return build_work(Kind.NODE_FAULT, Harm.NO_MARGIN, situation.production_hosts, f"{problem.message}.", repair)

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.output.playbook_commands import AnsibleCommand, build_command
@@ -29,7 +31,7 @@ from .common_ways import (
 from .recoveries import build_failover_way
 from .replaced_cluster import CLIENTS_UNKNOWN
 from .situation import Situation
-from .work import Kind, Work
+from .work import Kind, Work, build_work
 
 
 def build_restart_way(hosts: tuple[str, ...], when: When = When.MAY_RETURN) -> Way:
@@ -68,7 +70,7 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
         # Only the store can show that production has moved, or that a responding host can decrypt a backup.
         ways.append(Way(first=(ManualStep(Action.START, (situation.groups.store,)),)))
     finding = f"Production ({names}) is not operational."
-    return Work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, (finding,), tuple(ways), tuple(cautions))
+    return build_work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, finding, ways, cautions)
 
 
 def _list_unrecorded_members(situation: Situation) -> tuple[str, ...]:
@@ -88,7 +90,7 @@ def build_untrusted_api_work(situation: Situation, problem: str) -> Work:
     """Return the work item for a production cluster whose state is unknown because its certificate is not trusted."""
     finding = f"Cannot tell whether production is operational, because its certificate is not trusted: {problem}."
     trust = ManualStep(Action.REPAIR, detail=Remedy(RemedyAction.TRUST_CERTIFICATE).text)
-    return Work(Kind.OUTAGE, Harm.NO_SERVICE, situation.production_hosts, (finding,), (Way(first=(trust,)),))
+    return build_work(Kind.OUTAGE, Harm.NO_SERVICE, situation.production_hosts, finding, Way(first=(trust,)))
 
 
 def _build_repair_way(hosts: tuple[str, ...]) -> Way:
@@ -192,7 +194,7 @@ def find_missing_login(situation: Situation) -> Work | None:
     hosts = situation.production_hosts
     finding = "Production is operational, but this controller cannot log in to any of its nodes to check them."
     repair = ManualStep(Action.REPAIR, hosts, f"restore SSH access from this controller to {join_hosts(hosts)}")
-    return Work(Kind.OWN_CONNECTION, Harm.NO_MARGIN, hosts, (finding,), (Way(first=(repair,)),))
+    return build_work(Kind.OWN_CONNECTION, Harm.NO_MARGIN, hosts, finding, Way(first=(repair,)))
 
 
 def find_misdirected_clients(situation: Situation) -> Work | None:
@@ -203,8 +205,8 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
         return None
     remedy = refusals[0].remedy
     hosts = situation.production_hosts
-    work = Work(
-        Kind.CLIENTS_ELSEWHERE, Harm.NO_SERVICE, hosts, (f"Clients are not using production ({join_hosts(hosts)}).",)
+    work = build_work(
+        Kind.CLIENTS_ELSEWHERE, Harm.NO_SERVICE, hosts, f"Clients are not using production ({join_hosts(hosts)})."
     )
     production = site.production_with_quorum()
     running = situation.name_hosts(production.up - production.guests) if production else hosts
@@ -214,16 +216,16 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
         loss = f"You will lose everything that exists only on {join_hosts(hosts)}."
         keep_used = build_going_back_way(Condition(When.KEEP_CLUSTER, used), situation, loss)
         keep_production = redirect._replace(condition=Condition(When.KEEP_CLUSTER, hosts))
-        return work._replace(ways=(keep_production, keep_used), forbids_start=True)
+        return replace(work, ways=(keep_production, keep_used), forbids_start=True)
     others = situation.overview.others
     may_reach_another_cluster = any(site.service_answers or not other.is_isolated for other in others)
     if situation.production.works and site.service_is_assumed and may_reach_another_cluster:
         # No run could see that a redirection has worked, so the item about the other cluster has the steps.
-        return work._replace(cautions=(CLIENTS_UNKNOWN,))
+        return replace(work, cautions=(CLIENTS_UNKNOWN,))
     if situation.production.works:
-        return work._replace(ways=(redirect,))
+        return replace(work, ways=(redirect,))
     if remedy.action is RemedyAction.FIND_CLIENTS:
-        return work._replace(cautions=("Before you start any node, find out which cluster clients are using.",))
+        return replace(work, cautions=("Before you start any node, find out which cluster clients are using.",))
     return None
 
 
@@ -250,7 +252,7 @@ def find_down_members(situation: Situation, handled: frozenset[str]) -> Work | N
         ways = []
     working = len(production.up - production.guests)
     harm = Harm.TOO_FEW_NODES if working < ENOUGH else Harm.NO_MARGIN
-    return Work(Kind.MEMBER_DOWN, harm, down, (f"Production is running without {join_hosts(down)}.",), tuple(ways))
+    return build_work(Kind.MEMBER_DOWN, harm, down, f"Production is running without {join_hosts(down)}.", ways)
 
 
 def build_replacement_way(lost: tuple[str, ...], situation: Situation) -> Way:

@@ -43,7 +43,7 @@ def add_open_work(digest: PlanDigest, goal: Goal, planned: Plan, situation: Situ
         return digest
 
     items = list_work_for_summary(situation)
-    independent = [work for work in items if work.kind is _INDEPENDENT_WORK.get(goal.kind)]
+    independent = [work for work in items if work.code == _INDEPENDENT_WORK.get(goal.kind)]
     runnable = [work for work in independent if work.ways[0].can_run and not work.ways[0].condition]
     digest = digest._replace(
         after_failure=[way._replace(text=f"meanwhile, {way.text}") for way in list_next_ways(runnable)]
@@ -112,10 +112,10 @@ def _ends_with_open_work(goal: Goal, planned: Plan, site: Site) -> bool:
 
 def _is_covered_by_run(work: Work, goal: Goal, planned: Plan) -> bool:
     """Return whether a work item would contradict the run or repeat its warning."""
-    if goal.traits.is_failover and work.kind is Kind.OUTAGE:
+    if goal.traits.is_failover and work.code == Kind.OUTAGE:
         return True
     has_warned = goal.kind == "open" and bool(planned.warning)
-    return has_warned and work.kind in (Kind.UNFINISHED_FAILOVER, Kind.STORE_UNUSABLE)
+    return has_warned and work.code in (Kind.UNFINISHED_FAILOVER, Kind.STORE_UNUSABLE)
 
 
 def _list_new_warnings(selected: t.Sequence[Work], planned: Plan) -> list[str]:
@@ -123,7 +123,7 @@ def _list_new_warnings(selected: t.Sequence[Work], planned: Plan) -> list[str]:
     warnings: list[str] = []
     for work in selected:
         is_reported = work.harm is Harm.NO_SERVICE or (work.harm is Harm.TWO_CLUSTERS and bool(planned.warning))
-        if not is_reported:
-            warnings += work.findings
+        if work.message and not is_reported:
+            warnings.append(work.message)
         warnings += work.cautions
     return warnings

@@ -22,7 +22,7 @@ from ..site import Cluster, Site
 from .advance_plans import list_inventory_steps
 from .common_ways import NEW_HOST, build_going_back_way, build_replace_command, join_hosts
 from .situation import Situation
-from .work import Kind, Work
+from .work import Kind, Work, build_work
 
 _CHECK_BACKUP_JOB = "check DSM's backup job, its password and the free space on the delivery host"
 
@@ -47,7 +47,7 @@ def find_unusable_store(situation: Situation) -> Work | None:
     else:
         finding = f"The event log on {store} is damaged, so nothing can be recorded."
         way = Way(command=build_command("verify_backups"), text="print the command that repairs the event log")
-    return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
+    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, way)
 
 
 def find_mount_step(situation: Situation) -> ManualStep | None:
@@ -69,7 +69,7 @@ def find_emptied_store(situation: Situation) -> Work | None:
         return None
     finding = f"The backup store ({store}) is empty, although production has used a store before."
     way = Way(first=(mount,), command=build_command("ship_backups"), text="ship the delivered backups")
-    return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (way,))
+    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, way)
 
 
 def find_outdated_store(situation: Situation) -> Work | None:
@@ -87,7 +87,7 @@ def find_outdated_store(situation: Situation) -> Work | None:
         "cluster's data."
     )
     declare = build_going_back_way(Condition(When.CLIENTS_USE, situation.production_hosts), situation, loss="")
-    return Work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), (finding,), (declare,))
+    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, declare)
 
 
 def find_missing_backups(situation: Situation) -> Work | None:
@@ -102,7 +102,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
     if production.backup_config_problem:
         configure = Way(command=build_command("configure_backup"), text="configure production's backups")
         finding = "Production is not running with any backup settings."
-        return Work(Kind.BACKUPS_DISABLED, Harm.NO_BACKUPS, hosts, (finding,), (configure,))
+        return build_work(Kind.BACKUPS_DISABLED, Harm.NO_BACKUPS, hosts, finding, configure)
 
     stored = [backup for backup in site.backups if backup.cluster == production.name and not backup.is_damaged]
     is_any_verified = any(backup.verified for backup in stored)
@@ -118,7 +118,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
         way = way._replace(first=(ManualStep(Action.REPAIR, detail=obstacle.problem.remedy),))
     elif obstacle.cause is BackupCause.NOT_DELIVERED:
         way = way._replace(first=(ManualStep(Action.REPAIR, detail=_CHECK_BACKUP_JOB),))
-    return Work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, hosts, (f"{finding} {cause}",), (way,))
+    return build_work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, hosts, f"{finding} {cause}", way)
 
 
 def _find_unreadable_deliveries(situation: Situation) -> Work | None:
@@ -129,7 +129,7 @@ def _find_unreadable_deliveries(situation: Situation) -> Work | None:
     problem = site.delivery_problems[0]
     finding = explain_backup_obstacle(BackupObstacle(BackupCause.SOURCE_UNREADABLE, problem=problem)).message
     repair = Way(first=(ManualStep(Action.REPAIR, detail=problem.remedy or "repair the delivery host"),))
-    return Work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, situation.production_hosts, (finding,), (repair,))
+    return build_work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, situation.production_hosts, finding, repair)
 
 
 def find_too_few_nodes(situation: Situation) -> Work | None:
@@ -145,7 +145,7 @@ def find_too_few_nodes(situation: Situation) -> Work | None:
         return None
     ways = _list_expansion_ways(situation) if is_restored else [_build_joining_way(situation)]
     finding = "With fewer than three nodes, one failure will stop production."
-    return Work(Kind.TOO_FEW_NODES, Harm.TOO_FEW_NODES, situation.production_hosts, (finding,), tuple(ways))
+    return build_work(Kind.TOO_FEW_NODES, Harm.TOO_FEW_NODES, situation.production_hosts, finding, ways)
 
 
 def _list_unfinished_joins(production: Cluster, site: Site) -> frozenset[str]:
@@ -200,4 +200,4 @@ def find_outdated_inventory(situation: Situation) -> Work | None:
     finding = (
         f"The inventory is outdated: dsm_nodes does not list production ({join_hosts(situation.production_hosts)})."
     )
-    return Work(Kind.OUTDATED_INVENTORY, Harm.NO_DR_NODE, tuple(situation.groups.nodes), (finding,), (way,))
+    return build_work(Kind.OUTDATED_INVENTORY, Harm.NO_DR_NODE, situation.groups.nodes, finding, way)

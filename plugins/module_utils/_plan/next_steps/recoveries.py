@@ -10,6 +10,8 @@ the operator's request.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.problems import Way
@@ -31,7 +33,7 @@ from .common_ways import (
 )
 from .replaced_cluster import CLIENTS_UNKNOWN
 from .situation import Situation
-from .work import Kind, Work
+from .work import Kind, Work, build_work
 
 
 def build_failover_way(target: ClusterOverview, situation: Situation, is_restored: bool = False) -> Way:
@@ -55,7 +57,7 @@ def build_failover_way(target: ClusterOverview, situation: Situation, is_restore
 def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a failover that has not restored a backup yet."""
     finding = f"A failover to {begun.names} has begun, but has not restored a backup yet."
-    work = Work(Kind.BEGUN_RECOVERY, Harm.NO_SERVICE, tuple(begun.hosts), (finding,))
+    work = build_work(Kind.BEGUN_RECOVERY, Harm.NO_SERVICE, begun.hosts, finding)
     if not situation.production.works:
         return _add_ways_during_outage(work, begun, situation)
     cancel = Way(
@@ -65,14 +67,14 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
     )
     cancel = _leave_cluster_if_needed(cancel, begun, situation)
     if not begun.requested:
-        return work._replace(harm=Harm.NO_SERVICE if begun.led else Harm.NO_DR_NODE, ways=(cancel,))
+        return replace(work, harm=Harm.NO_SERVICE if begun.led else Harm.NO_DR_NODE, ways=(cancel,))
     # An operator who requests an earlier backup may know that production's data is corrupt.
     restore = Way(
         condition=build_condition(When.WANTS_EARLIER_DATA, begun),
         command=build_restore_command(begun, situation),
         text=f"continue the restore of {begun.requested}",
     )
-    return work._replace(ways=(restore, cancel))
+    return replace(work, ways=(restore, cancel))
 
 
 def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situation) -> Work:
@@ -84,10 +86,10 @@ def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situa
             "which will show how to keep that cluster."
         )
     if _has_chosen_wrong_host(begun, situation):
-        findings = (*work.findings, f"{begun.names} cannot decrypt any backup, but another DR node can.")
+        message = f"{work.message} {begun.names} cannot decrypt any backup, but another DR node can."
         blocks_other_hosts = _is_mistaken_for_production(begun, situation) or begun.led
         ways = (_build_clearing_way(begun, situation),) if blocks_other_hosts else ()
-        return work._replace(findings=findings, ways=ways, cautions=tuple(cautions))
+        return replace(work, message=message, ways=ways, cautions=tuple(cautions))
 
     cautions.append("Before you continue the failover, make sure that no other operator is running it.")
     resume = _leave_cluster_if_needed(build_failover_way(begun, situation), begun, situation)
@@ -95,7 +97,7 @@ def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situa
     is_still_listed = any(blocker.code == "STILL_LISTED" for blocker in plan_way(resume, situation).blocked)
     if is_still_listed and len(begun.hosts) > 1:
         resume = _build_clearing_way(begun, situation)
-    return work._replace(ways=(*_list_ways_to_prepared_nodes(begun, situation), resume), cautions=tuple(cautions))
+    return replace(work, ways=(*_list_ways_to_prepared_nodes(begun, situation), resume), cautions=tuple(cautions))
 
 
 def _is_mistaken_for_production(begun: ClusterOverview, situation: Situation) -> bool:
@@ -150,10 +152,10 @@ def _has_chosen_wrong_host(begun: ClusterOverview, situation: Situation) -> bool
 def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a second recovery, which is left alone unless it blocks the first one."""
     finding = f"{second.names} holds a second recovery."
-    work = Work(Kind.LEFTOVER_RECOVERY, Harm.NO_SERVICE, tuple(second.hosts), (finding,))
+    work = build_work(Kind.LEFTOVER_RECOVERY, Harm.NO_SERVICE, second.hosts, finding)
     if second.kind == BEGUN and _is_mistaken_for_production(second, situation):
-        return work._replace(ways=(_build_clearing_way(second, situation),))
-    return work._replace(cautions=(f"Do not change {second.names} until {first.names} is serving clients.",))
+        return replace(work, ways=(_build_clearing_way(second, situation),))
+    return replace(work, cautions=(f"Do not change {second.names} until {first.names} is serving clients.",))
 
 
 def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work:
@@ -164,16 +166,16 @@ def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work
         finding = f"The restored cluster on {leftover.names} is no longer needed: production now runs on {production}."
     is_reachable = leftover.led or (leftover.works and not leftover.is_isolated)
     harm = Harm.TWO_CLUSTERS if is_reachable else Harm.NO_DR_NODE
-    work = Work(Kind.LEFTOVER_RECOVERY, harm, tuple(leftover.hosts), (finding,))
+    work = build_work(Kind.LEFTOVER_RECOVERY, harm, leftover.hosts, finding)
     wipe = Way(command=build_abort_command(leftover, situation), text=f"wipe {leftover.names}")
     cluster = situation.site.clusters.get(leftover.name)
     if cluster and leftover.works and lacks_last_backup(cluster, situation.site):
-        work = work._replace(cautions=("Use only abort_recovery for the wipe: it tries to take a final backup first.",))
+        work = replace(work, cautions=("Use only abort_recovery for the wipe: it tries to take a final backup first.",))
     if not leftover.led:
-        return work._replace(ways=(wipe,))
+        return replace(work, ways=(wipe,))
     caution = f"Clients may have written to {leftover.names}. Save their data before you wipe that cluster."
     point_dns = build_dns_step(situation.production_hosts, situation)
-    return work._replace(cautions=(caution,), ways=(wipe._replace(first=(point_dns,)),))
+    return replace(work, cautions=(caution,), ways=(wipe._replace(first=(point_dns,)),))
 
 
 def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_unknown: bool) -> Work:
@@ -187,7 +189,7 @@ def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_
     wipe = _build_wiping_way(restored, situation)
     if not restored.works:
         finding = f"The restored cluster on {restored.names} is not operational."
-        return Work(Kind.OPEN_RECOVERY, Harm.NO_DR_NODE, hosts, (finding,), (wipe,))
+        return build_work(Kind.OPEN_RECOVERY, Harm.NO_DR_NODE, hosts, finding, wipe)
 
     production = join_hosts(situation.production_hosts)
     is_cut_off = restored.is_isolated and not restored.led
@@ -197,13 +199,12 @@ def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_
     )
     if is_cut_off:
         finding = f"Production ({production}) is operational. The restored cluster on {restored.names} is isolated."
-    findings = (finding, *_describe_choice(restored))
-    work = Work(Kind.OPEN_RECOVERY, Harm.TWO_CLUSTERS, hosts, findings)
+    work = build_work(Kind.OPEN_RECOVERY, Harm.TWO_CLUSTERS, hosts, " ".join([finding, *_describe_choice(restored)]))
     if restored.led:
-        return work._replace(ways=tuple(_list_ways_while_used(restored, wipe, situation)), forbids_start=True)
+        return replace(work, ways=tuple(_list_ways_while_used(restored, wipe, situation)), forbids_start=True)
     if is_use_unknown and not is_cut_off:
-        work = work._replace(cautions=(CLIENTS_UNKNOWN,))
-    return work._replace(ways=tuple(_list_ways_beside_production(restored, wipe, situation)))
+        work = replace(work, cautions=(CLIENTS_UNKNOWN,))
+    return replace(work, ways=tuple(_list_ways_beside_production(restored, wipe, situation)))
 
 
 def _build_wiping_way(restored: ClusterOverview, situation: Situation) -> Way:
@@ -255,9 +256,7 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
         ways = [approve._replace(condition=build_condition(When.CLIENTS_USE, restored)), finish]
     hosts = tuple(restored.hosts)
     forbids_start = restored.led or not can_return
-    return Work(
-        Kind.OPEN_RECOVERY, Harm.NO_SERVICE, hosts, tuple(findings), tuple(ways), tuple(cautions), forbids_start
-    )
+    return build_work(Kind.OPEN_RECOVERY, Harm.NO_SERVICE, hosts, " ".join(findings), ways, cautions, forbids_start)
 
 
 def _list_ways_while_used(restored: ClusterOverview, wipe: Way, situation: Situation) -> list[Way]:

@@ -10,6 +10,8 @@ cluster are listed before powering it off.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.output.playbook_commands import build_command
@@ -29,7 +31,7 @@ from .common_ways import (
 )
 from .dr_node_gap import find_missing_dr_node
 from .situation import Situation
-from .work import Kind, Work
+from .work import Kind, Work, build_work, list_hosts
 
 CLIENTS_UNKNOWN = (
     "This run cannot tell which cluster clients are using, because the service name points to a load balancer or an "
@@ -63,22 +65,22 @@ def build_replaced_cluster_work(old: ClusterOverview, situation: Situation, is_u
     """
     production = situation.production
     alarm = describe_replaced_cluster(old.names, old.works, join_hosts(situation.production_hosts), production.works)
-    work = Work(Kind.REPLACED_CLUSTER, Harm.TWO_CLUSTERS, tuple(old.hosts), (alarm,))
+    work = build_work(Kind.REPLACED_CLUSTER, Harm.TWO_CLUSTERS, old.hosts, alarm)
     if old.led:
-        return work._replace(ways=tuple(_list_ways_while_used(old, situation)), forbids_start=old.works)
+        return replace(work, ways=tuple(_list_ways_while_used(old, situation)), forbids_start=old.works)
     if is_use_unknown and old.works:
-        return work._replace(cautions=(CLIENTS_UNKNOWN,), ways=tuple(_list_ways_while_unknown(old, situation)))
+        return replace(work, cautions=(CLIENTS_UNKNOWN,), ways=tuple(_list_ways_while_unknown(old, situation)))
     if old.works and not production.works:
-        return work._replace(ways=tuple(_list_ways_during_outage(old, situation)))
+        return replace(work, ways=tuple(_list_ways_during_outage(old, situation)))
     if old.is_saved:
         caution = (
             f"Keep clients away from {old.names}. The backup store has that cluster's final backup; rerun "
             "save_former_production only if clients may have written there since."
         )
-        return work._replace(cautions=(caution,), ways=tuple(_list_ways_after_saving(old, situation)))
+        return replace(work, cautions=(caution,), ways=tuple(_list_ways_after_saving(old, situation)))
     caution = f"Keep clients away from {old.names}. Do not wipe these hosts: they may hold keys that are in no backup."
     ways = _list_ways_before_saving(old, situation)
-    return work._replace(kind=Kind.UNSAVED_CLUSTER, cautions=(caution,), ways=tuple(ways))
+    return replace(work, code=Kind.UNSAVED_CLUSTER.value, cautions=(caution,), ways=tuple(ways))
 
 
 def _is_failover_reversible(situation: Situation) -> bool:
@@ -232,7 +234,7 @@ def _list_ways_after_saving(old: ClusterOverview, situation: Situation) -> list[
 def _retire(old: ClusterOverview, situation: Situation) -> Way:
     """Return the steps to power off the old hosts, or to prepare one of them if it is needed as the only DR node."""
     gap = find_missing_dr_node(situation)
-    if gap and not set(gap.hosts).isdisjoint(old.hosts):
+    if gap and not set(list_hosts(gap)).isdisjoint(old.hosts):
         prepare = plan_way(gap.ways[-1], situation)
         if prepare.can_run:
             return prepare

@@ -16,7 +16,6 @@ from ..facts.cluster_overview import RECOVERED
 from .common_ways import join_hosts
 from .open_work import list_work_for_summary
 from .situation import Situation
-from .work_results import serialise_work
 
 
 class SiteState(t.TypedDict):
@@ -52,7 +51,7 @@ def build_site_state(situation: Situation, standing: SummaryFields, kept_copies:
         standing=standing.as_result(),
         warnings=_list_inventory_warnings(situation),
         notes=[*_describe_listed_strangers(situation), *kept_copies],
-        work=serialise_work(list_work_for_summary(situation)),
+        work=[work.as_dict() for work in list_work_for_summary(situation)],
     )
 
 

@@ -20,7 +20,7 @@ from ..planner import build_plan
 from ..site import Site
 from .common_ways import build_dns_step, join_hosts
 from .situation import Situation
-from .work import Kind, Work
+from .work import Kind, Work, build_work
 
 
 class _Stage(t.NamedTuple):
@@ -41,14 +41,14 @@ def find_unfinished_move(situation: Situation) -> Work | None:
     way = _build_stage_way(move.dead, situation)
     unreachable = _list_unreachable_hosts(situation)
     if not unreachable:
-        return Work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, ways=(way,))
+        return build_work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, "", way)
     start = ManualStep(Action.START, unreachable)
     with_them = way._replace(condition=Condition(When.MAY_RETURN, unreachable), first=(start, *way.first))
     without_them = _build_stage_way(move.dead.union(unreachable), situation)
     still_needed = {host for step in without_them.first if step.action is Action.START for host in step.hosts}
     given_up = tuple(host for host in unreachable if host not in still_needed)
     without_them = without_them._replace(condition=Condition(When.STAYS_DOWN, given_up or unreachable))
-    return Work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, ways=(with_them, without_them))
+    return build_work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, "", (with_them, without_them))
 
 
 def _list_unreachable_hosts(situation: Situation) -> tuple[str, ...]:

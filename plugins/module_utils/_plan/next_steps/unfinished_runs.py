@@ -22,7 +22,7 @@ from .common_ways import build_abort_command, build_dns_step, build_open_command
 from .outages import build_replacement_way
 from .recoveries import build_begun_work
 from .situation import Situation
-from .work import Kind, Work
+from .work import Kind, Work, build_work
 
 # -- a failover --------------------------------------------------------------------------------------------------------
 
@@ -62,7 +62,7 @@ def find_unfinished_failover(situation: Situation) -> Work | None:
     if kinds != {ENABLE_BACKUPS} and not has_clients:
         harm = Harm.NO_SERVICE
     way = _build_finishing_way(kinds == {LIFT_ISOLATION}, has_clients, situation)
-    return Work(Kind.UNFINISHED_FAILOVER, harm, situation.production_hosts, (" ".join(findings),), (way,))
+    return build_work(Kind.UNFINISHED_FAILOVER, harm, situation.production_hosts, " ".join(findings), way)
 
 
 def _list_remaining_steps(host: str, situation: Situation) -> list[Step]:
@@ -112,7 +112,7 @@ def find_unfinished_replacement(situation: Situation) -> Work | None:
             build_replacement_way(lost, situation),
         ]
     finding = f"The replacement of {broken} is unfinished."
-    return Work(Kind.UNFINISHED_REPLACEMENT, Harm.TOO_FEW_NODES, (broken, new, *dead), (finding,), tuple(ways))
+    return build_work(Kind.UNFINISHED_REPLACEMENT, Harm.TOO_FEW_NODES, (broken, new, *dead), finding, ways)
 
 
 def find_emptied_member(situation: Situation) -> Work | None:
@@ -128,7 +128,7 @@ def find_emptied_member(situation: Situation) -> Work | None:
     command = build_replace_command(host, host, emptied[1:])
     rejoin = Way(command=command, text=f"remove {host} from the cluster and rejoin it")
     finding = f"Production still lists {join_hosts(emptied)}, but the data there is gone. A restart will not help."
-    return Work(Kind.EMPTIED_MEMBER, Harm.TOO_FEW_NODES, emptied, (finding,), (rejoin,))
+    return build_work(Kind.EMPTIED_MEMBER, Harm.TOO_FEW_NODES, emptied, finding, rejoin)
 
 
 def find_unfinished_preparation(situation: Situation) -> Work | None:
@@ -150,7 +150,7 @@ def find_unfinished_preparation(situation: Situation) -> Work | None:
         text="finish the preparation",
     )
     finding = f"The preparation of {guest} is unfinished."
-    return Work(Kind.UNFINISHED_PREPARATION, Harm.NO_DR_NODE, (guest,), (finding,), (finish,))
+    return build_work(Kind.UNFINISHED_PREPARATION, Harm.NO_DR_NODE, (guest,), finding, finish)
 
 
 def find_removed_member(situation: Situation) -> Work | None:
@@ -161,7 +161,7 @@ def find_removed_member(situation: Situation) -> Work | None:
     # If the new node of a replacement is already a member, only the wipe remains.
     command = build_replace_command(host, situation.choose_working_host(situation.production))
     finding = f"{host} was removed from production, but is still running with its database."
-    return Work(Kind.REMOVED_MEMBER, Harm.NO_MARGIN, (host,), (finding,), (Way(command=command, text=f"wipe {host}"),))
+    return build_work(Kind.REMOVED_MEMBER, Harm.NO_MARGIN, (host,), finding, Way(command=command, text=f"wipe {host}"))
 
 
 # -- standby hosts -----------------------------------------------------------------------------------------------------
@@ -183,7 +183,7 @@ def list_rehearsal_work(situation: Situation) -> list[Work]:
                 "interrupted"
             )
             way = Way(first=(ManualStep(Action.WAIT, (host,), wait),))
-            found.append(Work(Kind.RUNNING_REHEARSAL, Harm.CHORE, (host,), ways=(way,)))
+            found.append(build_work(Kind.RUNNING_REHEARSAL, Harm.CHORE, (host,), "", way))
         elif cluster and cluster.stage is Stage.REHEARSAL and not cluster.is_called_off:
             leftovers.append(host)
     for host in leftovers[:1]:
@@ -211,4 +211,4 @@ def find_isolated_host(situation: Situation) -> Work | None:
 def _build_clean_up_work(kind: Kind, host: str, finding: str, situation: Situation) -> Work:
     command = build_abort_command(ClusterOverview(hosts={host: ""}), situation)
     clean_up = Way(condition=Condition(When.NO_RUN_ACTIVE, (host,)), command=command, text="clean up")
-    return Work(kind, Harm.CHORE, (host,), (finding,), (clean_up,))
+    return build_work(kind, Harm.CHORE, (host,), finding, clean_up)

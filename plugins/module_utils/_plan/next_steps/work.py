@@ -2,23 +2,30 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Defines work items, which describe a problem with a site, its severity and the ways to resolve it. No side effects.
+"""Sorts the problems in a site's assessment, and selects the next steps from them. No side effects.
 
-The texts in these types are for display only. Decisions are based on the enumerations, the hosts and the command.
+The operator follows a problem's first way that is not blocked and whose condition holds.
 """
 
 from __future__ import annotations
 
+import dataclasses
 import enum
 import typing as t
 
 from ..._base.harm import Harm
 from ..._base.manual_steps import Condition, When
-from ..._base.problems import Way
+from ..._base.problems import Data, Fix, Problem, Way, list_ways
+
+AnyProblem = t.TypeVar("AnyProblem", bound=Problem)
 
 
-class Kind(enum.IntEnum):
-    """The subject of a work item. Items with the same harm are listed in this order."""
+class Kind(str, enum.Enum):
+    """The codes of work items. Problems with the same harm are listed in this order, before those with other codes."""
+
+    @staticmethod
+    def _generate_next_value_(name: str, *_unused: t.Any) -> str:  # type: ignore[override]
+        return name
 
     OWN_CONNECTION = enum.auto()  # the controller may be offline, so nothing else is certain
     URGENT = enum.auto()  # the text of ``cluster_status_urgent``
@@ -47,41 +54,71 @@ class Kind(enum.IntEnum):
     LEFTOVER_REHEARSAL = enum.auto()
     LEFTOVER_ISOLATION = enum.auto()
     UNDETERMINED = enum.auto()  # this run cannot list the site's work
-    READINESS_FINDING = enum.auto()  # any other finding of the readiness report
+    READINESS_FINDING = enum.auto()  # LEGACY
 
 
-class Work(t.NamedTuple):
-    """An item of outstanding work.
+@dataclasses.dataclass(frozen=True)
+class Work(Problem):
+    """A problem in the site's assessment that also restricts what the operator may do."""
 
-    The operator follows the first entry in ``ways`` that is not blocked and whose condition holds.
-    """
-
-    kind: Kind
     harm: Harm
-    hosts: tuple[str, ...] = ()
-    #: Sentences that state the problem
-    findings: tuple[str, ...] = ()
-    ways: tuple[Way, ...] = ()
     #: Sentences that state what the operator must not do
     cautions: tuple[str, ...] = ()
     #: Whether starting production's nodes is harmful or pointless until this item is resolved
     forbids_start: bool = False
 
+    @classmethod
+    def from_dict(cls, data: Data) -> Work:
+        """Build a work item from any problem's data."""
+        fields = vars(Problem.from_dict(data))
+        return cls(**fields, cautions=tuple(data.get("cautions") or ()), forbids_start=bool(data.get("forbids_start")))
+
+    def as_dict(self) -> dict[str, t.Any]:
+        return {**super().as_dict(), "cautions": list(self.cautions), "forbids_start": self.forbids_start}
+
+    # LEGACY: the rest of this class, and _init_legacy
+    kind = property(lambda self: Kind(self.code))
+    findings = property(lambda self: (self.message,) if self.message else ())
+    hosts = property(lambda self: list_hosts(self))  # noqa: PLW0108
+    has_command = property(lambda self: has_command(self))  # noqa: PLW0108
+    is_emergency = property(lambda self: is_emergency(self))  # noqa: PLW0108
+
     def without_inventory_steps(self) -> Work:
-        """Return a copy of the item without the inventory update steps."""
-        return self._replace(ways=tuple(way.without_inventory_steps() for way in self.ways))
+        return dataclasses.replace(self, ways=tuple(way.without_inventory_steps() for way in self.ways))
 
-    @property
-    def has_command(self) -> bool:
-        """Whether one of the item's commands can run now.
+    def _replace(self, **changes: t.Any) -> Work:
+        if "findings" in changes:
+            changes["message"] = " ".join(changes.pop("findings"))
+        if "hosts" in changes:
+            changes["subject"] = ",".join(changes.pop("hosts"))
+        if "kind" in changes:
+            changes["code"] = changes.pop("kind").value
+        return dataclasses.replace(self, **changes)
 
-        Always false if the fallback (the last entry in ``ways``) is blocked.
-        """
-        return any(way.can_run for way in self.ways) and not self.ways[-1].blocked
 
-    @property
-    def is_emergency(self) -> bool:
-        return self.harm <= Harm.NO_SERVICE
+def _init_legacy(self: Work, *args: t.Any, _init: t.Any = Work.__init__, **fields: t.Any) -> None:
+    if args and isinstance(args[1], Harm):
+        fields.update(zip(("kind", "harm", "hosts", "findings", "ways", "cautions", "forbids_start"), args))
+        vars(self).update(vars(build_work(args[0], args[1], (), "")._replace(**fields)))
+    else:
+        _init(self, *args, **fields)
+
+
+Work.__init__ = _init_legacy  # type: ignore[method-assign]
+
+
+def build_work(
+    code: str,
+    harm: Harm,
+    hosts: t.Iterable[str],
+    message: str,
+    ways: Fix = (),
+    cautions: t.Iterable[str] = (),
+    forbids_start: bool = False,
+) -> Work:
+    """Return a work item. Its message may be empty if its ways say everything."""
+    plain_code = code.value if isinstance(code, Kind) else code
+    return Work(plain_code, message, list_ways(ways), ",".join(hosts), None, "", harm, tuple(cautions), forbids_start)
 
 
 class Groups(t.NamedTuple):
@@ -95,35 +132,56 @@ class Groups(t.NamedTuple):
     store: str = ""
 
 
-def sort_by_harm(items: t.Iterable[Work]) -> list[Work]:
-    """Sort work items by harm and then by kind. All summaries use this order."""
-    return sorted(items, key=lambda work: (work.harm, work.kind))
+def list_hosts(problem: Problem) -> tuple[str, ...]:
+    """Return the hosts in a problem's subject."""
+    return tuple(filter(None, problem.subject.split(",")))
 
 
-def select_next_work(items: t.Sequence[Work]) -> list[Work]:
-    """Return the items whose steps a summary prints.
+def list_cautions(problems: t.Iterable[Problem]) -> list[str]:
+    return [caution for problem in problems if isinstance(problem, Work) for caution in problem.cautions]
 
-    All emergencies are included. Other items are included up to the first one with a runnable command. A blocked item
-    therefore never hides another item.
+
+def is_start_forbidden(problems: t.Iterable[Problem]) -> bool:
+    return any(isinstance(problem, Work) and problem.forbids_start for problem in problems)
+
+
+def is_emergency(problem: Problem) -> bool:
+    return problem.harm in (Harm.TWO_CLUSTERS, Harm.NO_SERVICE)
+
+
+def has_command(problem: Problem) -> bool:
+    """Return whether one of a problem's commands can run now. Always false if its last way is blocked."""
+    return any(way.can_run for way in problem.ways) and not problem.ways[-1].blocked
+
+
+def sort_by_harm(problems: t.Iterable[AnyProblem]) -> list[AnyProblem]:
+    """Sort problems by harm and then by kind. All summaries use this order."""
+    order = {kind.value: position for position, kind in enumerate(Kind)}
+    return sorted(problems, key=lambda problem: (problem.harm or Harm.CHORE, order.get(problem.code, len(order))))
+
+
+def select_next_work(problems: t.Sequence[AnyProblem]) -> list[AnyProblem]:
+    """Return the problems whose steps a summary prints.
+
+    All emergencies are included. Other problems are included up to the first one with a runnable command. A blocked
+    problem therefore never hides another problem.
     """
-    selected = []
-    has_command = False
-    for work in items:
-        if has_command and not work.is_emergency:
+    selected: list[AnyProblem] = []
+    for problem in problems:
+        if any(map(has_command, selected)) and not is_emergency(problem):
             break
-        selected.append(work)
-        has_command = has_command or work.has_command
+        selected.append(problem)
     return selected
 
 
-def list_next_ways(items: t.Iterable[Work]) -> list[Way]:
-    """Return the entries for the ``Next`` field. Every way after an item's first is an alternative to it."""
+def list_next_ways(problems: t.Iterable[Problem]) -> list[Way]:
+    """Return the entries for the ``Next`` field. Every way after a work item's first is an alternative to it."""
     ways = []
     has_updated_inventory = False
-    for work in items:
-        for position, way in enumerate(work.ways):
+    for problem in problems:
+        for position, way in enumerate(problem.ways):
             remaining = way.without_inventory_steps() if has_updated_inventory else way
-            is_fallback = position > 0 and not way.condition
+            is_fallback = isinstance(problem, Work) and position > 0 and not way.condition
             ways.append(remaining._replace(condition=Condition(When.OTHERWISE)) if is_fallback else remaining)
-        has_updated_inventory = has_updated_inventory or work.kind is Kind.OUTDATED_INVENTORY
+        has_updated_inventory = has_updated_inventory or problem.code == Kind.OUTDATED_INVENTORY
     return list(dict.fromkeys(ways))
