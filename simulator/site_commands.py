@@ -53,7 +53,8 @@ class Commands(module_run.FakeRunner):
             return 0, time.strftime("%Y%m%d%H%M", time.gmtime(time.time() + 12 * 3600)), ""
         if here.kubectl_error and words[0] == "kubectl":
             return 1, "", here.kubectl_error
-        if cluster is None and words[0] == "kubectl":
+        # A real API server stops answering within 30 seconds after etcd has lost its quorum, even from its cache.
+        if words[0] == "kubectl" and not (cluster and self._world.has_majority(here.cluster)):
             return 1, "", "The connection to the server was refused - did you specify the right host or port?"
         addresses = {name: self._world.hosts[name].address for name in (cluster.nodes if cluster else [here.name])}
         named_in_site = {self._world.hosts[name].hostname: name for name in addresses}

@@ -254,7 +254,11 @@ class World:
     def works(self, fingerprint: str) -> bool:
         """Whether a cluster can read and write: more than half of its nodes live, and its master key is unsealed."""
         cluster = self.clusters.get(fingerprint)
-        return cluster is not None and cluster.opens and len(self.members(fingerprint)) * 2 > len(cluster.nodes)
+        return cluster is not None and cluster.opens and self.has_majority(fingerprint)
+
+    def has_majority(self, fingerprint: str) -> bool:
+        """Whether more than half of a cluster's nodes live, which its Kubernetes control plane needs."""
+        return len(self.members(fingerprint)) * 2 > len(self.clusters[fingerprint].nodes)
 
     def runs(self, name: str, cluster: Cluster) -> bool:
         """Whether the database of a node is running. A replacement machine has none yet."""
