@@ -35,7 +35,7 @@
       rescue:
         - name: Record why the node did not join
           ansible.builtin.set_fact:
-            __dsm_expansion_problem: "{{ ansible_failed_result.msg | default('no response') }}"
+            __dsm_expansion_problem: "{{ ansible_failed_result | kmsops.fortanix_dsm._read_step_failure(ansible_failed_task | default({})) }}"
 
 - name: Check the size of the restored cluster
   hosts: "{{ __dsm_spare_nodes_group }}:{{ __dsm_dr_nodes_group }}"

@@ -11,14 +11,14 @@
     __dsm_left_out: "{{ __dsm_spare_nodes | reject('in', ansible_play_hosts_all) | list }}"
 
 - name: Fail if the cluster is too small because nodes could not join
-  ansible.builtin.fail:
-    msg: "{{ __dsm_shortfall | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    after: ["{{ __dsm_shortfall }}"]
   no_log: false
-  when: __dsm_shortfall | length > 0
+  when: __dsm_shortfall.reasons | length > 0
   run_once: true
   vars:
     __dsm_shortfall: >-
-      {{ ansible_play_hosts_all | kmsops.fortanix_dsm._format_expansion_shortfall(
+      {{ ansible_play_hosts_all | kmsops.fortanix_dsm._build_expansion_failure(
            hostvars, 'expand_cluster_target' | kmsops.fortanix_dsm._option) }}
 
 - name: Fail if the cluster is too small and no node is available to add

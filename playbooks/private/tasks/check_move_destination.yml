@@ -12,7 +12,7 @@
       - refuse: "{{ __dsm_destination.unknown | length > 0 or __dsm_destination.hosts | length == 0 }}"
         code: HOST_UNKNOWN
         message: "the inventory has no host {{ __dsm_destination.unknown | join(', ') | default('to move to', true) }}"
-        remedy: specify hosts or groups, for example -e dsm_move_to=dsm_dr_nodes:dsm_spare_nodes. fail_back moves to dsm_home_nodes
+        remedy: set dsm_move_to to hosts or groups, such as dsm_dr_nodes:dsm_spare_nodes. fail_back moves to dsm_home_nodes
       - refuse: >-
           {{ hostvars.localhost.__dsm_selection.outside_limit | kmsops.fortanix_dsm._from_host | length > 0
              or __dsm_destination.hosts is not subset(ansible_play_hosts_all) }}

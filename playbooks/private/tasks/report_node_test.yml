@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Fail if the test failed
-  ansible.builtin.fail:
-    msg: "{{ ([__dsm_test_problem] + carry_out_blocked | default([])) | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    after: ["{{ __dsm_test_problem }}"]
+    notes: "{{ carry_out_blocked | default([]) }}"
   no_log: false
   when: __dsm_test_problem is defined
 
@@ -32,9 +33,11 @@
         __dsm_passed: "Passed on {{ inventory_hostname }}: create and reset work, and the node is empty again."
 
     - name: Fail if an assumption is wrong
-      ansible.builtin.fail:
-        msg: >-
-          APPLIANCE_DIFFERS: {{ inventory_hostname }} does not behave as expected. It was reset, and production was not modified.
-          Fix: Correct the settings that differ, then rerun this playbook.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: APPLIANCE_DIFFERS
+            message: "{{ inventory_hostname }} does not behave as expected. It was reset, and production was not modified"
+            remedy: correct the settings that differ, then rerun this playbook
+        is_refusal: false
       no_log: false
       when: not __dsm_appliance_report.holds

@@ -24,11 +24,14 @@
         __dsm_new_backups: "{{ backup_ship_backups | rejectattr('already') | selectattr('published') | map(attribute='id') | list }}"
       when: __dsm_new_backups | length > 0
   rescue:
+    # The summary does not repeat this failure for the last backup.
+    - name: Save why the pending backups were not shipped
+      ansible.builtin.set_fact:
+        __dsm_former_shipping_failure: "{{ ansible_failed_result | kmsops.fortanix_dsm._read_step_failure(ansible_failed_task | default({})) }}"
+
     - name: Show why the pending backups were not shipped
       kmsops.fortanix_dsm.show:
-        warning: "Backups of the former production cluster may still be waiting on its delivery host: {{ ansible_failed_result.msg | default('') }}"
+        warning: >-
+          {{ ['Backups of the former production cluster may still be waiting on its delivery host.']
+             + __dsm_former_shipping_failure.reasons + __dsm_former_shipping_failure.ways | default([]) }}
       no_log: false
-
-    - name: Remember the failure, so that the summary does not repeat it for the last backup
-      ansible.builtin.set_fact:
-        __dsm_former_shipping_failure: "{{ ansible_failed_result.msg | default('') }}"

@@ -11,6 +11,9 @@ import typing as t
 from ansible import constants
 
 from ...module_utils._base.filesystem.text_encoding import list_printed_lines
+from ...module_utils._base.output.entry_wording import format_cause
+from ...module_utils._base.output.failures import list_failed_items, read_failure
+from ...module_utils._base.output.summary_fields import list_entry_ways, serialise_entries
 from ...module_utils._base.process.site_commands import HIDDEN_OUTPUT, SiteCommand, redact_secrets
 from ...module_utils._base.settings.site_task_files import read_task_error_line
 from ...module_utils._lifecycle.reason_wording import build_failure_result
@@ -30,13 +33,44 @@ def quote_task_error(result: Data) -> str:
     return quote_output(read_task_error_line(result))
 
 
+def read_step_failure(result: Data, task: Data) -> dict[str, t.Any]:
+    """Return a rescued failure as data for ``refuse``, and as plain text in ``msg``.
+
+    A rescue receives the result uncensored. The modules of this collection respect ``no_log`` themselves.
+    """
+    if _is_foreign(result) and is_hidden(result, task):
+        said = quote_output(str(result.get("msg") or "no reason was given"))
+        return build_failure_result({"msg": f"The task '{task.get('name')}' failed: {said}"})
+    return build_failure_result(result)
+
+
 def describe_step_failure(result: Data, task: Data) -> str:
-    """Return a task's error with its fix. The modules of this collection respect ``no_log`` themselves."""
-    is_foreign = "error_code" not in result and "is_refusal" not in result
-    if not is_foreign:
-        return str(build_failure_result(result)["msg"])
-    said = str(result.get("msg", task.get("name", "")))
-    return f"The task '{task.get('name')}' failed: {quote_output(said)}" if task.get("no_log") else said
+    """Return a task's error with its fix, as plain text."""
+    return str(read_step_failure({"msg": task.get("name", ""), **result}, task)["msg"])
+
+
+def describe_cause(result: Data) -> str:
+    """Return the error of one of this collection's modules without its fix, for use in another message."""
+    if not result.get("msg"):
+        return "no response"
+    return "; ".join(format_cause(problem).rstrip(".") for problem in read_failure(result).problems)
+
+
+def list_fixes(result: Data, task: Data | None = None) -> list[t.Any]:
+    """Return the ways that one of this collection's modules has offered, for use in another problem."""
+    if _is_foreign(result) or is_hidden(result, task or {}):
+        return []
+    failure = read_failure(result)
+    return serialise_entries(dict.fromkeys([*list_entry_ways(failure.problems), *failure.ways]))
+
+
+def _is_foreign(result: Data) -> bool:
+    return "error_code" not in result and "is_refusal" not in result
+
+
+def is_hidden(result: Data, task: Data) -> bool:
+    """Return whether ``no_log`` applies to a failed task or to one of its loop items."""
+    return bool(task.get("no_log")) or any(end.get("_ansible_no_log") for end in (result, *list_failed_items(result)))
 
 
 def describe_failed_commands(result: Data, steps: t.Sequence[Data]) -> str:

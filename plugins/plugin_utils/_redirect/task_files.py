@@ -27,9 +27,11 @@ from ansible.errors import AnsibleError
 from ansible.playbook.task import Task
 from ansible.plugins.loader import action_loader, module_loader
 
+from ...module_utils._base.output.failures import list_failed_items
 from ...module_utils._base.problems import Problem, Problems
 from ...module_utils._base.process.site_commands import redact_secrets
 from ...module_utils._base.settings import site_task_files
+from .._output.failed_commands import describe_cause, is_hidden
 from .._output.masked_secrets import mask_secrets
 from .._settings import controller_files, entry_checks
 
@@ -263,10 +265,10 @@ def describe_task_failure(result: Data, task: Data, steps: t.Any) -> str:
     if not task:
         return "Ansible could not include a task file; see the error above."
     where = f"the task '{task.get('name') or task.get('action')}'"
-    ends = [end for end in result.get("results") or [result] if isinstance(end, t.Mapping) and end.get("failed")]
-    if task.get("no_log") or any(end.get("_ansible_no_log") for end in (result, *ends)):
+    if is_hidden(result, task):
         return f"{where} failed, but no_log hides the reason."
-    said = " ".join(dict.fromkeys(f"{end.get('msg') or ''} {end.get('stderr') or ''}" for end in ends or [result]))
+    ends = list_failed_items(result) or [result]
+    said = " ".join(dict.fromkeys(map(_read_task_words, ends)))
     settings = [
         setting
         for step in site_task_files.select_task_file_steps(steps)
@@ -276,3 +278,7 @@ def describe_task_failure(result: Data, task: Data, steps: t.Any) -> str:
     # Mask secrets first, because Ansible would not recognise a multi-line secret once its lines are joined.
     words = redact_secrets(mask_secrets(said), secrets).split()
     return f"{where} reported: {' '.join(words).rstrip('.') or 'nothing'}."
+
+
+def _read_task_words(end: Data) -> str:
+    return describe_cause(end) if "is_refusal" in end else f"{end.get('msg') or ''} {end.get('stderr') or ''}"

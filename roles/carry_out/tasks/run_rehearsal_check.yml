@@ -47,10 +47,15 @@
       ansible.builtin.meta: flush_handlers
   rescue:
     - name: Report the failed check
-      ansible.builtin.fail:
-        msg: >-
-          COMMAND_FAILED: the check '{{ __carry_out_check_name }}' in dsm_rehearsal_checks failed on the restored cluster:
-          {{ ansible_failed_result | default({}) | kmsops.fortanix_dsm._describe_check_failure(ansible_failed_task | default({}), __carry_out_site_step) }}.
-          Its output is hidden, because it may contain secrets.
-          Fix: Try the check against production. If it passes there, find out what the backup lacks. Then rehearse again.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: COMMAND_FAILED
+            message: >-
+              the check '{{ __carry_out_check_name }}' in dsm_rehearsal_checks failed on the restored cluster:
+              {{ ansible_failed_result | default({}) | kmsops.fortanix_dsm._describe_check_failure(__carry_out_check_task, __carry_out_site_step) }}.
+              Its output is hidden, because it may contain secrets
+            remedy: try the check against production. If it passes there, find out what the backup lacks. Then rehearse again
+        is_refusal: false
       no_log: false
+      vars:
+        __carry_out_check_task: "{{ ansible_failed_task | default({}) }}"

@@ -42,7 +42,7 @@
   kmsops.fortanix_dsm.show:
     note: "{{ __carry_out_delivery.worked | default([]) + __carry_out_delivery.untried | default([]) }}"
     warning: >-
-      {{ __carry_out_delivery.reasons | kmsops.fortanix_dsm._format_reasons if __carry_out_delivery.worked is defined
+      {{ __carry_out_delivery.reasons if __carry_out_delivery.worked is defined
          else 'Delivery to dsm_recovery_backup was not tested because the task failed. Run check_setup to find mistakes in that variable.' }}
   no_log: false
 

@@ -18,8 +18,8 @@
 - name: Test the redirection without moving any clients
   block:
     - name: Fail if a task file cannot run on this controller
-      ansible.builtin.fail:
-        msg: "{{ __carry_out_unusable | kmsops.fortanix_dsm._format_reasons | join(' ') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __carry_out_unusable }}"
       no_log: false
       when: __carry_out_unusable | length > 0
       vars:
@@ -58,6 +58,7 @@
     - name: Save why the redirection would fail
       ansible.builtin.set_fact:
         __carry_out_trial_problem: "{{ __carry_out_failed_task }}"
+        __carry_out_trial_fixes: "{{ __carry_out_task_fixes }}"
         # A task's output may contain secrets, and records are shared.
         __carry_out_trial_record: "the task '{{ (ansible_failed_task | default({})).name | default('without a name', true) }}' has failed"
 
@@ -72,10 +73,14 @@
     __carry_out_document: "{{ carry_out_reported.drill }}"
 
 - name: Fail if the redirection would fail
-  ansible.builtin.fail:
-    msg: >-
-      REDIRECT_FAILED: the keys decrypt on {{ inventory_hostname }}, but a failover could not redirect clients: {{ __carry_out_trial_problem }}
-      No clients were moved. Fix: Correct the problem, then rehearse again.
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: REDIRECT_FAILED
+        message: >-
+          the keys decrypt on {{ inventory_hostname }}, but a failover could not redirect clients: {{ __carry_out_trial_problem }}
+          No clients were moved
+        ways: "{{ __carry_out_trial_fixes + [__carry_out_then_rerun] }}"
+    is_refusal: false
   no_log: false
   when: __carry_out_trial_problem | length > 0
 

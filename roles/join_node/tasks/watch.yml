@@ -9,11 +9,16 @@
   ansible.builtin.import_tasks: start.yml
 
 - name: Fail if the timeout has expired
-  ansible.builtin.fail:
-    msg: >-
-      TIMED_OUT: {{ __join_node_name }} has not appeared in Kubernetes within {{ __join_node_object_timeout }} s. Last output of the join command:
-      {{ (__join_node_started.vendor_words | default('nothing', true))[-300:] | trim | kmsops.fortanix_dsm._quote_output }}
-      Fix: if the node is waiting for approval, have it approved. Then rerun the playbook, which will attach to the running join.
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: TIMED_OUT
+        message: >-
+          {{ __join_node_name }} has not appeared in Kubernetes within {{ __join_node_object_timeout }} s. Last output of the join command:
+          {{ (__join_node_started.vendor_words | default('nothing', true))[-300:] | trim | kmsops.fortanix_dsm._quote_output }}
+        ways:
+          - if the node is waiting for approval, have it approved
+          - {text: "then rerun the playbook, which will attach to the running join", command: {playbook: THIS_RUN}}
+    is_refusal: false
   no_log: false
   when: __join_node_waited | int >= __join_node_object_timeout | int
 

@@ -22,11 +22,11 @@
     witnesses_members: "{{ label_datacenters_nodes }}"
 
 - name: Fail if no healthy member responds
-  ansible.builtin.fail:
-    msg: >-
-      NO_HEALTHY_MEMBER: changing labels requires the global quorum, but no responding node has it. Fix: check the status to find the cause and the
-      next step:
-      ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: NO_HEALTHY_MEMBER
+        message: changing labels requires the global quorum, but no responding node has it
+        ways: [{text: check the status to find the cause and the next step, command: {playbook: cluster_status}}]
   no_log: false
   when: witnesses_member | length == 0
 

@@ -14,9 +14,12 @@
       no_log: true
   rescue:
     - name: Fail because a relabel command failed
-      ansible.builtin.fail:
-        msg: >-
-          COMMAND_FAILED: a step in dsm_relabel_steps failed for {{ __label_datacenters_move.node }}.
-          {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__label_datacenters_step]) }}
-          Fix: correct the cause, then rerun.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: COMMAND_FAILED
+            message: >-
+              a step in dsm_relabel_steps failed for {{ __label_datacenters_move.node }}.
+              {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__label_datacenters_step]) }}
+            ways: [{text: "correct the cause, then rerun the playbook", command: {playbook: THIS_RUN}}]
+        is_refusal: false
       no_log: false

@@ -22,10 +22,12 @@
       register: __carry_out_commands
   rescue:
     - name: Report the failed command
-      ansible.builtin.fail:
-        msg: >-
-          COMMAND_FAILED: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_as_step]) }}
-          Fix: Correct the problem, then rerun the playbook.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: COMMAND_FAILED
+            message: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_as_step]) }}
+            ways: [correct the problem, "{{ __carry_out_then_rerun }}"]
+        is_refusal: false
       no_log: false
       vars:
         __carry_out_as_step: {name: "{{ __carry_out_isolating.variable }}", argv: "{{ __carry_out_isolating_argv }}"}

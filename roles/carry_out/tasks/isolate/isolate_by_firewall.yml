@@ -71,10 +71,14 @@
   register: __carry_out_confirmed
 
 - name: Fail if the rules prevent a login
-  ansible.builtin.fail:
-    msg: >-
-      HOST_UNREACHABLE: cannot log in to {{ __carry_out_firewall.host }} while its firewall isolates it. The host will remove the rules within
-      {{ __carry_out_loaded.seconds_to_confirm | kmsops.fortanix_dsm._format_duration_setting }}. Fix: Add the servers that a login needs, such as
-      LDAP or Kerberos, to dsm_isolation_allow, then rerun the playbook.
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: HOST_UNREACHABLE
+        subject: "{{ __carry_out_firewall.host }}"
+        message: >-
+          cannot log in to {{ __carry_out_firewall.host }} while its firewall isolates it. The host will remove the rules within
+          {{ __carry_out_loaded.seconds_to_confirm | kmsops.fortanix_dsm._format_duration_setting }}
+        ways: ["add the servers that a login needs, such as LDAP or Kerberos, to dsm_isolation_allow", "{{ __carry_out_then_rerun }}"]
+    is_refusal: false
   no_log: false
   when: __carry_out_confirmed is unreachable

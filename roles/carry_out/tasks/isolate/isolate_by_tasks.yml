@@ -11,8 +11,10 @@
         dsm_step: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks, {'state': __carry_out_isolation_state}) }}"  # noqa: var-naming
   rescue:
     - name: Report the failed task
-      ansible.builtin.fail:
-        msg: >-
-          COMMAND_FAILED: in the dsm_isolation task file, {{ __carry_out_failed_task }}
-          Fix: Correct the problem, then rerun the playbook.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: COMMAND_FAILED
+            message: in the dsm_isolation task file, {{ __carry_out_failed_task }}
+            ways: [correct the problem, "{{ __carry_out_then_rerun }}"]
+        is_refusal: false
       no_log: false

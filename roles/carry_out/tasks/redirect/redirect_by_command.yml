@@ -18,11 +18,15 @@
       register: __carry_out_commands
   rescue:
     - name: Report the failed command
-      ansible.builtin.fail:
-        msg: >-
-          REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} failed:
-          {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_site_step]) }}
-          The earlier steps completed, so clients may reach either site. Fix: Correct the problem, then rerun the playbook.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: REDIRECT_FAILED
+            message: >-
+              a command that redirects clients to {{ __carry_out_step.node }} failed:
+              {{ ansible_failed_result | kmsops.fortanix_dsm._describe_failed_commands([__carry_out_site_step]) }}
+              The earlier steps completed, so clients may reach either site
+            ways: [correct the problem, "{{ __carry_out_then_rerun }}"]
+        is_refusal: false
       no_log: false
   always:
     - name: Add up the time spent in site commands

@@ -29,8 +29,9 @@
         __dsm_awaits_approval: true
 
     - name: Skip the steps that need clients
-      ansible.builtin.fail:
-        msg: "REDIRECT_BY_HAND: this job ends here as planned, and the workflow continues."
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - {code: REDIRECT_BY_HAND, message: "this job ends here as planned, and the workflow continues"}
       no_log: false
 
 - name: End the run until the operator has redirected clients

@@ -17,9 +17,11 @@
               a step that redirects clients to {{ __carry_out_step.node }} failed:
               {{ __carry_out_failed_task }}
               The earlier steps completed, so clients may reach either site
-            remedy: correct the problem, then rerun the playbook. If you redirect all clients manually instead, add -e dsm_accept=REDIRECT_FAILED
-            offers:
-              - text: then rerun the playbook
-              - text: add -e dsm_accept=REDIRECT_FAILED
-                variables: {dsm_accept: REDIRECT_FAILED}
+            ways: "{{ __carry_out_task_fixes + [__carry_out_then_rerun, __carry_out_skip_redirection] }}"
+        is_refusal: false
       no_log: false
+      vars:
+        __carry_out_skip_redirection:
+          text: if you redirect all clients manually instead, skip this step
+          command: {playbook: THIS_RUN, variables: {dsm_accept: REDIRECT_FAILED}}
+          is_override: true

@@ -5,9 +5,9 @@
 - name: Show the change that the operator has to make
   kmsops.fortanix_dsm.show:
     result: "{{ __carry_out_restored_prefix }}Waiting for you to redirect clients (REDIRECT_BY_HAND)."
-    next:
+    next: &steps
       - "{{ __carry_out_manual_step }}"
-      - "{{ __carry_out_rerun }}: ansible-playbook -i inventory kmsops.fortanix_dsm.THIS_RUN"
+      - {text: "{{ __carry_out_rerun }}", command: {playbook: THIS_RUN}}
     severity: caution
   no_log: false
 
@@ -16,6 +16,6 @@
     reasons:
       - code: REDIRECT_BY_HAND
         message: the cluster on {{ __carry_out_step.node }} is waiting for clients
-        remedy: "{{ __carry_out_manual_step.split() | join(' ') }} {{ __carry_out_rerun }}"
+        ways: *steps
   no_log: false
   vars: {__dsm_is_summarised: true}

@@ -15,8 +15,8 @@
     # The other nodes are serving clients, and the next node should still join.
     - name: Warn that clients may not be using the node
       kmsops.fortanix_dsm.show:
-        warning: >-
-          REDIRECT_FAILED: {{ __carry_out_step.node }} has joined, but clients may not be using it:
-          {{ __carry_out_failed_task }}
-          Fix: Manually add {{ __carry_out_step.address }} to the DNS record or load balancer for {{ __carry_out_service_name }}.
+        warning:
+          code: REDIRECT_FAILED
+          message: "{{ __carry_out_step.node }} has joined, but clients may not be using it: {{ __carry_out_failed_task }}"
+          remedy: manually add {{ __carry_out_step.address }} to the DNS record or load balancer for {{ __carry_out_service_name }}
       no_log: false

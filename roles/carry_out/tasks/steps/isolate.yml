@@ -10,10 +10,11 @@
   vars: {__dsm_node_options: true, __dsm_takes_read_back: true}
 
 - name: Fail if the host now belongs to a cluster
-  ansible.builtin.fail:
-    msg: >-
-      NODE_IN_USE: a cluster has appeared on {{ __carry_out_step.host }} since this run began, so the host was not isolated. Fix: Identify the cluster:
-      ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: NODE_IN_USE
+        message: a cluster has appeared on {{ __carry_out_step.host }} since this run began, so the host was not isolated
+        ways: [{text: identify the cluster, command: {playbook: cluster_status}}]
   no_log: false
   when: __carry_out_before_isolation.membership != 'none'
 

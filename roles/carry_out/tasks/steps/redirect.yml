@@ -62,11 +62,16 @@
       when: __carry_out_awaited is defined
 
     - name: Fail because the redirection steps had no effect
-      ansible.builtin.fail:
-        msg: >-
-          NO_PROGRESS: {{ __carry_out_step.node }} is operational and the redirection steps have finished, but the service name does not
-          reach it yet ({{ (ansible_failed_result.msg | default('no response')).rstrip('.') }}). Fix: Check the DNS record or the load
-          balancer, and wait until cached DNS answers have expired.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: NO_PROGRESS
+            message: >-
+              {{ __carry_out_step.node }} is operational and the redirection steps have finished, but the service name does not
+              reach it yet ({{ ansible_failed_result | kmsops.fortanix_dsm._describe_cause }})
+            ways:
+              - check the DNS record or the load balancer, and wait until cached DNS answers have expired
+              - "{{ __carry_out_then_rerun }}"
+        is_refusal: false
       no_log: false
 
 # Check again from a client host, because the isolation may have exceptions for the hosts used above.
@@ -96,13 +101,12 @@
     reasons:
       - code: SERVICE_UNREACHABLE
         message: clients are redirected to {{ __carry_out_step.node }}, but {{ __carry_out_client_host }} cannot reach the service
-        remedy: >-
-          remove the network isolation and check the firewall, then rerun the playbook. If clients are in another network, set dsm_client_host
-          to a host in that network. If a client can log in, add -e dsm_accept=SERVICE_UNREACHABLE
-        offers:
-          - text: then rerun the playbook
-          - text: add -e dsm_accept=SERVICE_UNREACHABLE
-            variables: {dsm_accept: SERVICE_UNREACHABLE}
+        ways:
+          - remove the network isolation and check the firewall. If clients are in another network, set dsm_client_host to a host in that network
+          - "{{ __carry_out_then_rerun }}"
+          - text: if a client can log in, skip this check
+            command: {playbook: THIS_RUN, variables: {dsm_accept: SERVICE_UNREACHABLE}}
+            is_override: true
   no_log: false
   when:
     - "'SERVICE_UNREACHABLE' not in carry_out_accept"

@@ -28,10 +28,12 @@
   vars: {__dsm_node_options: true}
 
 - name: Stop the failover if someone else has wiped its recovery first
-  ansible.builtin.fail:
-    msg: >-
-      NODE_IN_USE: someone else wiped {{ __carry_out_step.host }} while this run was working on its cluster. Fix: Find out who wiped it, and whether a
-      recovery is still needed: ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: NODE_IN_USE
+        message: someone else wiped {{ __carry_out_step.host }} while this run was working on its cluster
+        ways: [{text: "find out who wiped it, and whether a recovery is still needed", command: {playbook: cluster_status}}]
+    is_refusal: false
   no_log: false
   when:
     - __carry_out_wiped.because is none

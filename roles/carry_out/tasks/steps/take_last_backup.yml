@@ -28,8 +28,12 @@
         __backup_ship_around: "{{ carry_out_plan.around }}"
 
     - name: Fail unless the requested backup was recognised
-      ansible.builtin.fail:
-        msg: "NO_NEW_BACKUP: none of the delivered backups can be identified as the one that was started. Fix: Rerun the playbook."
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: NO_NEW_BACKUP
+            message: none of the delivered backups can be identified as the one that was started
+            ways: [{text: rerun the playbook, command: {playbook: THIS_RUN}}]
+        is_refusal: false
       no_log: false
       when: __dsm_requested_backup | length == 0
 
@@ -52,12 +56,13 @@
     # The next plan decides whether the run may continue without the backup.
     - name: Show why the cluster has no last backup
       kmsops.fortanix_dsm.show:
-        warning: >-
-          NO LAST BACKUP: the backup of the {{ __carry_out_step.of_recovery | ternary('restored', 'former production') }} cluster failed:
-          {{ __carry_out_is_reported | ternary('it could not be shipped from the delivery host either.', __carry_out_failure) }}
+        warning: "{{ [__carry_out_heading] + ([] if __carry_out_is_reported else __carry_out_failure.reasons + __carry_out_failure.ways | default([])) }}"
       no_log: false
       vars:
-        __carry_out_is_reported: "{{ __dsm_former_shipping_failure is defined and __dsm_former_shipping_failure == ansible_failed_result.msg | default('') }}"
+        __carry_out_is_reported: "{{ __dsm_former_shipping_failure | default({}) == __carry_out_failure }}"
+        __carry_out_heading: >-
+          NO LAST BACKUP: the backup of the {{ __carry_out_step.of_recovery | ternary('restored', 'former production') }} cluster
+          {{ __carry_out_is_reported | ternary('could not be shipped from the delivery host either', 'failed') }}.
 
 # If the cluster is still isolated, later failovers do not need confirmation for that backup.
 - name: Check whether the restored cluster is still isolated
