@@ -24,7 +24,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     hash_json,
     parse_utc_time,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import SealedKeyCopy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import format_id_time

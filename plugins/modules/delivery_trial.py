@@ -136,12 +136,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import delivery_tries, drill_files
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import DeliveryTry
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import delivery_tries, drill_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delivery_tries import (
     FAILED,
     UNTRIED,
     WORKED,
+    DeliveryTry,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import SshTarget
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import delivery_trial
@@ -194,7 +194,7 @@ def run_delivery_tries(context: ModuleContext, store: ClusterStore | None) -> li
 def run_delivery_trial(context: ModuleContext) -> ModuleOutcome:
     store = find_store(context.params)
     tries = [] if context.check_mode else run_delivery_tries(context, store)
-    failed = [Problem(one.code, one.message, one.remedy_with_retry) for one in tries if one.result == FAILED]
+    failed = [Problem(one.code, one.message, one.ways) for one in tries if one.result == FAILED]
     drill: dict[str, t.Any] = {}
     try:
         drill = record_tries(store, context.params["drill"], tries) if store else {}

@@ -13,7 +13,7 @@ from tarballs import unpack_tarball
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.drill_files import read_drills
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.drill_files import read_drills
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import read_store_info
 

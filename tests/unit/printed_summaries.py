@@ -19,6 +19,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_acc
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.time_to_serve import (
+    RunTime,
+    record_run_time,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import host_states
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import (
     active_cluster,
@@ -31,10 +35,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.time_to_serve import (
-    RunTime,
-    record_run_time,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import backup_table as table
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, summary_layout

@@ -12,13 +12,14 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
+from .._base.output.formatting import format_time
 from .._base.parsers.json_documents import format_utc_time
 from .._cluster.parsers import versions
-from .._report.drill_kinds import is_rehearsal
-from .._report.formatting import format_time
-from . import delivery_tries, redirection
+from .._drills import delivery_tries
+from .._drills.rehearsal_scope import EXPAND
+from .._store.drill_kinds import is_rehearsal
+from . import delivery_facts, redirection
 from .readiness_types import FAILED, GOOD, UNKNOWN, UNTRIED, WORKED, ReadinessInput, Result, StandbyHost
-from .rehearsal_scope import EXPAND
 
 #: No run can try it without the disaster.
 UNTRIABLE = "untriable"
@@ -148,7 +149,7 @@ def _assess_backup_commands(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
 
 def _assess_backup_transfers(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
     tries = delivery_tries.list_recorded_tries(known.drills)
-    places = delivery_tries.list_delivery_places(known)
+    places = delivery_facts.list_delivery_places(known)
     for way, place in places:
         yield _assess_tried_transfer(tries, way, place)
     note = "The rehearsal node is isolated, so the login is tested from the store."

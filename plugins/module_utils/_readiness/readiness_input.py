@@ -19,6 +19,7 @@ from .._base.parsers import cron
 from .._base.parsers.json_documents import parse_utc_time
 from .._base.problems import Problem
 from .._cluster.event_log import EventLog
+from .._drills import drill_files
 from .._plan.observe.observed_store import list_reasons_to_keep
 from .._report.retention_notes import describe_history, explain_hold
 from .._store.backups import freshness
@@ -32,7 +33,6 @@ from .._store.retention.prune import plan_pruning
 from .._store.retention.retention_policy import RetentionPlan, RetentionPolicy
 from .._store.store import ClusterStore, read_store_identities
 from .._store.store_info import list_backups_for_readiness
-from . import drill_files
 from .readiness_types import VERDICTS, ReadinessInput, StandbyHost
 from .readiness_verdict import judge_readiness
 from .store_space import check_store_space

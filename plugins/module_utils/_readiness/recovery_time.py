@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._report import formatting
+from .._base.output import formatting
 
 Drill = t.Mapping[str, t.Any]
 
@@ -36,12 +36,6 @@ def estimate_recovery_time(drills: t.Iterable[Drill], size: int) -> tuple[int | 
     basis = f"{len(measured)} restores, the last on {last}" if len(measured) > 1 else f"one restore on {last}"
     scaled = f", scaled to a backup of {formatting.format_size(size)}" if size else ""
     return int(min(times)), int(max(times) * MARGIN), basis + scaled
-
-
-def compare_with_target(seconds: int | None, target: int | None) -> dict[str, t.Any]:
-    """Return a time, its target, and whether the target is met (None if unknown)."""
-    met = None if seconds is None or target is None else seconds <= target
-    return {"seconds": seconds, "target": target, "met": met}
 
 
 def _scale_recovery_time(drill: Drill, size: int) -> float:

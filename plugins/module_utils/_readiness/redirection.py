@@ -8,42 +8,16 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.output.formatting import format_seconds, format_time
 from .._base.output.playbook_commands import format_rehearse_command
-from .._base.parsers.json_documents import format_utc_time
-from .._report.formatting import format_seconds, format_time
+from .._drills.redirection_try import describe_untried_claim
 from .readiness_types import AT_RISK, GOOD, PROVED, UNKNOWN, ReadinessFact, Result
 
 #: The least and the most time of a recovery (s), and what they are based on
 Estimate = t.Tuple[t.Optional[int], t.Optional[int], str]
 
-_WORKED = "the task files that redirect clients run in check mode without an error"
-_FAILED = "that clients can be redirected: "
 _NO_TRY = "that clients can be redirected: rehearsals can test only task files, and the last one had none"
 _CHANGED = "that clients can be redirected: dsm_open_service_steps has changed since the last rehearsal"
-
-
-def record_redirection_try(drill: Result, now: float, problem: str, findings: Result) -> dict[str, t.Any]:
-    """Add this test to a rehearsal record. The overall result covers only the keys, so it is unchanged.
-
-    :param findings: a :class:`site_task_files.RedirectFindings` plus the steps' ``checksums``; may be empty
-    """
-    problem = " ".join(problem.split()).rstrip(".")
-    untried = [_describe_untried_claim(claim) for claim in findings.get("untried") or ()]
-    proved = [claim for claim in drill["proved"] if claim != _WORKED]
-    not_proved = [claim for claim in drill["not_proved"] if not claim.startswith(_FAILED) and claim not in untried]
-    return {
-        **drill,
-        "redirection": {
-            "tried_at": format_utc_time(now),
-            "problem": problem,
-            "warnings": list(findings.get("warnings") or ()),
-            "untried": untried,
-            "checksums": list(findings.get("checksums") or ()),
-            "ttl": int(findings.get("ttl") or 0),
-        },
-        "proved": proved if problem else [*proved, _WORKED],
-        "not_proved": [*not_proved, *([_FAILED + problem] if problem else []), *untried],
-    }
 
 
 def build_redirection_facts(drills: t.Sequence[Result], checksums: t.Collection[str] = ()) -> list[ReadinessFact]:
@@ -58,7 +32,7 @@ def build_redirection_facts(drills: t.Sequence[Result], checksums: t.Collection[
     relevant = [drill for drill in passed if _has_tried(drill, checksums, is_last=drill is passed[-1])]
     if not relevant:
         claim = _CHANGED if passed[-1].get("redirection") else _NO_TRY
-        return [ReadinessFact("REDIRECTION", str(passed[-1]["node"]), GOOD, UNKNOWN, _describe_untried_claim(claim))]
+        return [ReadinessFact("REDIRECTION", str(passed[-1]["node"]), GOOD, UNKNOWN, describe_untried_claim(claim))]
     last, node = relevant[-1]["redirection"], str(relevant[-1]["node"])
     left_open = [*last.get("warnings", ()), *last.get("untried", ())]
     verdict = _judge_try(passed[: passed.index(relevant[-1]) + 1])
@@ -71,10 +45,6 @@ def _has_tried(drill: Result, checksums: t.Collection[str], is_last: bool) -> bo
         return False
     recorded = set(drill["redirection"].get("checksums") or ())
     return not recorded.isdisjoint(checksums) if recorded and checksums else is_last
-
-
-def _describe_untried_claim(claim: str) -> str:
-    return f"Not tested: {claim}"
 
 
 def _judge_try(passed: t.Sequence[Result]) -> ReadinessFact:

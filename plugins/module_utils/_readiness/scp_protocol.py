@@ -16,11 +16,11 @@ from .._base.output.playbook_commands import YOUR_NAME, format_command, is_name_
 from .._base.parsers.json_documents import format_utc_time
 from .._base.problems import UNCHECKED, Problem
 from .._cluster.parsers import versions
-from . import delivery_tries
+from .._drills.delivery_tries import SCP_SECTION
+from . import delivery_facts
 from .readiness_types import AT_RISK, ATTESTED, GOOD, UNKNOWN, ReadinessFact, ReadinessInput, Result
 
 CODE = "SCP_PROTOCOL"
-SECTION = 'docs/reference/backups.md, "An older scp"'
 
 
 def describe_attestation(attested: t.Iterable[Result], release: str) -> str:
@@ -44,7 +44,7 @@ def build_protocol_reason(evidence: str, release: str, now: float) -> Problem:
     remedy = (
         f"Ask Fortanix support whether DSM {version} delivers its backups by SFTP. "
         f"If it does, add this entry to dsm_attested in the inventory: {entry}. "
-        f"Otherwise, change the account's sshd rule ({SECTION}). Then: {format_command('check_setup')}"
+        f"Otherwise, change the account's sshd rule ({SCP_SECTION}). Then: {format_command('check_setup')}"
     )
     return Problem(
         CODE, f"a restored cluster might not be able to deliver its backups: {evidence}", remedy, risk=UNCHECKED
@@ -53,7 +53,7 @@ def build_protocol_reason(evidence: str, release: str, now: float) -> Problem:
 
 def build_protocol_facts(known: ReadinessInput) -> list[ReadinessFact]:
     """Return a fact if the last delivery test did not show that the account accepts the nodes' ``scp``."""
-    tried = next((one for one in delivery_tries.list_decisive_tries(known) if one.may_refuse_scp), None)
+    tried = next((one for one in delivery_facts.list_decisive_tries(known) if one.may_refuse_scp), None)
     if tried is None:
         return []
     if attestation := describe_attestation(known.attested, known.release):

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.output.formatting import format_seconds
 from .._base.output.playbook_commands import format_command
 from .._plan.facts.backup_choice import list_backups_newest_first
 from .._plan.site import Site
-from .._report.formatting import format_seconds
 from .readiness_types import AT_RISK, OBSERVED, UNKNOWN, ReadinessFact, ReadinessInput
 
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from .._base.filesystem.full_store import STORE_FULL, advise_freeing_space
+from .._base.output.formatting import format_count, format_size
 from .._base.problems import UNCHECKED, Problem
-from .._report.formatting import format_count, format_size
 from .._store.metrics import read_last_policy
 from .._store.retention.expiry_hold import read_expiry_record
 from .._store.retention.free_space import DiskSpace

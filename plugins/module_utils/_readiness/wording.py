@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.output.formatting import format_duration_range, format_seconds, format_time
 from .._base.settings.variables import TARGET_WITHOUT_SCHEDULE
-from .._report.formatting import format_duration_range, format_seconds, format_time
 from .._report.heading import describe_completeness
 from .readiness_types import GOOD, UNTRIED
 

@@ -13,8 +13,7 @@ from dataclasses import replace
 from .._base import names
 from .._base.errors import DsmError
 from .._base.module import ModuleContext
-from .._readiness.delivery_tries import DELIVERY, PULL, SCP_DOUBT, DeliveryTry
-from .._readiness.readiness_types import FAILED, UNTRIED, WORKED
+from .._drills.delivery_tries import DELIVERY, FAILED, PULL, SCP_DOUBT, UNTRIED, WORKED, DeliveryTry
 from .._sftp import password_delivery
 from .._sftp.endpoint import SftpEndpoint
 from .._sftp.password_delivery import ACCOUNT, DIRECTORY, HOST, PASSWORD, SPACE, TRIAL_FILE, UndeliverableError

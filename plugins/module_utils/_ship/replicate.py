@@ -28,7 +28,7 @@ from .._base.problems import UNCHECKED, Problem
 from .._cluster.log_records import (
     BackupRecord,
 )
-from .._readiness import drill_files
+from .._drills import drill_files
 from .._sftp.endpoint import ReconnectingLink
 from .._sftp.ssh import TRANSIENT
 from .._store import bundles, replica_rules, site_lag

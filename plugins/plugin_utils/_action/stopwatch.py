@@ -19,7 +19,7 @@ import typing as t
 
 from ansible import constants as C
 
-from ...module_utils._readiness.time_to_serve import RunTime
+from ...module_utils._drills.time_to_serve import RunTime
 
 Data = t.Dict[str, t.Any]
 

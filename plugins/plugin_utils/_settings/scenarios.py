@@ -10,7 +10,7 @@ import re
 import typing as t
 
 from ...module_utils._base.problems import Problem, Problems
-from ...module_utils._readiness.drill_record import SCENARIOS
+from ...module_utils._drills.drill_record import SCENARIOS
 
 
 def parse_scenario(given: t.Any) -> str:

@@ -19,7 +19,7 @@ from store_runs import Killed
 from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import replicate
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import site_lag, store_identity

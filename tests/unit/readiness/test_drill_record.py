@@ -12,12 +12,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
-    drill_record,
-    metrics,
-    recovery_time,
-    wording,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import metrics, recovery_time, wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
 
 BEGAN = parse_utc_time("2026-12-15T10:00:00Z")

@@ -9,16 +9,17 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
-    delivery_tries,
-    failover_needs,
-    readiness_verdict,
-    wording,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import delivery_tries
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delivery_tries import (
     DELIVERY,
     PULL,
     DeliveryTry,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
+    delivery_facts,
+    failover_needs,
+    readiness_verdict,
+    wording,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import StandbyHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
@@ -66,7 +67,7 @@ def tried(*outcomes: tuple[str, str], way: str = DELIVERY) -> list[DeliveryTry]:
 )
 def test_only_a_failed_try_lowers_the_verdict(outcomes: list[tuple[str, str]], result: str) -> None:
     known = replace(READY, drills=[delivery_tries.add_tries(DRILL, tried(*outcomes))], surroundings=AROUND)
-    assert [fact.code for fact in delivery_tries.build_delivery_facts(known)] == ["DELIVERY_FAILED"] * (
+    assert [fact.code for fact in delivery_facts.build_delivery_facts(known)] == ["DELIVERY_FAILED"] * (
         result == "failed"
     )
     (listed,) = [one for one in failover_needs.list_failover_needs(known) if "Delivery to" in one.what]

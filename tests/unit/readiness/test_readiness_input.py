@@ -17,11 +17,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     format_utc_time,
     parse_utc_time,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
-    drill_files,
-    drill_record,
-    readiness_input,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_files, drill_record
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_input
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 RELEASED = Path(__file__).parents[2] / "released"

@@ -18,12 +18,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     format_utc_time,
     parse_utc_time,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
-    drill_record,
-    readiness_verdict,
-    running_rehearsals,
-    wording,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record, running_rehearsals
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import (
     ReadinessInput,
     StandbyHost,

@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import site_task_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import redirection_try
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, redirection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import ReadinessInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
@@ -31,8 +32,8 @@ def judged(*drills: dict[str, Any]) -> dict[str, Any]:
 
 
 def test_what_is_left_open_stands_on_the_page_and_is_no_risk() -> None:
-    drill = redirection.record_redirection_try(
-        redirection.record_redirection_try(PASSED, NOW, "ended", FINDINGS), NOW, "", FINDINGS
+    drill = redirection_try.record_redirection_try(
+        redirection_try.record_redirection_try(PASSED, NOW, "ended", FINDINGS), NOW, "", FINDINGS
     )
     assert drill["not_proved"] == ["Not tested: that the key may write"]
     assert [(fact.state, fact.source) for fact in redirection.build_redirection_facts([drill])] == [
@@ -48,22 +49,23 @@ def test_what_is_left_open_stands_on_the_page_and_is_no_risk() -> None:
 
 def test_a_rehearsal_without_task_files_leaves_the_redirection_untried() -> None:
     (fact,) = redirection.build_redirection_facts(
-        [redirection.record_redirection_try(PASSED, NOW, "", FINDINGS), PASSED]
+        [redirection_try.record_redirection_try(PASSED, NOW, "", FINDINGS), PASSED]
     )
     assert (fact.state, fact.source) == ("good", "unknown") and fact.message.startswith("Not tested")
 
 
 def test_the_ttl_counts_as_recovery_time_until_a_try_sees_a_shorter_one() -> None:
     slow, failed = (
-        redirection.record_redirection_try(PASSED, NOW, "", FINDINGS),
-        redirection.record_redirection_try(PASSED, NOW, "refused", {}),
+        redirection_try.record_redirection_try(PASSED, NOW, "", FINDINGS),
+        redirection_try.record_redirection_try(PASSED, NOW, "refused", {}),
     )
     report = judged(slow, failed)
     assert [report["recovery_time"][key] for key in ("low", "high", "met")] == [400, 86900, False]
     (fact,) = (fact for fact in report["facts"] if fact["code"] == "RECOVERY_TIME")
     assert fact["state"] == "at_risk" and "TTL adds" in fact["remedy"]
     assert (
-        judged(slow, redirection.record_redirection_try(PASSED, NOW, "", {"ttl": 60}))["recovery_time"]["high"] == 560
+        judged(slow, redirection_try.record_redirection_try(PASSED, NOW, "", {"ttl": 60}))["recovery_time"]["high"]
+        == 560
     )
 
 
@@ -74,10 +76,10 @@ def test_a_record_of_an_earlier_release_still_counts() -> None:
 
 
 def test_a_try_counts_for_as_long_as_the_steps_are_the_same() -> None:
-    failed = redirection.record_redirection_try(PASSED, NOW, "refused", {"checksums": ["old"]})
+    failed = redirection_try.record_redirection_try(PASSED, NOW, "refused", {"checksums": ["old"]})
     assert [fact.state for fact in redirection.build_redirection_facts([failed, PASSED], ["old"])] == ["at_risk"]
     (fact,) = redirection.build_redirection_facts(
-        [redirection.record_redirection_try(PASSED, NOW, "", {"checksums": ["old"]})], ["new"]
+        [redirection_try.record_redirection_try(PASSED, NOW, "", {"checksums": ["old"]})], ["new"]
     )
     assert fact.source == "unknown" and "has changed" in fact.message
 

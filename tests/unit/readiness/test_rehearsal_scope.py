@@ -9,13 +9,13 @@ from typing import Any
 import pytest
 from plan_sites import backup, production, rehearsal, site, unknown, with_host
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record, rehearsal_scope
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.running_rehearsals import (
+    find_running_rehearsals,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import host_states
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_record, rehearsal_scope
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.running_rehearsals import (
-    find_running_rehearsals,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.rehearsal_progress import RunningRehearsal
 
 BEGAN = 1_800_000_000

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_record
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.drill_kinds import is_restored_unchecked
 
 FACTS: dict[str, Any] = {

@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill_record, time_to_serve
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.time_to_serve import RunTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record, time_to_serve
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.time_to_serve import RunTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.stopwatch import (
     Stopwatch,

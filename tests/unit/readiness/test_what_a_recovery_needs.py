@@ -16,8 +16,9 @@ from many_backups import Filler, store_of
 from store_runs import module
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import delivery_tries, readiness_verdict
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import DeliveryTry
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import delivery_tries
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delivery_tries import DeliveryTry
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import bundles
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
     DRILL,

@@ -9,11 +9,11 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..._readiness.scp_protocol import SECTION
+from ..._drills.delivery_tries import SCP_SECTION
 
 #: The first OpenSSH version whose ``scp`` uses SFTP
 _FIRST_WITH_SFTP = 9
-SEE = f"For a rule that accepts an older scp, see {SECTION}"
+SEE = f"For a rule that accepts an older scp, see {SCP_SECTION}"
 
 
 def describe_doubtful_nodes(ssh_versions: t.Mapping[str, str]) -> str:

@@ -11,13 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.output.formatting import format_seconds, format_time
 from .._base.parsers.json_documents import format_utc_time, parse_utc_time
 from .._base.releases import COLLECTION_VERSION
-from .._report.drill_kinds import is_rehearsal, is_restored_unchecked
-from .._report.formatting import format_seconds, format_time
 from .._store.backups.freshness import compute_age, is_in_the_future
+from .._store.drill_kinds import is_rehearsal, is_restored_unchecked
 from .._store.ledger.events import Event
-from .recovery_time import compare_with_target
 from .rehearsal_scope import describe_passed_scope
 
 Drill = t.Mapping[str, t.Any]
@@ -356,3 +355,9 @@ def _add_summary(drill: dict[str, t.Any]) -> dict[str, t.Any]:
         stopped = f"at '{failed['name']}'" if failed else "before its first step"
         sentence = f"Aborted on {where} {stopped}."
     return {**drill, "spent": spent, "sentence": sentence}
+
+
+def compare_with_target(seconds: int | None, target: int | None) -> dict[str, t.Any]:
+    """Return a time, its target, and whether the target is met (None if unknown)."""
+    met = None if seconds is None or target is None else seconds <= target
+    return {"seconds": seconds, "target": target, "met": met}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reports the last test of delivering and pulling a restored cluster's backups. No side effects.
+"""Records the tests of delivering and pulling a restored cluster's backups. No side effects.
 
 ``rehearse`` and ``check_setup`` both run these tests. A rehearsal saves the results in its own record. ``check_setup``
 has no record of its own, so it adds a result to the record of the last finished rehearsal, but only if that result
@@ -13,17 +13,21 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.output.playbook_commands import format_command
-from .._report.formatting import format_time
-from .readiness_types import AT_RISK, FAILED, OBSERVED, UNTRIED, WORKED, ReadinessFact, ReadinessInput, Result
+from .._base.output.playbook_commands import build_command
+from .._base.problems import Way, list_ways
+
+Result = t.Mapping[str, t.Any]
 
 DELIVERY, PULL = "delivery", "pull"
+#: The results of a test
+WORKED, FAILED, UNTRIED = "worked", "failed", "untried"
 #: The playbooks that try
 REHEARSE, CHECK_SETUP = "rehearse", "check_setup"
-#: The doubt that ``scp_protocol`` reports. Records contain these words, so they must not change.
+#: The doubt that readiness reports as SCP_PROTOCOL. Records contain these words, so they must not change.
 SCP_DOUBT = "the account may refuse the nodes' scp"
+SCP_SECTION = 'docs/reference/backups.md, "An older scp"'
 _CODES = {DELIVERY: "DELIVERY_FAILED", PULL: "SOURCE_UNREADABLE"}
-_VARIABLES = {DELIVERY: "dsm_recovery_backup", PULL: "dsm_recovery_sources"}
+VARIABLES = {DELIVERY: "dsm_recovery_backup", PULL: "dsm_recovery_sources"}
 _WAYS = {DELIVERY: "backup delivery from a restored cluster", PULL: "pulling a restored cluster's backups"}
 
 
@@ -56,7 +60,7 @@ class DeliveryTry(t.NamedTuple):
         if self.result == WORKED:
             return f"{way} works: {'; '.join(filter(None, (self.place, self.why)))}"
         outcome = "would fail" if self.result == FAILED else "was not tested"
-        named = ", ".join(filter(None, (_VARIABLES[self.way], self.place)))
+        named = ", ".join(filter(None, (VARIABLES[self.way], self.place)))
         return f"{way} {outcome}: {self.why} ({named})"
 
     @property
@@ -64,9 +68,9 @@ class DeliveryTry(t.NamedTuple):
         return f"{self.message[0].upper()}{self.message[1:]}."
 
     @property
-    def remedy_with_retry(self) -> str:
+    def ways(self) -> tuple[Way, ...]:
         """The fix, followed by the command that repeats the test."""
-        return f"{self.remedy}. Then: {format_command(CHECK_SETUP)}"
+        return list_ways([self.remedy, Way("then repeat the test", build_command(CHECK_SETUP))])
 
 
 def list_recorded_tries(drills: t.Iterable[Result]) -> list[DeliveryTry]:
@@ -105,31 +109,3 @@ def find_decisive_try(tries: t.Sequence[DeliveryTry], way: str, place: str) -> D
         return last
     with_result = [one for one in here if one.result != UNTRIED or one.doubt]
     return next(reversed(with_result or here), None)
-
-
-def list_delivery_places(known: ReadinessInput) -> list[tuple[str, str]]:
-    """Return each transfer method and its location, from the inventory or else from the last test."""
-    around = known.surroundings
-    if "recovery_destination" in around:
-        return [(DELIVERY, around["recovery_destination"]), *((PULL, place) for place in around["recovery_pulls"])]
-    last = {DELIVERY: "", **{one.way: one.place for one in list_recorded_tries(known.drills)}}
-    return list(last.items())
-
-
-def list_decisive_tries(known: ReadinessInput) -> list[DeliveryTry]:
-    """Return the test that is in effect for each transfer method that has been tested."""
-    tries = list_recorded_tries(known.drills)
-    decisive = (find_decisive_try(tries, way, place) for way, place in list_delivery_places(known))
-    return [one for one in decisive if one]
-
-
-def build_delivery_facts(known: ReadinessInput) -> list[ReadinessFact]:
-    """Return a fact for each transfer method whose last test failed."""
-    found = []
-    for one in list_decisive_tries(known):
-        if one.result == FAILED:
-            message = f"{one.message}. This was tested on {format_time(one.at)}"
-            found.append(
-                ReadinessFact(one.code, _VARIABLES[one.way], AT_RISK, OBSERVED, message, one.remedy_with_retry, one.at)
-            )
-    return found

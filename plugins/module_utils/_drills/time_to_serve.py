@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.output.formatting import format_seconds
 from .._base.parsers.json_documents import format_utc_time, parse_utc_time
-from .._report.formatting import format_seconds
 
 Drill = t.Mapping[str, t.Any]
 Data = t.Dict[str, t.Any]
