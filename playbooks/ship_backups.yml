@@ -66,8 +66,10 @@
             __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"
 
         - name: Fail if a delivery host's SSH host key differs from the pinned key
-          ansible.builtin.fail:
-            msg: "{{ __dsm_changed_host_keys | join('\n') }}"
+          kmsops.fortanix_dsm.refuse:
+            reasons: "{{ __dsm_changed_host_keys }}"
+            accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+            is_refusal: false
           no_log: false
           when: __dsm_changed_host_keys | length > 0
       always:
@@ -75,8 +77,7 @@
         - name: Explain why a failed shipment did not query the delivery hosts
           kmsops.fortanix_dsm.show:
             warning: >-
-              {{ groups | kmsops.fortanix_dsm._check_inventory([], {'dsm_backup_source': [__dsm_backup_sources_group]}, hostvars)
-                 | kmsops.fortanix_dsm._format_reasons }}
+              {{ groups | kmsops.fortanix_dsm._check_inventory([], {'dsm_backup_source': [__dsm_backup_sources_group]}, hostvars) }}
           no_log: false
           when: backup_ship_backups is not defined and __dsm_deliveries | length == 0
 

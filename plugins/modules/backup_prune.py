@@ -229,7 +229,7 @@ cautions:
   description: Private. Warnings for the C(backup_prune) role to display.
   returned: success
   type: list
-  elements: str
+  elements: dict
 summary:
   description: The result in one sentence.
   returned: success
@@ -257,15 +257,15 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.ba
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
     list_reasons_to_keep,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import retention_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import convert_to_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import attach_fix
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.upgrades import record_upgrade
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     build_store_spec,
     open_chosen_store,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import retention_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import PruneRun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
     RetentionPolicy,
@@ -300,7 +300,7 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
     remedy = (
         "Correct the value. keep is the number of verified copies that are always kept: use at least 1, preferably 3."
     )
-    wrong = convert_to_reasons(policy.problems(), remedy) + check_rotation_time(policy.rotated_at)
+    wrong = attach_fix(policy.problems(), remedy) + check_rotation_time(policy.rotated_at)
     if wrong:
         raise Refused("The retention policy was refused. No backups were deleted.", wrong[0].code, reasons=wrong)
     metrics.require_metrics_path(params["metrics"])
@@ -342,7 +342,7 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
         )
     doubts = retention_notes.explain_hold(run.expiry)
     results.update(
-        summary=summary, cautions=retention_notes.format_warnings(doubts), cluster_id=store.identity.cluster_id
+        summary=summary, cautions=[doubt.as_dict() for doubt in doubts], cluster_id=store.identity.cluster_id
     )
     return ModuleOutcome(any(run.before.values()), run.before, {name: [] for name in run.before}, **results)
 

@@ -98,7 +98,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     ModuleOutcome,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import serialise_problems
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Problems
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_cleanup import (
     SourceFile,
@@ -145,7 +145,7 @@ def require_valid_root(params: dict[str, t.Any]) -> str:
 
 def compare_delivered_files(
     files: t.Iterable[SourceFile],
-) -> tuple[dict[SourceFile, FileState | None], list[DocumentProblem]]:
+) -> tuple[dict[SourceFile, FileState | None], list[Problem]]:
     """Compare delivered files with their backup. Returns the state of each that still exists, and the differences.
 
     All states are noted before the first file is read, so that a change in the meantime is noticed at the removal.
@@ -180,8 +180,10 @@ def delete_shipped_deliveries(context: ModuleContext) -> ModuleOutcome:
             going += states
             objections = [] if context.check_mode else delete_delivery_files(delivery["name"], states, root)
         if objections:
-            stays.append({**delivery, "reasons": [problem._asdict() for problem in objections]})
-            failures += [Problem(code, f"{why}.", remedy) for code, why in objections if code == "REMOVE_FAILED"]
+            stays.append({**delivery, "reasons": serialise_problems(objections)})
+            failures += [
+                Problem(why.code, f"{why.message}.", remedy) for why in objections if why.code == "REMOVE_FAILED"
+            ]
         elif states:
             removed.append(delivery["id"])
 

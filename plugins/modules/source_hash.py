@@ -120,7 +120,7 @@ def hash_delivered_files(context: ModuleContext) -> ModuleOutcome:
             hashes[file["path"]] = found
             done += file["size"]
         else:
-            unhashed.append({"path": file["path"], **found._asdict()})
+            unhashed.append({"path": file["path"], "code": found.code, "message": found.message})
     return ModuleOutcome(False, hashes=hashes, unhashed=unhashed, bytes=done)
 
 

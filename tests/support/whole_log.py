@@ -8,9 +8,9 @@ from io import BytesIO
 from typing import NamedTuple
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    DocumentProblem,
     InvalidDocumentError,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import Event, parse_event_lines
 
 
@@ -18,7 +18,7 @@ class EventChain(NamedTuple):
     """The events up to the first damaged line, and the bytes of an unfinished last line."""
 
     events: tuple[Event, ...]
-    problems: tuple[DocumentProblem, ...]
+    problems: tuple[Problem, ...]
     torn: int
 
     @property

@@ -17,8 +17,9 @@ import typing as t
 
 from .._base.errors import Refused
 from .._base.names import format_known_hosts_name, normalise_name
-from .._base.output.playbook_commands import format_command
+from .._base.output.playbook_commands import build_command
 from .._base.parsers.host_keys import CHANGED
+from .._base.problems import Fix, Way
 
 _COMPARE = (
     "On that host's console, run 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' (or _rsa_, _ecdsa_) and compare "
@@ -79,17 +80,17 @@ class PinnedHostKeys:
         if shown in self.revoked:
             code = "HOST_KEY_REVOKED"
             what = f"{self.where} marks the host key of {place} as revoked"
-            remedy = f"This may be a man-in-the-middle attack. {_COMPARE}"
+            remedy: Fix = f"This may be a man-in-the-middle attack. {_COMPARE}"
         elif shown in self.accepted:
             return
         elif self.keys:
             code = "HOST_KEY_CHANGED"
             what = f"The host key of {place} has changed: {self.where} has {has}"
-            remedy = (
+            compare = (
                 f"Either the host was reinstalled or this is a man-in-the-middle attack. {_COMPARE} Replace the "
                 "pinned key only if they match."
             )
-            remedy += _describe_how_to_pin(shown) if self._is_file else ""
+            remedy = [compare, _offer_to_pin(shown)] if self._is_file else compare
         else:
             has = (
                 "it lists only a different key, under the host name without the port"
@@ -109,9 +110,10 @@ class PinnedHostKeys:
         )
 
 
-def _describe_how_to_pin(key: t.Any) -> str:
-    pin = format_command("ship_backups", dsm_accept=f"{CHANGED}:{key.fingerprint}")
-    return f" To replace a production delivery host's key (on a second store, use replicate_backups instead): {pin}"
+def _offer_to_pin(key: t.Any) -> Way:
+    pin = build_command("ship_backups", dsm_accept=f"{CHANGED}:{key.fingerprint}")
+    text = "To replace a production delivery host's key (on a second store, use replicate_backups instead)"
+    return Way(text, pin, is_override=True)
 
 
 def describe_ssh_key(key: t.Any) -> str:

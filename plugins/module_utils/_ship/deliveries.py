@@ -12,8 +12,9 @@ import posixpath
 import time
 
 from .._base.errors import DsmError
-from .._base.output.playbook_commands import CHECK_BACKUP_JOB
+from .._base.output.playbook_commands import build_command
 from .._base.parsers.json_documents import parse_utc_time
+from .._base.problems import Problem, Way
 from .._base.reasons import split_by_acceptance
 from .._cluster.event_log import EventLog
 from .._sftp.ssh import TRANSIENT
@@ -202,9 +203,12 @@ class DeliveryCollector:
         # A restored cluster does not make backups until clients are redirected to it.
         has_begun = any(manifest.fingerprint == self.mine for manifest in self.history.manifests)
         if not has_begun and any(map(self._is_active, foreign)):
-            self.run.notes.append(f"SOURCE_EMPTY: {message}")
+            self.run.notes.append(Problem("SOURCE_EMPTY", message))
         else:
-            remedy = f"Check the path. {CHECK_BACKUP_JOB}."
+            remedy = [
+                Way("Check the path, DSM's backup job, its password and the free space on the delivery host."),
+                Way("Then start a backup", build_command("ship_backups", dsm_backup_now="true")),
+            ]
             self.run.reasons.add("SOURCE_EMPTY", message, remedy)
 
     def _is_active(self, foreign: Source) -> bool:
@@ -292,7 +296,8 @@ class DeliveryCollector:
         left = {delivery for delivery in older if delivery.is_archived or delivery.proves_archived()}
         if left:
             last = max(left, key=lambda delivery: delivery.newest)
-            self.run.notes.append(f"ARCHIVED: {len(left)} older deliveries remain archived; the latest is {last.name}.")
+            message = f"{len(left)} older deliveries remain archived; the latest is {last.name}."
+            self.run.notes.append(Problem("ARCHIVED", message))
         return [delivery for delivery in found if delivery not in left]
 
     # -- waiting ----------------------------------------------------------------------------------------------------
@@ -447,12 +452,12 @@ class DeliveryCollector:
             return True
         if place.is_spare:
             why = "that location is reserved for a restored cluster, but this store has no record of one"
-            self.run.notes.append(f"SOURCE_SKIPPED: {delivery.name} was left at the source: {why}.")
+            self.run.notes.append(Problem("SOURCE_SKIPPED", f"{delivery.name} was left at the source: {why}."))
             return False
         if self.find_owner(delivery) != self.mine:
             return True
         why = place.describe_other_owner(self.written(delivery).earliest, self.created.get(self.mine, ""))
         if why and not delivery.source.named_for:
-            self.run.notes.append(f"SHARED_DIRECTORY: {delivery.name} was left at the source: {why}.")
+            self.run.notes.append(Problem("SHARED_DIRECTORY", f"{delivery.name} was left at the source: {why}."))
             return False
         return self.run.passes(place.check_shared_directory(delivery.name))

@@ -17,7 +17,6 @@ import stat
 import typing as t
 
 from .._base.errors import Refused
-from .._base.output.playbook_commands import escape_command_lookalikes, reads_like_a_command
 from .._sftp.endpoint import ReadSession, TransferFile
 from .._sftp.sftp import FileAttributes
 from .._store.archives.sidecar_files import find_exclude_pattern, is_sidecar
@@ -77,10 +76,6 @@ class Glob:
             if is_hidden:
                 continue
             path = posixpath.join(directory, name)
-            if reads_like_a_command(name):
-                # A real backup never has such a name, and messages would quote it.
-                self.excluded[escape_command_lookalikes(path)] = "names that read like commands"
-                continue
             excluded_by = find_exclude_pattern(name, exclude)
             if is_sidecar(name, attributes.size) and not excluded_by:
                 self.sidecars.setdefault(directory, {})[name] = TransferFile(path, name, attributes)

@@ -18,10 +18,10 @@ from pathlib import Path
 
 from .._base.errors import DsmError, Refused, list_error_reasons
 from .._base.filesystem import disk
+from .._base.output.formatting import format_count
 from .._base.parsers.json_documents import InvalidDocumentError, parse_json_object
 from .._base.problems import UNCHECKED, Problem, Problems
 from .._base.reasons import split_by_acceptance
-from .._report.formatting import format_count
 from .._sftp.endpoint import ReconnectingLink, TransferFile
 from .._sftp.meter import TransferMeter
 from .._sftp.transfer import Transfer
@@ -46,6 +46,11 @@ def read_optional_json(path: Path) -> dict[str, t.Any]:
         return {}
 
 
+def format_note(note: str | Problem) -> str:
+    """Return an item of the ``notes`` result."""
+    return note if isinstance(note, str) else f"{note.code}: {note.message} {note.remedy}".rstrip()
+
+
 class IntakeRun:
     """One module run. In check mode (``write`` is false), it only reports what would happen."""
 
@@ -55,7 +60,7 @@ class IntakeRun:
         self.write = write
         self.meter = TransferMeter(build_progress_logger(module), options["rate_limit"])
         self.backups: list[dict[str, t.Any]] = []
-        self.notes: list[str] = []
+        self.notes: list[str | Problem] = []
         self.reasons = Problems()
         self.accepted = Problems()
 
@@ -64,9 +69,11 @@ class IntakeRun:
         chain = self.store.ledger.chain()
         known = self.store.ledger.state().backups
         if chain.problems:
-            what = f"This store's event log is damaged after {chain.count} events."
-            remedy = f"{self.store.ledger.remedy} Until then, backups will be transferred but not recorded."
-            self.passes([Problem("LEDGER_BROKEN", what, remedy, risk=UNCHECKED)])
+            what = (
+                f"This store's event log is damaged after {chain.count} events. Until it is repaired, backups will be "
+                "transferred but not recorded."
+            )
+            self.passes([Problem("LEDGER_BROKEN", what, self.store.ledger.ways, risk=UNCHECKED)])
         if self.write:
             with self.attempt():
                 self.store.undo_partial_publications()
@@ -94,7 +101,7 @@ class IntakeRun:
         except (DsmError, OSError) as caught:
             error = self._disk_failure(caught) if isinstance(caught, OSError) else caught
             for reason in list_error_reasons(error):
-                self.reasons.append(replace(reason, message=about + reason.message, ways=reason.remedy or error.remedy))
+                self.reasons.append(replace(reason, message=about + reason.message, ways=reason.ways or error.ways))
 
     @contextlib.contextmanager
     def warning_unless(self, is_required: bool) -> t.Iterator[None]:
@@ -106,7 +113,8 @@ class IntakeRun:
         # Planning only inspects the sources. Warning here would repeat the lost site warning after every step.
         is_a_look = self.options.get("brief") and not self.write
         for reason in () if is_a_look else self.reasons[before:]:
-            self.notes.append(f"SOURCE_SKIPPED: {reason.message} ({reason.code}; production does not depend on it)")
+            message = f"{reason.message} ({reason.code}; production does not depend on it)"
+            self.notes.append(Problem("SOURCE_SKIPPED", message))
         del self.reasons[before:]
 
     def _disk_failure(self, error: OSError) -> Refused:
@@ -193,7 +201,9 @@ class IntakeRun:
     def finish(self, what: str, code: str, **returns: t.Any) -> dict[str, t.Any]:
         """Return the module's results. If anything was refused, raise :class:`Refused` with the results as details."""
         returns.update(self.meter.returns(), cluster_id=self.store.identity.cluster_id, backups=self.backups)
-        returns.update(accepted=[reason.as_dict() for reason in self.accepted], notes=self.notes)
+        returns.update(
+            accepted=[reason.as_dict() for reason in self.accepted], notes=list(map(format_note, self.notes))
+        )
         reasons = list(dict.fromkeys(self.reasons))
         if reasons:
             codes = {reason.code for reason in reasons}

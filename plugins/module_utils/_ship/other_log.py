@@ -16,7 +16,8 @@ import tempfile
 import typing as t
 
 from .._base.filesystem import disk
-from .._base.parsers.json_documents import DocumentProblem, InvalidDocumentError
+from .._base.parsers.json_documents import InvalidDocumentError
+from .._base.problems import Problem
 from .._store.ledger.checked_chain import CheckedChain
 from .._store.ledger.events import Event, parse_event_lines
 from .._store.ledger.log_lines import begins_with, open_log, read_lines, read_pieces
@@ -52,7 +53,7 @@ def fetch_other_log(other: RemoteDirectory, directory: str | None) -> t.Iterator
             file.close()
 
 
-def check_other_event_log(seen: t.BinaryIO, theirs: t.BinaryIO) -> tuple[CheckedChain, list[DocumentProblem]]:
+def check_other_event_log(seen: t.BinaryIO, theirs: t.BinaryIO) -> tuple[CheckedChain, list[Problem]]:
     """Return the other store's event log and any reasons to distrust it.
 
     The log is distrusted if it is damaged or lacks events that it had at the last check (``seen``).
@@ -61,11 +62,11 @@ def check_other_event_log(seen: t.BinaryIO, theirs: t.BinaryIO) -> tuple[Checked
     chain.read_on(theirs)
     if chain.problems:
         message = f"the other store's event log is damaged after {chain.count} events"
-        return chain, [DocumentProblem("OTHER_LEDGER_BROKEN", message)]
+        return chain, [Problem("OTHER_LEDGER_BROKEN", message)]
     if not begins_with(theirs, seen) and not repairs_explain_loss(_stream_until_damage(seen), chain.stream_events()):
         count = sum(1 for _line in read_lines(seen))
         message = f"the other store's event log no longer contains all {count} events that it had at the last check"
-        return chain, [DocumentProblem("OTHER_LEDGER_ROLLED_BACK", message)]
+        return chain, [Problem("OTHER_LEDGER_ROLLED_BACK", message)]
     return chain, []
 
 

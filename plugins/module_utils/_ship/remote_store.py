@@ -10,13 +10,14 @@ import contextlib
 import typing as t
 
 from .._base.errors import DsmError, Refused, Unreadable
-from .._base.parsers.json_documents import DocumentProblem, InvalidDocumentError
+from .._base.parsers.json_documents import InvalidDocumentError
+from .._base.problems import Problem
 from .._sftp.endpoint import LocalSession, ReconnectingLink, TransferFile
 from .._sftp.sftp import FileAttributes, SftpSession
 from .._sftp.throttle import UNLIMITED, Throttle
 from .._store.archives import sidecar_files
 from .._store.backups.manifest import CLUSTER_ID, Manifest, check_relative_path, parse_manifest
-from .._store.document_formats import convert_to_reasons
+from .._store.document_formats import attach_fix
 from .._store.store_identity import StoreIdentity, parse_identity
 from .source_checksums import BESIDE
 
@@ -82,7 +83,7 @@ def read_remote_identities(root: RemoteDirectory) -> dict[str, StoreIdentity]:
     try:
         found = {name: parse_identity(data, name) for name, data in documents.items() if data is not None}
     except InvalidDocumentError as error:
-        reasons = convert_to_reasons(
+        reasons = attach_fix(
             error.problems,
             "Check the other store with backup_info, using the collection release that manages that store.",
         )
@@ -108,7 +109,7 @@ def read_remote_manifest(backups: RemoteDirectory, name: str, identity: StoreIde
     generation = identity.generation_of(manifest.fingerprint)
     if generation is None or generation.generation != manifest.generation:
         raise InvalidDocumentError(
-            [DocumentProblem("FOREIGN", "its manifest specifies a generation that is not in store.json")]
+            [Problem("FOREIGN", "its manifest specifies a generation that is not in store.json")]
         )
     return manifest if manifest.is_backup else None
 

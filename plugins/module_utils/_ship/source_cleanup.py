@@ -15,7 +15,8 @@ from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
 from .._base.output import tables
 from .._base.output.time_spans import format_duration
-from .._base.parsers.json_documents import SHA256, DocumentProblem
+from .._base.parsers.json_documents import SHA256
+from .._base.problems import Problem
 from .._store.backups import backup_time
 from .._store.backups.manifest import check_relative_path
 from .buckets import bucket_settings
@@ -35,9 +36,7 @@ class SourceFile(NamedTuple):
     sha256: str
 
 
-def plan_source_cleanup(
-    options: Data, root: str, now: float
-) -> Iterator[tuple[Data, list[SourceFile], list[DocumentProblem]]]:
+def plan_source_cleanup(options: Data, root: str, now: float) -> Iterator[tuple[Data, list[SourceFile], list[Problem]]]:
     """Yield the backups selected by ``source_clean``, oldest first, with their files and any reasons to keep them."""
     mine = [backup for backup in options["backups"] if isinstance(backup.get("source"), dict)]
     mine = [backup for backup in mine if backup["source"].get("host") == options["host"]]
@@ -45,16 +44,16 @@ def plan_source_cleanup(
     for backup in _sort_oldest_first(mine):
         files, reasons = _list_source_files(backup, root)
         if backup.get("suspect"):
-            reasons.append(DocumentProblem("SUSPECT", "it is suspect"))
+            reasons.append(Problem("SUSPECT", "it is suspect"))
         else:
             newer -= 1
         if backup.get("verified") is not True or backup.get("published") is not True:
-            reasons.append(DocumentProblem("NOT_VERIFIED", "the store has not verified it"))
+            reasons.append(Problem("NOT_VERIFIED", "the store has not verified it"))
         if newer < options["keep"]:
-            reasons.append(DocumentProblem("NEWEST", f"one of the {options['keep']} newest on this delivery host"))
+            reasons.append(Problem("NEWEST", f"one of the {options['keep']} newest on this delivery host"))
         age = now - max((file.mtime for file in files), default=now)
         if age <= options["older_than"]:
-            reasons.append(DocumentProblem("TOO_YOUNG", f"not older than {format_duration(options['older_than'])}"))
+            reasons.append(Problem("TOO_YOUNG", f"not older than {format_duration(options['older_than'])}"))
         if options["only"] is None or str(backup.get("id")) in options["only"]:
             yield {"id": str(backup.get("id")), "name": str(backup["source"].get("path"))}, files, reasons
 
@@ -72,15 +71,15 @@ def _sort_oldest_first(backups: Sequence[Data]) -> list[Data]:
     return sorted(backups, key=lambda backup: position[int(backup.get("sequence", 0))])
 
 
-def _list_source_files(backup: Data, root: str) -> tuple[list[SourceFile], list[DocumentProblem]]:
+def _list_source_files(backup: Data, root: str) -> tuple[list[SourceFile], list[Problem]]:
     """Return a backup's files at the source, and any reasons why their paths cannot be determined."""
     name = str(backup["source"].get("path"))
     layout = backup["source"].get("layout")
     listed = backup.get("files")
     if layout not in ("single", "per_node"):
-        return [], [DocumentProblem("LAYOUT", f"layout {layout} does not record each file's original path")]
+        return [], [Problem("LAYOUT", f"layout {layout} does not record each file's original path")]
     if not listed or not all(map(_is_described, listed)):
-        return [], [DocumentProblem("NOT_DESCRIBED", "file sizes, times or SHA-256 hashes are missing")]
+        return [], [Problem("NOT_DESCRIBED", "file sizes, times or SHA-256 hashes are missing")]
     alone = len(listed) == 1 and posixpath.basename(name) == listed[0]["path"]
     files = [
         SourceFile(name if alone else f"{name}/{item['path']}", item["size"], item["mtime"], item["sha256"])
@@ -89,7 +88,7 @@ def _list_source_files(backup: Data, root: str) -> tuple[list[SourceFile], list[
     outside = [
         file.path for file in files if not file.path.startswith(f"{root}/") or check_relative_path(file.path[1:])
     ]
-    return files, [DocumentProblem("OUTSIDE", f"{path} is outside {root}") for path in outside]
+    return files, [Problem("OUTSIDE", f"{path} is outside {root}") for path in outside]
 
 
 def _is_described(item: Any) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.problems import Problem
 from .._store.backups.backup_time import MAX_SKEW
 from .._store.backups.freshness import format_age
 
@@ -95,12 +96,13 @@ class SourceClock(t.NamedTuple):
         return self.last_shipment - MAX_SKEW <= written <= self.now + MAX_SKEW
 
 
-def describe_clock_skew(host: str, skew: int | None) -> str:
-    """Return a warning if the skew is too large for synchronised clocks, otherwise an empty string."""
+def check_clock_skew(host: str, skew: int | None) -> Problem | None:
+    """Return a warning if the skew is too large for synchronised clocks."""
     if skew is None or abs(skew) <= MAX_SKEW:
-        return ""
+        return None
     direction = "ahead of" if skew > 0 else "behind"
-    return (
-        f"CLOCK_SKEW: the clock on {host} is {format_age(abs(skew))} {direction} the store's clock. Backup times are "
-        "based on the store's clock. Correct whichever clock is wrong (timedatectl set-ntp true)."
+    message = (
+        f"the clock on {host} is {format_age(abs(skew))} {direction} the store's clock. Backup times are based on the "
+        "store's clock."
     )
+    return Problem("CLOCK_SKEW", message, "Correct whichever clock is wrong (timedatectl set-ntp true).", subject=host)

@@ -13,7 +13,7 @@ import stat
 import typing as t
 from pathlib import Path
 
-from .._base.parsers.json_documents import DocumentProblem
+from .._base.problems import Problem
 from .source_cleanup import SourceFile
 
 
@@ -40,7 +40,7 @@ def read_file_state(path: str) -> FileState | None:
     return FileState(found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, found.st_ctime_ns, found.st_nlink)
 
 
-def hash_source_file(path: str, size: int, mtime: int | None) -> str | DocumentProblem:
+def hash_source_file(path: str, size: int, mtime: int | None) -> str | Problem:
     """Return a file's hex SHA-256, or the reason why it could not be hashed.
 
     The file must be a regular file with the given size and mtime (in seconds, if given) before and after it is read.
@@ -60,31 +60,25 @@ def hash_source_file(path: str, size: int, mtime: int | None) -> str | DocumentP
         finally:
             os.close(file)
     except FileNotFoundError:
-        return DocumentProblem("GONE", f"{path} no longer exists")
+        return Problem("GONE", f"{path} no longer exists")
     except OSError as error:
-        return DocumentProblem("UNREADABLE", f"{path} cannot be read: {error.strerror}")
+        return Problem("UNREADABLE", f"{path} cannot be read: {error.strerror}")
     return (
-        hasher.hexdigest()
-        if same
-        else DocumentProblem("CHANGED", f"{path} has an unexpected type, size or modification time")
+        hasher.hexdigest() if same else Problem("CHANGED", f"{path} has an unexpected type, size or modification time")
     )
 
 
-def check_source_file(file: SourceFile) -> DocumentProblem | None:
+def check_source_file(file: SourceFile) -> Problem | None:
     """Compare a file with its copy in the store. The host may report a different mtime after a clock change."""
     if _is_behind_link(file):
-        return DocumentProblem("LINK", f"the path {file.path} goes through a symbolic link")
+        return Problem("LINK", f"the path {file.path} goes through a symbolic link")
     found = hash_source_file(file.path, file.size, None)
-    if isinstance(found, DocumentProblem):
+    if isinstance(found, Problem):
         return found
-    return (
-        None if found == file.sha256 else DocumentProblem("CHANGED", f"{file.path} differs from the transferred file")
-    )
+    return None if found == file.sha256 else Problem("CHANGED", f"{file.path} differs from the transferred file")
 
 
-def delete_delivery_files(
-    name: str, files: t.Mapping[SourceFile, FileState | None], root: str
-) -> list[DocumentProblem]:
+def delete_delivery_files(name: str, files: t.Mapping[SourceFile, FileState | None], root: str) -> list[Problem]:
     """Remove the files of delivery ``name``, then its empty directories, and return any problems.
 
     ``files`` maps each file to its state before it was read. If a file has changed or cannot be removed, the remaining
@@ -95,12 +89,12 @@ def delete_delivery_files(
         for file, before in files.items():
             now = read_file_state(file.path)
             if before is None or now is None or not _is_unchanged(before, now) or _is_behind_link(file):
-                return [DocumentProblem("CHANGED", f"{file.path} has changed since it was read")]
+                return [Problem("CHANGED", f"{file.path} has changed since it was read")]
             try:
                 if removing:
                     os.unlink(file.path)
             except OSError as error:
-                return [DocumentProblem("REMOVE_FAILED", f"{file.path} cannot be removed: {error.strerror or error}")]
+                return [Problem("REMOVE_FAILED", f"{file.path} cannot be removed: {error.strerror or error}")]
     for directory in sorted({above for file in files for above in Path(file.path).parents}, reverse=True):
         if f"{directory}/".startswith(f"{name}/") and str(directory).startswith(f"{root}/"):
             with contextlib.suppress(OSError):

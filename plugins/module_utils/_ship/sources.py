@@ -18,7 +18,6 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.errors import DsmError, Refused
-from .._base.output.playbook_commands import escape_command_lookalikes, reads_like_a_command
 from .._base.parsers.json_documents import hash_json
 from .._base.problems import UNCHECKED, Problem
 from .._sftp.endpoint import ReadSession, ReconnectingLink, TransferEndpoint, TransferFile, build_source_read_error
@@ -269,14 +268,8 @@ class Delivery:
 
     def refuse(self, code: str, message: str) -> None:
         """Add a reason to refuse this backup."""
-        self.reasons.append(
-            Problem(
-                code,
-                f"{escape_command_lookalikes(message)}.",
-                _HARD.get(code) or _SOFT[code],
-                risk=None if code in _HARD else UNCHECKED,
-            )
-        )
+        remedy = _HARD.get(code) or _SOFT[code]
+        self.reasons.append(Problem(code, f"{message}.", remedy, risk=None if code in _HARD else UNCHECKED))
 
     def refuse_small(self, sizes: t.Mapping[str, int], largest: int) -> None:
         """Refuse the delivery if any of these paths is far smaller than its ``largest`` sibling."""
@@ -299,7 +292,7 @@ class Delivery:
         """Collect a regular file, a link to a file in the same backup, or a directory's contents."""
         self._visited += 1
         relative = posixpath.relpath(path, self._base)
-        problem = "reads like a command" if reads_like_a_command(relative) else check_relative_path(path.strip("/"))
+        problem = check_relative_path(path.strip("/"))
         if self._visited >= MOST_ENTRIES:
             if self._visited == MOST_ENTRIES:
                 self.refuse("TOO_MANY_FILES", f"{self._root} has {MOST_ENTRIES} or more entries")

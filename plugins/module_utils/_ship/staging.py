@@ -18,7 +18,8 @@ from pathlib import PurePosixPath
 
 from .._base.errors import Refused, Unreadable
 from .._base.filesystem.disk import read_in_chunks
-from .._base.output.playbook_commands import format_command
+from .._base.output.playbook_commands import build_command
+from .._base.problems import Way
 from .._sftp.endpoint import ReconnectingLink
 from .._sftp.meter import TransferMeter
 from .._sftp.sftp import FileAttributes, SftpSession
@@ -44,7 +45,7 @@ def find_newest_usable_backup(store: ClusterStore) -> str:
     store.ledger.require_intact()
     found = list_distinct_backups(entry for entry in store.entries() if entry.usable)
     if not found:
-        remedy = f"Ship one first: {format_command('ship_backups')}."
+        remedy = Way("Ship one first", build_command("ship_backups"))
         raise Refused(f"{store.path} has no usable backup.", "NOT_PUBLISHED", remedy)
     return found[-1].id
 
@@ -107,7 +108,7 @@ def read_published_file(directory: str, backup_id: str, file: FileEntry) -> t.It
             yield bytes(piece)
     if hasher.hexdigest() != file.sha256:
         what = f"The store's copy of {backup_id} is damaged: {file.path} does not match its recorded checksum."
-        remedy = f"Record the damage so that a failover will choose another backup: {format_command('verify_backups')}."
+        remedy = Way("Record the damage so that a failover will choose another backup", build_command("verify_backups"))
         raise Unreadable(what, "CORRUPT", remedy)
 
 

@@ -20,7 +20,8 @@ from dataclasses import asdict, dataclass
 
 from .._base.errors import DsmError, Refused, Unreadable
 from .._base.filesystem.disk import make_directory, read_bytes, write_to_store
-from .._base.parsers.json_documents import DocumentProblem, InvalidDocumentError, format_utc_time
+from .._base.parsers.json_documents import InvalidDocumentError, format_utc_time
+from .._base.problems import Problem
 from . import bundle_rules, store_identity
 from .backups.manifest import ID
 from .document_formats import COUNT, HASH, TIME, DocumentFormat
@@ -75,10 +76,10 @@ def read_bundle_states(store: ClusterStore) -> dict[str, dict[str, str]]:
     }
 
 
-def check_required_bundles(parts: t.Mapping[str, str], required: t.Sequence[str]) -> list[DocumentProblem]:
+def check_required_bundles(parts: t.Mapping[str, str], required: t.Sequence[str]) -> list[Problem]:
     """Return a problem for each required part that is missing or damaged."""
     lacking = (part for part in required if parts.get(part) != "ok")
-    return [DocumentProblem("INCOMPLETE", f"part {part} is {parts.get(part, 'missing')}") for part in lacking]
+    return [Problem("INCOMPLETE", f"part {part} is {parts.get(part, 'missing')}") for part in lacking]
 
 
 def _read_bundle_state(store: ClusterStore, bundle: Bundle | None) -> str:

@@ -11,17 +11,17 @@ for an object, or ``(format, None)`` for a nullable value.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from .._base.parsers.json_documents import (
     SHA256,
-    DocumentProblem,
     InvalidDocumentError,
     encode_with_checksum,
     hash_json,
     parse_json_object,
     parse_utc_time,
 )
-from .._base.problems import Problem
+from .._base.problems import Fix, Problem, list_ways
 
 SCHEMA = 1
 
@@ -98,7 +98,7 @@ def _items_fit(items: list[t.Any], form: t.Any, exact: bool) -> bool:
     return True
 
 
-def check_format(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[DocumentProblem]:
+def check_format(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[Problem]:
     """Return all deviations from a format. Unless ``exact`` is set, object keys may be missing, null or unknown."""
     if fits_format(value, form, exact):
         return []
@@ -107,25 +107,25 @@ def check_format(value: t.Any, form: t.Any, where: str, exact: bool = True) -> l
         return check_format(value, form[0], where, exact)
     if shape is ValueRule:
         code = form.code if value.__class__ is form.kind else "WRONG_TYPE"
-        return [DocumentProblem(code, f"{where} must be {form.description}")]
+        return [Problem(code, f"{where} must be {form.description}")]
     expected_type = form if shape is type else shape
     if value.__class__ is not expected_type:
-        return [DocumentProblem("WRONG_TYPE", f"{where} must be {_TYPES[expected_type]}")]
+        return [Problem("WRONG_TYPE", f"{where} must be {_TYPES[expected_type]}")]
     if shape is dict:
         return _check_object(value, form, where, exact)
-    found: list[DocumentProblem] = []
+    found: list[Problem] = []
     if shape is list:
         for index, item in enumerate(value):
             found += check_format(item, form[0], f"{where}[{index}]", exact)
     return found
 
 
-def _check_object(value: dict[str, t.Any], form: dict[str, t.Any], where: str, exact: bool) -> list[DocumentProblem]:
+def _check_object(value: dict[str, t.Any], form: dict[str, t.Any], where: str, exact: bool) -> list[Problem]:
     """Return an object's unknown keys, missing keys and invalid values."""
-    found: list[DocumentProblem] = []
+    found: list[Problem] = []
     if exact:
-        found += [DocumentProblem("UNKNOWN_KEY", f"{where}.{key} is unknown") for key in value if key not in form]
-        found += [DocumentProblem("MISSING_KEY", f"{where}.{key} is missing") for key in form if key not in value]
+        found += [Problem("UNKNOWN_KEY", f"{where}.{key} is unknown") for key in value if key not in form]
+        found += [Problem("MISSING_KEY", f"{where}.{key} is missing") for key in form if key not in value]
     for key, item in value.items():
         if key in form and (exact or item is not None):
             found += check_format(item, form[key], f"{where}.{key}", exact)
@@ -134,13 +134,16 @@ def _check_object(value: dict[str, t.Any], form: dict[str, t.Any], where: str, e
 
 def require_conditions(what: str, *conditions: tuple[object, str, str]) -> None:
     """Raise :class:`InvalidDocumentError` with the code and message of each failed condition."""
-    failed = [DocumentProblem(code, f"{what}: {message}") for holds, code, message in conditions if not holds]
+    failed = [Problem(code, f"{what}: {message}") for holds, code, message in conditions if not holds]
     if failed:
         raise InvalidDocumentError(failed)
 
 
-def convert_to_reasons(found: t.Iterable[DocumentProblem], remedy: str = "") -> list[Problem]:
-    return [Problem(problem.code, problem.message, remedy) for problem in found]
+def attach_fix(found: t.Iterable[Problem], fix: Fix) -> list[Problem]:
+    return [replace(problem, ways=list_ways(fix)) for problem in found]
+
+
+convert_to_reasons = attach_fix  # LEGACY
 
 
 class DocumentFormat(t.NamedTuple):
@@ -164,21 +167,21 @@ class DocumentFormat(t.NamedTuple):
         checksum = hash_json(value)
         schema = value.pop("schema", None)
         if value.pop("kind", None) != self.kind:
-            found = [DocumentProblem("FOREIGN", "it is not a document of the expected kind from this collection")]
+            found = [Problem("FOREIGN", "it is not a document of the expected kind from this collection")]
         elif not fits_format(schema, int, exact=True) or schema < 1:
-            found = [DocumentProblem("UNKNOWN_SCHEMA", f"schema {schema!r} is unknown")]
+            found = [Problem("UNKNOWN_SCHEMA", f"schema {schema!r} is unknown")]
         elif schema > SCHEMA:
-            found = [DocumentProblem("NEWER_SCHEMA", f"schema {schema} is newer than {SCHEMA}: update the collection")]
+            found = [Problem("NEWER_SCHEMA", f"schema {schema} is newer than {SCHEMA}: update the collection")]
         else:
             present = {key: form for key, form in self.optional.items() if key in value}
             found = check_format(value, {**self.form, **present} if present else self.form, "")
             if checksum != stated:
-                found.append(DocumentProblem("CHECKSUM", "its checksum does not match, so it was modified or damaged"))
+                found.append(Problem("CHECKSUM", "its checksum does not match, so it was modified or damaged"))
             for key, wanted in place.items():
                 if value.get(key, wanted) != wanted:
-                    found.append(DocumentProblem("FOREIGN", f"its {key} is {value[key]!r} instead of {wanted!r}"))
+                    found.append(Problem("FOREIGN", f"its {key} is {value[key]!r} instead of {wanted!r}"))
         if found:
             raise InvalidDocumentError(
-                DocumentProblem(code, f"{what}: {message.lstrip('.')}") for code, message in found
+                Problem(problem.code, f"{what}: {problem.message.lstrip('.')}") for problem in found
             )
         return value, checksum

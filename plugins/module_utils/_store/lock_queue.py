@@ -57,9 +57,7 @@ def _wait_for_lock(store: ClusterStore, write: bool, held: contextlib.ExitStack)
     deadline = time.monotonic() + WAIT_MINUTES * 60
     while busy := _try_lock(store, write, held):
         if time.monotonic() >= deadline:
-            raise Refused(
-                f"{busy.message} This run gave up after waiting {WAIT_MINUTES} minutes.", "LOCKED", busy.remedy
-            )
+            raise Refused(f"{busy.message} This run gave up after waiting {WAIT_MINUTES} minutes.", "LOCKED", busy.ways)
         time.sleep(_POLL_SECONDS)
     write_progress_line("")
 
@@ -68,9 +66,7 @@ def _wait_for_lock(store: ClusterStore, write: bool, held: contextlib.ExitStack)
 def _hold_place(store: ClusterStore, job: str, busy: Refused) -> t.Iterator[None]:
     """Allow only one waiting run per job, so that scheduled runs do not pile up behind a hung run."""
     path = os.path.join(store.path, f"waiting.{job}")
-    taken = Refused(
-        f"{busy.message} An earlier run of this job is already waiting for the lock.", "LOCKED", busy.remedy
-    )
+    taken = Refused(f"{busy.message} An earlier run of this job is already waiting for the lock.", "LOCKED", busy.ways)
     with contextlib.ExitStack() as place:
         # A full disk may have no space for the queue file, and that is when pruning is needed most.
         with contextlib.suppress(OSError):

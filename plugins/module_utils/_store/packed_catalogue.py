@@ -15,6 +15,7 @@ import json
 import posixpath
 import typing as t
 
+from .._base.parsers.json_documents import serialise_problems
 from .._cluster.log_records import (
     BackupRecord,
     FoldedLog,
@@ -59,7 +60,7 @@ def _build_shared_facts(entry: BackupEntry, manifest: Manifest) -> dict[str, t.A
         "verdict": entry.verdict,
         "verified": entry.verdict == "ok",
         "pin": entry.notes.as_dict()["pin"],
-        "suspect": [problem._asdict() for problem in entry.suspect],
+        "suspect": serialise_problems(entry.suspect),
         # If the manifest was modified, the event log's pairs follow its own pairs. Omit them.
         "pairs": [_pack_pair(pair) for pair in entry.pairs[: len(manifest.sealed_for)]],
     }

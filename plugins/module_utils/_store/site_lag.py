@@ -15,7 +15,6 @@ from .._base.errors import DsmError
 from .._base.filesystem.disk import read_bytes, write_to_store
 from .._base.output.time_spans import format_duration
 from .._base.parsers.json_documents import (
-    DocumentProblem,
     InvalidDocumentError,
     encode_with_checksum,
     format_utc_time,
@@ -23,6 +22,7 @@ from .._base.parsers.json_documents import (
     parse_json_object,
     parse_utc_time,
 )
+from .._base.problems import Problem
 from .backups.backup_status import BackupEntry, group_published_backups
 from .store import ClusterStore
 
@@ -99,19 +99,19 @@ def list_site_statuses(store: ClusterStore, entries: Iterable[BackupEntry] = ())
     return [{"cluster_id": store.identity.cluster_id, "here": status is own, **status._asdict()} for status in both]
 
 
-def check_replication_lag(other: SiteStatus | None, now: float, max_lag: float) -> list[DocumentProblem]:
+def check_replication_lag(other: SiteStatus | None, now: float, max_lag: float) -> list[Problem]:
     """Check that this store is within ``max_lag`` seconds of the other site (NOT_REPLICATED, UNSEEN, BEHIND)."""
     if other is None:
-        return [DocumentProblem("NOT_REPLICATED", "this store has never replicated from the other store")]
+        return [Problem("NOT_REPLICATED", "this store has never replicated from the other store")]
     found = []
     age = now - parse_utc_time(other.looked_at)
     if age > max_lag:
         message = f"{other.site} was last checked {format_duration(age)} ago; the limit is {format_duration(max_lag)}"
-        found.append(DocumentProblem("UNSEEN", message))
+        found.append(Problem("UNSEEN", message))
     behind = now - parse_utc_time(other.missing_since) if other.missing_since else 0.0
     if other.missing and (behind > max_lag or not other.missing_since):
         since = f"the oldest for {format_duration(behind)}" if other.missing_since else "for an unknown length of time"
         found.append(
-            DocumentProblem("BEHIND", f"{other.missing} backups from {other.site} are missing from this store, {since}")
+            Problem("BEHIND", f"{other.missing} backups from {other.site} are missing from this store, {since}")
         )
     return found

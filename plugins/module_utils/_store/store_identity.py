@@ -9,7 +9,8 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import Any, Iterable, Mapping, Sequence
 
-from .._base.parsers.json_documents import DocumentProblem, format_utc_time
+from .._base.parsers.json_documents import format_utc_time
+from .._base.problems import Problem
 from .backups.manifest import BACKUP_ID
 from .document_formats import HASH, TIME, DocumentFormat, require_conditions
 
@@ -89,7 +90,7 @@ def format_id_time(seconds: int) -> str:
 
 def check_store_owner(
     identities: Mapping[str, StoreIdentity], fingerprint: str, *, may_create: bool
-) -> Sequence[DocumentProblem]:
+) -> Sequence[Problem]:
     """Check whether a store containing ``identities`` may accept backups from the cluster with ``fingerprint``."""
     if any(identity.generation_of(fingerprint) for identity in identities.values()) or may_create or not identities:
         return ()
@@ -97,4 +98,4 @@ def check_store_owner(
         f"{name} (now {identity.generations[-1].fingerprint[:16]})" for name, identity in identities.items()
     )
     message = f"this store belongs to {known}; the requested cluster has the fingerprint {fingerprint[:16]}..."
-    return [DocumentProblem("ANOTHER_CLUSTER", message)]
+    return [Problem("ANOTHER_CLUSTER", message)]

@@ -12,7 +12,8 @@ import os
 import typing as t
 
 from .._base.output import tables
-from .._base.parsers.json_documents import DocumentProblem
+from .._base.parsers.json_documents import serialise_problems
+from .._base.problems import Problem
 from . import packed_catalogue
 from .backups.backup_result import build_backup_result
 from .backups.backup_status import BackupEntry
@@ -72,11 +73,11 @@ def list_backups_for_readiness(
     return backups
 
 
-def _build_completeness(entry: BackupEntry, lacks: list[DocumentProblem]) -> dict[str, t.Any]:
+def _build_completeness(entry: BackupEntry, lacks: list[Problem]) -> dict[str, t.Any]:
     return {
         "complete": entry.usable and not lacks,
         "not_checked": entry.not_checked,
-        "reasons": [problem._asdict() for problem in entry.problems + lacks],
+        "reasons": serialise_problems(entry.problems + lacks),
     }
 
 
@@ -100,7 +101,7 @@ def _build_backup_item(
         "verdict": entry.verdict,
         "verified": entry.verdict == "ok",
         "pin": notes["pin"],
-        "suspect": [problem._asdict() for problem in entry.suspect],
+        "suspect": serialise_problems(entry.suspect),
         **_build_completeness(entry, lacks),
     }
     if details:
@@ -115,7 +116,7 @@ def _build_backup_item(
         data = store.data_path(entry.id)
         archive = manifest.archive
         item.update(build_backup_result(manifest, pairs), path=os.path.join(data, archive.path) if archive else data)
-        item.update(first_published=entry.arrival, suspect=[problem._asdict() for problem in entry.suspect])
+        item.update(first_published=entry.arrival, suspect=serialise_problems(entry.suspect))
     else:
         item.update({name: getattr(manifest, name) for name in _LISTED})
         item["pairs"] = [{"node": pair.node, "kind": pair.kind} for pair in pairs]

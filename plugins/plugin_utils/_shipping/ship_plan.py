@@ -16,14 +16,15 @@ import typing as t
 from ...module_utils._base.host_access import diagnose_result
 from ...module_utils._base.names import format_known_hosts_name, normalise_names
 from ...module_utils._base.output import tables
+from ...module_utils._base.output.failures import Failure, read_failure
+from ...module_utils._base.output.formatting import format_count
 from ...module_utils._base.output.summary_fields import SummaryFields
-from ...module_utils._base.problems import Problem, Problems
+from ...module_utils._base.problems import Problem, Problems, read_ways
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
 from ...module_utils._cluster.parsers import versions
 from ...module_utils._plan.facts.missing_backups import BackupCause
 from ...module_utils._plan.observe.host_reports import lacks_ready_pod
-from ...module_utils._report.formatting import format_count
 from ...module_utils._ship.buckets import bucket_settings
 from ...module_utils._ship.screening.backup_owners import SourceOwnership, build_foreign_sources_reason
 from ...module_utils._store.backups.suspects import IN_DOUBT
@@ -293,8 +294,7 @@ def plan_source_hashes(
             files.setdefault(host, []).append(to_hash)
     for source in managed:
         if "backups" not in look and source["address"] not in files:
-            # The module's msg also has the fixes, which the transfer's own error prints.
-            why = " ".join(reason["message"] for reason in look.get("reasons") or ()) or look.get("msg")
+            why = (look.get("reasons") or [{}])[0].get("message") or look.get("msg")
             reasons.append(
                 _build_no_hash_reason(source, "was not queried, because the sources could not be listed", why)
             )
@@ -324,6 +324,7 @@ def _build_no_hash_reason(source: Result, what: str, why: t.Any) -> Result:
         f"{source['name']} {what} ({lines[0]}). Without its hashes, the transferred files can be compared with the "
         "delivered files only by size and time",
         "make sure that Ansible can reach that host and read the delivered files, or set dsm_source_hashes: false",
+        subject=source["address"],
     ).as_dict()
 
 
@@ -332,30 +333,38 @@ def _read_results(result: Result) -> Result:
     return result.get("details") or result
 
 
-def explain_shipment_failure(result: Result, missing_backups: Result | None = None) -> str:
-    """Return the error and the fix for a failed run of ``backup_ship``.
+def explain_shipment_failure(result: Result, missing_backups: Result | None = None) -> Result:
+    """Return the failure of ``backup_ship``, for the ``after`` option of ``refuse``.
 
     The module sees only an empty directory. If the run has observed why it is empty, that cause replaces its advice.
 
-    :param missing_backups: the ``cause``, ``message`` and ``remedy`` from the plan of the shipment
+    :param missing_backups: the ``cause``, ``message`` and fix from the plan of the shipment
     """
+    failure = read_failure(result)
     is_empty = result.get("error_code") == "SOURCE_EMPTY"
     if is_empty and missing_backups and BackupCause(missing_backups["cause"]) in _CAUSES_IN_THE_CLUSTER:
-        return f"{result['msg']} {missing_backups['message']} Fix: {missing_backups['remedy']}"
-    return f"{result['msg']} Fix: {result.get('remedy') or 'See the failed task above.'}"
+        message = f"{failure.problems[0].message} {missing_backups['message']}"
+        failure = Failure((Problem("SOURCE_EMPTY", message, read_ways(missing_backups)),))
+    return failure.as_dict()
 
 
 def build_shipment_report(
-    result: Result, node: str = "", requested_at: str = "", release: str = "", _nodes: Result | None = None
+    result: Result,
+    node: str = "",
+    requested_at: str = "",
+    release: str = "",
+    _nodes: Result | None = None,
+    _unhashed: t.Iterable[Result] = (),
 ) -> dict[str, t.Any]:
     """Summarise a result of ``backup_ship``, even if it failed.
 
     :param requested_at: the start time of the snapshot that the run waited for
     :param release: the cluster's current DSM version, if a member has reported it
     :param _nodes: private; the ``platform_id`` and ``version`` of each node that responded to this run
+    :param _unhashed: private; the ``reasons`` from :func:`plan_source_hashes`
     :returns: the ``cluster_id``, the newly ``published`` IDs, the IDs that are ``golden`` for the node, the ID of the
-        ``requested`` backup (under ``in_doubt`` if its origin is uncertain), ``lines`` of text, and
-        the private ``_summary``
+        ``requested`` backup (under ``in_doubt`` if its origin is uncertain), the private ``_summary``, and the
+        ``_unhashed`` reasons of the hosts from which a backup was stored
     """
     returns = _read_results(result)
     backups = returns.get("backups", ())
@@ -364,13 +373,14 @@ def build_shipment_report(
     shipped = len(backups) - len(new)
     others = f" and {format_count(shipped, 'previously shipped backup')}" if shipped else ""
     outcome = f"Found {format_count(len(new), 'new backup')}{others}.{moved}"
-    notes = [note for note in returns.get("notes", ()) if note.startswith((*_NOTE_CODES, *_WARNING_CODES))]
+    notices = list(map(Problem.from_dict, returns.get("notices", ())))
     fields = SummaryFields(
         result=[outcome],
         backups=list(_format_backup_lines(new, release, _nodes or {})),
-        warning=[note for note in notes if note.startswith(_WARNING_CODES)],
-        note=[note for note in notes if note.startswith(_NOTE_CODES)],
+        warning=[notice for notice in notices if notice.code in _WARNING_CODES],
+        note=[notice for notice in notices if notice.code in _NOTE_CODES],
     )
+    places = {backup.get("place") for backup in new if backup["published"]}
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
     return {
@@ -378,8 +388,8 @@ def build_shipment_report(
         "cluster_id": returns.get("cluster_id") or "",
         "published": [backup["id"] for backup in new if backup["published"]],
         "golden": [name for name, kind in kinds.items() if kind in ("golden", "proved")],
-        "lines": [outcome, *fields.backups, *notes],
         "_summary": fields.as_result(),
+        "_unhashed": [reason for reason in _unhashed if reason["subject"] in places],
     }
 
 

@@ -43,10 +43,5 @@
 - name: Save the checksums
   ansible.builtin.set_fact:
     __backup_ship_hashes: "{{ __backup_ship_hashing.found }}"
+    __backup_ship_hash_problems: "{{ __backup_ship_hashing.reasons }}"
     backup_ship_unhashed: "{{ __backup_ship_hashing.reasons | kmsops.fortanix_dsm._format_reasons }}"
-
-- name: Show the delivery hosts that could not compute checksums
-  kmsops.fortanix_dsm.show:
-    warning: "{{ backup_ship_unhashed }}"
-  no_log: false
-  when: backup_ship_unhashed | length > 0

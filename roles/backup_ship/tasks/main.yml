@@ -42,6 +42,7 @@
     __backup_ship_hashes: {}
     __backup_ship_skews: {}
     __backup_ship_attempt: "{{ __backup_ship_attempt | int + 1 if __backup_ship_is_repeated | default(false) else 1 }}"
+    __backup_ship_hash_problems: []
     backup_ship_unhashed: []
 
 - name: Gather the cluster state and read the event log
@@ -68,18 +69,22 @@
   register: __backup_ship_only
 
 - name: Fail if no cluster was specified
-  ansible.builtin.fail:
-    msg: >-
-      CLUSTER_UNKNOWN: backup_ship_members is empty, so no member was queried. Fix: list the production nodes in the inventory,
-      or pass them to the role.
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: CLUSTER_UNKNOWN
+        message: >-
+          backup_ship_members is empty, so no member was queried
+        remedy: list the production nodes in the inventory, or pass them to the role
   no_log: false
   when: __backup_ship_whose.cluster.fingerprint | length == 0 and __backup_ship_members | length == 0
 
 - name: Fail if the cluster that made the backups is unknown
-  ansible.builtin.fail:
-    msg: >-
-      CLUSTER_UNKNOWN: none of {{ __backup_ship_members | join(', ') }} is responding, and the store's event log does not list a cluster.
-      Fix: start a cluster member, or set dsm_cluster_id.
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: CLUSTER_UNKNOWN
+        message: >-
+          none of {{ __backup_ship_members | join(', ') }} is responding, and the store's event log does not list a cluster
+        remedy: start a cluster member, or set dsm_cluster_id
   no_log: false
   when: __backup_ship_whose.cluster.fingerprint | length == 0
 
@@ -157,10 +162,17 @@
       register: __backup_ship_result
   rescue:
     - name: Report why the transfer failed
-      ansible.builtin.fail:
-        msg: "{{ __backup_ship_result | kmsops.fortanix_dsm._explain_shipment_failure(__backup_ship_missing | default(none)) }}"
+      kmsops.fortanix_dsm.refuse:
+        after: ["{{ ansible_failed_result | kmsops.fortanix_dsm._explain_shipment_failure(__backup_ship_missing | default(none)) }}"]
+        is_refusal: false
       no_log: false
   always:
+    - name: Show the delivery hosts whose backups were stored without their checksums
+      kmsops.fortanix_dsm.show:
+        warning: "{{ __backup_ship_report['_unhashed'] }}"
+      no_log: false
+      when: __backup_ship_hash_problems | length > 0
+
     - name: Verify every byte of the new backups in the store
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_verify
@@ -191,10 +203,14 @@
     __dsm_requested_backup: "{{ __backup_ship_report.requested }}"
 
 - name: Fail if no golden backup arrived for the DR node
-  ansible.builtin.fail:
-    msg: >-
-      NOT_GOLDEN: cannot confirm that any of {{ backup_ship_backups | map(attribute='id') | join(', ') }} was taken while {{ backup_ship_golden_for }}
-      was a member. This can happen if DSM is upgraded during the run. Fix: rerun this playbook.
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: NOT_GOLDEN
+        message: >-
+          cannot confirm that any of {{ backup_ship_backups | map(attribute='id') | join(', ') }} was taken while
+          {{ backup_ship_golden_for }} was a member. This can happen if DSM is upgraded during the run.
+        ways: [{text: rerun this playbook, command: {playbook: THIS_RUN}}]
+    is_refusal: false
   no_log: false
   when:
     - not ansible_check_mode

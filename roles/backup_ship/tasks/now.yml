@@ -2,8 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Fail if no healthy member can take the backup
-  ansible.builtin.fail:
-    msg: "NO_HEALTHY_MEMBER: no healthy cluster member is responding, so no backup can be started"
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: NO_HEALTHY_MEMBER
+        message: >-
+          no healthy cluster member is responding, so no backup can be started
+        ways: [{text: check the cluster, command: {playbook: cluster_status}}]
   no_log: false
   when: witnesses_member | length == 0
 

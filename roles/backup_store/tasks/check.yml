@@ -27,8 +27,7 @@
     __backup_store_reasons: >-
       {{ __backup_store_decided.reasons
          + {'dsm_bandwidth_limit': 'dsm_bandwidth_limit' | kmsops.fortanix_dsm._setting} | kmsops.fortanix_dsm._check_variable_values }}
-    __dsm_changed_host_keys: >-
-      {{ __backup_store_decided.changed_keys | kmsops.fortanix_dsm._format_reasons('dsm_accept' | kmsops.fortanix_dsm._setting) }}
+    __dsm_changed_host_keys: "{{ __backup_store_decided.changed_keys }}"
 
 - name: Run the preflight checks
   ansible.builtin.include_role:

@@ -46,12 +46,17 @@
         state: absent
 
     - name: Fail because sshd would not restrict the delivery account
-      ansible.builtin.fail:
-        msg: >-
-          SSHD_REFUSES: sshd would not restrict {{ __backup_store_drop_user }} to its directory
-          ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }}). The new sshd configuration was
-          removed, and sshd was not reloaded. Fix: include /etc/ssh/sshd_config.d/*.conf in /etc/ssh/sshd_config before any Match block (requires
-          OpenSSH 8.2 or newer), then rerun this playbook.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: SSHD_REFUSES
+            message: >-
+              sshd would not restrict {{ __backup_store_drop_user }} to its directory
+              ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }}).
+              The new sshd configuration was removed, and sshd was not reloaded.
+            ways:
+              - include /etc/ssh/sshd_config.d/*.conf in /etc/ssh/sshd_config before any Match block (requires OpenSSH 8.2 or newer)
+              - {text: then rerun this playbook, command: {playbook: THIS_RUN}}
+        is_refusal: false
       no_log: false
 
 - name: Reload sshd

@@ -62,11 +62,17 @@
       register: __backup_store_completed
 
     - name: Fail if new logins do not work
-      ansible.builtin.fail:
-        msg: >-
-          HOST_UNREACHABLE: new logins to {{ inventory_hostname }} have failed since sshd was reloaded. The reload also applied any other pending
-          changes to the sshd configuration. Fix: keep your existing sessions on that host open and check the sshd log. Rerun when you can log in
-          again.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: HOST_UNREACHABLE
+            message: >-
+              new logins to {{ inventory_hostname }} have failed since sshd was reloaded. The reload also applied any other pending
+              changes to the sshd configuration.
+            subject: "{{ inventory_hostname }}"
+            ways:
+              - keep your existing sessions on that host open and check the sshd log
+              - {text: rerun when you can log in again, command: {playbook: THIS_RUN}}
+        is_refusal: false
       no_log: false
       when: __backup_store_completed is unreachable
 
@@ -143,5 +149,5 @@
         warning: "{{ __backup_store_delivery.doubts }}"
         next:
           - Give the account a quota. If it fills the store's disk, no new backups can be shipped.
-          - "Check the setup: ansible-playbook -i inventory kmsops.fortanix_dsm.check_setup"
+          - {text: Check the setup, command: {playbook: check_setup}}
       no_log: false

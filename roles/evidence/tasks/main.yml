@@ -45,7 +45,8 @@
 
   rescue:
     - name: Fail if a signature is required
-      ansible.builtin.fail:
-        msg: "{{ ansible_failed_result | kmsops.fortanix_dsm._describe_step_failure({}) }}"
+      kmsops.fortanix_dsm.refuse:
+        after: ["{{ ansible_failed_result | kmsops.fortanix_dsm._build_failure_result }}"]
+        is_refusal: false
       no_log: false
       when: "'evidence_required' | kmsops.fortanix_dsm._option"

@@ -87,10 +87,12 @@
         __backup_verify_accept: []
 
     - name: Fail if a stored copy was not fully verified
-      ansible.builtin.fail:
-        msg: >-
-          NOT_PROVED: {{ __source_clean_unproved | join(', ') }} could not be fully verified on {{ source_clean_store }}. Nothing was
-          deleted. Fix: check the verification results above, and do not set backup_verify role variables on the command line.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: NOT_PROVED
+            message: >-
+              {{ __source_clean_unproved | join(', ') }} could not be fully verified on {{ source_clean_store }}. Nothing was deleted.
+            remedy: check the verification results above, and do not set backup_verify role variables on the command line
       no_log: false
       when: __source_clean_unproved | length > 0
 

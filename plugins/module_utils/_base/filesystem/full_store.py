@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from ..output.playbook_commands import format_command
+from ..output.playbook_commands import build_command
+from ..problems import Way
 
 #: The code of the refusal. As an override, it lets pruning delete good backups.
 STORE_FULL = "STORE_FULL"
@@ -16,10 +17,11 @@ LEAST_FREE = 1 << 20
 DISK_IS_FULL = "its disk is full"
 
 
-def advise_freeing_space(**variables: str) -> str:
+def advise_freeing_space(**variables: str) -> list[Way]:
     """Return the fix for a store that has no room for the next backup. ``variables`` select the store."""
-    return (
-        "Enlarge the file system or remove other files from it. Alternatively, make room for one backup, which deletes "
-        "the oldest good backups if necessary (add --check to list them): "
-        + format_command("prune_backups", **variables, dsm_accept=STORE_FULL)
-    )
+    prune = build_command("prune_backups", **variables, dsm_accept=STORE_FULL)
+    return [
+        Way("Enlarge the file system or remove other files from it."),
+        Way("If you cannot, list the backups that pruning would delete to make room", prune._replace(check=True)),
+        Way("To make room for one backup, deleting the oldest good backups if necessary", prune, is_override=True),
+    ]

@@ -5,7 +5,7 @@
 """Parses untrusted JSON documents and UTC times strictly, and computes checksums. No side effects.
 
 Files in a backup store may be truncated, foreign, edited or newer than this code. A value that is not fully understood
-is always reported as a :class:`DocumentProblem`, never replaced by a default (safety rule "unknown is failed").
+is always reported as a :class:`Problem`, never replaced by a default (safety rule "unknown is failed").
 """
 
 from __future__ import annotations
@@ -16,7 +16,9 @@ import hashlib
 import json
 import math
 import re
-from typing import Any, Iterable, Mapping, NamedTuple
+from typing import Any, Iterable, Mapping
+
+from ..problems import Problem
 
 UTC_FORMAT = re.compile(r"^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:\.(\d{1,6}))?(?:Z|\+00:00)\Z", re.ASCII)
 SHA256 = re.compile(r"^[0-9a-f]{64}\Z", re.ASCII)
@@ -25,18 +27,19 @@ _CANONICAL = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_asci
 _KEYS: dict[str, str] = {}
 
 
-class DocumentProblem(NamedTuple):
-    """One problem, with a stable ``code`` and a ``message`` for users."""
+DocumentProblem = Problem  # LEGACY
 
-    code: str
-    message: str
+
+def serialise_problems(problems: Iterable[Problem]) -> list[dict[str, str]]:
+    """Return only the code and message of each problem, as manifests and the results about backups record them."""
+    return [{"code": problem.code, "message": problem.message} for problem in problems]
 
 
 class InvalidDocumentError(ValueError):
     """A document is invalid. ``problems`` lists all the reasons."""
 
-    def __init__(self, problems: Iterable[DocumentProblem]) -> None:
-        self.problems: list[DocumentProblem] = list(problems)
+    def __init__(self, problems: Iterable[Problem]) -> None:
+        self.problems: list[Problem] = list(problems)
         super().__init__("; ".join(problem.message for problem in self.problems))
 
 
@@ -107,13 +110,13 @@ def parse_json_object(data: bytes, what: str) -> dict[str, Any]:
     object.
     """
     if not data.strip():
-        raise InvalidDocumentError([DocumentProblem("EMPTY", f"{what} is empty")])
+        raise InvalidDocumentError([Problem("EMPTY", f"{what} is empty")])
     try:
         value = _DECODER.decode(data.decode("utf-8"))
     except (UnicodeDecodeError, ValueError, RecursionError) as error:
-        raise InvalidDocumentError([DocumentProblem("UNREADABLE", f"{what} is not valid JSON ({error})")]) from None
+        raise InvalidDocumentError([Problem("UNREADABLE", f"{what} is not valid JSON ({error})")]) from None
     if not isinstance(value, dict):
-        raise InvalidDocumentError([DocumentProblem("UNREADABLE", f"{what} is not a JSON object")])
+        raise InvalidDocumentError([Problem("UNREADABLE", f"{what} is not a JSON object")])
     return value
 
 

@@ -16,7 +16,8 @@ from dataclasses import dataclass, field
 from urllib.parse import parse_qs, quote, unquote, unquote_to_bytes, urlsplit
 
 from ..._base.errors import Refused
-from ..._base.output.playbook_commands import escape_command_lookalikes, format_command
+from ..._base.output.playbook_commands import build_command
+from ..._base.problems import Way
 from ..._sftp.sftp import FileAttributes, format_host_output
 from . import bucket_settings
 from .bucket_settings import Bucket, Credentials
@@ -67,7 +68,7 @@ def build_missing_sdk_error(bucket: Bucket) -> Refused:
         f"The store needs the Python package {name} {major}.{minor} or newer to read "
         f"{bucket_settings.format_bucket_address(bucket)}.",
         "NO_RCLONE",
-        f"To install it on the store, run: {format_command('ship_backups')}",
+        Way("To install it on the store", build_command("ship_backups")),
     )
 
 
@@ -134,4 +135,4 @@ class BucketAccess:
         for secret in sorted(spellings, key=len, reverse=True):
             text = text.replace(secret, "(hidden)")
         without_queries = re.sub(r"\?[^\s\"]+", "", text)
-        return escape_command_lookalikes(format_host_output(without_queries.encode("utf-8", "replace")))
+        return format_host_output(without_queries.encode("utf-8", "replace"))

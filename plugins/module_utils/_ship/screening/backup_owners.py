@@ -11,9 +11,9 @@ import itertools
 import posixpath
 import typing as t
 
-from ..._base.output.rerun_offers import build_offer
+from ..._base.output.playbook_commands import build_command, build_rerun
 from ..._base.parsers.json_documents import parse_utc_time
-from ..._base.problems import UNCHECKED, Problem
+from ..._base.problems import UNCHECKED, Problem, Way
 from ..._cluster.event_log import EventLog, list_node_aliases
 from ..._cluster.quorum import is_majority
 from ..._store.ledger.delivery_trail import read_time_written
@@ -203,16 +203,14 @@ def _put_latecomers_first(records: t.Sequence[Record], mine: str) -> list[Record
 
 def build_foreign_sources_reason(foreign_places: t.Sequence[str]) -> Problem:
     """Return the refusal for a cluster whose sources all belong to another one."""
-    take_over = build_offer("If this cluster has taken over that location, add", dsm_accept="SHARED_DIRECTORY")
+    take_over = build_rerun(dsm_accept="SHARED_DIRECTORY")
     return Problem(
         "FORMER_PRODUCTION_DELIVERS",
         f"only another cluster has delivered to {', '.join(foreign_places)}; this cluster delivers elsewhere",
         [
-            (
-                "set dsm_recovery_sources to this cluster's delivery location, then run ship_backups from a controller, which "
-                f"also updates the store's timers. {take_over.text}"
-            ),
-            *(take_over,),
+            "set dsm_recovery_sources to this cluster's delivery location",
+            Way("then ship from a controller, which also updates the store's timers", build_command("ship_backups")),
+            Way("only if this cluster has taken over that location, use it", take_over, is_override=True),
         ],
     )
 

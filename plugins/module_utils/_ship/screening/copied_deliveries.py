@@ -16,7 +16,8 @@ import re
 import typing as t
 from datetime import datetime, timezone
 
-from ..._base.output.playbook_commands import format_command
+from ..._base.output.playbook_commands import build_command
+from ..._base.problems import Problem, Way
 from ..._store.backups.backup_time import MAX_SKEW
 
 #: Maximum gap (s) between two deliveries from the same copy operation, with and without dates in their names
@@ -51,18 +52,21 @@ class CopiedGroup(t.NamedTuple):
     sign: str = "nearly identical timestamps"
 
     @property
-    def warning(self) -> str:
+    def warning(self) -> Problem:
         first, *others = self.dates
         what = (
-            f"CLOCK_SKEW: {first} and neighbouring deliveries have {self.sign}, which suggests a copy or migration. "
+            f"{first} and neighbouring deliveries have {self.sign}, which suggests a copy or migration. "
             f"The timestamps do not show when these backups ({len(others) + 1} new) were taken."
         )
         if self.dates[first] is not None:
-            return f"{what} The dates in their names are used instead, as UTC."
-        return (
-            f"{what} Any of them may be the newest, so retention will keep them all until later backups replace them. "
-            f"Take a new backup: {format_command('ship_backups', dsm_backup_now='true')}. If you must recover before "
-            "then, choose a backup with dsm_backup_id."
+            return Problem("CLOCK_SKEW", f"{what} The dates in their names are used instead, as UTC.")
+        return Problem(
+            "CLOCK_SKEW",
+            f"{what} Any of them may be the newest, so retention will keep them all until later backups replace them.",
+            [
+                Way("Take a new backup", build_command("ship_backups", dsm_backup_now="true")),
+                "If you must recover before then, choose a backup with dsm_backup_id.",
+            ],
         )
 
 

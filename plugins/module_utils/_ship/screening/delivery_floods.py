@@ -9,7 +9,8 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ..._base.parsers.json_documents import DocumentProblem, format_utc_time, parse_utc_time
+from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
+from ..._base.problems import Problem
 from ..._store.backups import backup_time, suspects
 from ..._store.backups.backup_time import BackupTime
 from ..._store.backups.freshness import count_due_backups, parse_backup_schedule
@@ -20,7 +21,7 @@ _DAY, _HOUR = 86400, 3600
 
 def check_delivery_flood(
     arrived: int, trusted: t.Sequence[Manifest], schedules: t.Mapping[str, float]
-) -> list[DocumentProblem]:
+) -> list[Problem]:
     """Return a problem if far more backups arrived than were scheduled, since the last trusted backup or within a day.
 
     A sender can set any timestamp on new files, so only trusted backups' times and the local clock are used.
@@ -46,9 +47,7 @@ def check_delivery_flood(
     return []
 
 
-def check_past_delivery_flood(
-    written: t.Sequence[BackupTime], schedules: t.Mapping[str, float]
-) -> list[DocumentProblem]:
+def check_past_delivery_flood(written: t.Sequence[BackupTime], schedules: t.Mapping[str, float]) -> list[Problem]:
     """Return a problem if there are far more old deliveries than were scheduled during the period they span."""
     if not written:
         return []

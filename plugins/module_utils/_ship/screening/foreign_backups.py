@@ -12,7 +12,8 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ..._base.parsers.json_documents import DocumentProblem, parse_utc_time
+from ..._base.parsers.json_documents import parse_utc_time
+from ..._base.problems import Problem
 from ..._base.reasons import parse_accepted_codes
 from ..._store.backups import suspects
 from ..._store.backups.freshness import count_due_backups, find_scheduled_start, parse_backup_schedule
@@ -40,7 +41,7 @@ class ForeignBackupCheck:
         self._mine = options["cluster"]["fingerprint"]
         self._schedule = parse_backup_schedule(options["cron_schedule"])
 
-    def check_delivery(self, delivery: Delivery, content: str) -> list[DocumentProblem]:
+    def check_delivery(self, delivery: Delivery, content: str) -> list[Problem]:
         """Return the reason why a delivery with this content may be another cluster's backup."""
         is_vouched_for = self._options["identify_argv"] or suspects.IN_DOUBT in parse_accepted_codes(
             self._options["accept"]
@@ -51,7 +52,7 @@ class ForeignBackupCheck:
             why = self._about_requested(delivery, content)
         else:
             why = self._about_unasked(delivery)
-        return [DocumentProblem(suspects.IN_DOUBT, why)] if why else []
+        return [Problem(suspects.IN_DOUBT, why)] if why else []
 
     def _about_unasked(self, delivery: Delivery) -> str:
         place = self._arrivals.places[delivery.source]

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import format_command
-from ..._base.problems import UNCHECKED, Problem
-from ..._report.formatting import format_count
+from ..._base.output.formatting import format_count
+from ..._base.output.playbook_commands import build_command
+from ..._base.problems import UNCHECKED, Problem, Way
 from ..._store.backups.backup_time import read_manifest_time
 from ..._store.backups.manifest import Manifest
 from ..._store.ledger.log_summary import LogSummary
@@ -47,13 +47,13 @@ def report_other_cluster_backups(
     is_newest = bool(own) and all(taken.is_newer_than(other) for other in own)
     was_seen_running = taken.earliest <= history.ran_until(last.fingerprint)
     if run.write and is_newest and not was_seen_running:
-        take_over = format_command("ship_backups", dsm_accept="SHARED_DIRECTORY", dsm_backup_now="true")
+        take_over = build_command("ship_backups", dsm_accept="SHARED_DIRECTORY", dsm_backup_now="true")
         doubt = f"{what} It is newer than every production backup, and no shipment has seen that cluster running."
-        remedy = (
-            f"Check which clusters are running: {format_command('cluster_status')}. If production now delivers there, "
-            "list that location as production's backup source in the inventory. Then override this check once: "
-            f"{take_over}"
-        )
+        remedy = [
+            Way("Check which clusters are running", build_command("cluster_status")),
+            Way("If production now delivers there, list that location as production's backup source in the inventory."),
+            Way("Once the inventory lists it, override this check once and take a backup", take_over, is_override=True),
+        ]
         if not run.passes([Problem("SHARED_DIRECTORY", doubt, remedy, risk=UNCHECKED)]):
             return
-    run.notes.append(f"FORMER_PRODUCTION_DELIVERS: {what}")
+    run.notes.append(Problem("FORMER_PRODUCTION_DELIVERS", what))

@@ -9,18 +9,23 @@ from __future__ import annotations
 import contextlib
 
 from ..._base.errors import DsmError
-from ..._base.output.playbook_commands import format_command
-from ..._base.problems import UNCHECKED, Problem
+from ..._base.output.playbook_commands import build_command
+from ..._base.problems import UNCHECKED, Problem, Way
 from ..._store.backups.backup_time import read_manifest_time
 from .. import arguments
 from ..deliveries import DeliveryCollector
 from ..delivery_history import DeliveryHistory
 from ..intake import IntakeRun
 
+_SAVE = Way("To keep them as backups of the former production cluster", build_command("save_former_production"))
 _REMEDY = (
-    "If this cluster now delivers there, override this once: "
-    f"{format_command('ship_backups', dsm_accept='SHARED_DIRECTORY')}. Otherwise, check which clusters are running: "
-    f"{format_command('cluster_status')}"
+    Way("Check which clusters are running", build_command("cluster_status")),
+    _SAVE,
+    Way(
+        "Only if this cluster now delivers there, take over that location",
+        build_command("ship_backups", dsm_accept="SHARED_DIRECTORY"),
+        is_override=True,
+    ),
 )
 
 
@@ -47,9 +52,8 @@ def report_skipped_sources(run: IntakeRun, history: DeliveryHistory, arrivals: D
             last = arrivals.written(new[-1])
             what = (
                 f"{source.label} is skipped because only another cluster has delivered there. It has {len(new)} "
-                f"deliveries that are not in the store, the latest from {last.text}. To keep them as backups of the "
-                f"former production cluster, run: {format_command('save_former_production')}"
+                f"deliveries that are not in the store, the latest from {last.text}."
             )
             is_newest = last.latest > max(times, default=0) and not run.options["snapshot_started"]
             if not is_newest or run.passes([Problem("SOURCE_SKIPPED", what, _REMEDY, risk=UNCHECKED)]):
-                run.notes.append(f"SOURCE_SKIPPED: {what}")
+                run.notes.append(Problem("SOURCE_SKIPPED", what, _SAVE))

@@ -12,7 +12,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..._base.errors import DsmError
-from ..._base.parsers.json_documents import DocumentProblem
+from ..._base.problems import Problem
 from ..._store.archives import archive_reader, sstable
 from ..._store.backups import backup_time, suspects
 from ..._store.backups.freshness import parse_backup_schedule
@@ -31,11 +31,11 @@ from .delivery_floods import check_delivery_flood, check_past_delivery_flood
 _ARCHIVED_AFTER = 30 * 86400
 #: Maximum number of files per backup whose format is checked
 _MOST_READ = 32
-_MAY_BE_AUDIT_LOG = DocumentProblem(
+_MAY_BE_AUDIT_LOG = Problem(
     "MAY_BE_AUDIT_LOG",
     "audit log backups are delivered to the same directory, and dsm_backup_exclude does not exclude them",
 )
-_UNDATED = DocumentProblem(
+_UNDATED = Problem(
     "CLOCK_SKEW", "its files are dated in the future, so it may be older than the backups that arrived with it"
 )
 
@@ -59,7 +59,7 @@ class SuspectScreening:
         self._trusted: dict[Source, list[Manifest]] = {}
         self._names = {manifest.source["path"] for manifest in history.trusted}
         self._contents = {manifest.content for manifest in history.trusted}
-        self._floods: dict[Delivery, list[DocumentProblem]] = {}
+        self._floods: dict[Delivery, list[Problem]] = {}
         self._undated = self._find_undated(new)
         #: deliveries with a good backup's name and size, which are probably that backup with a new timestamp
         self._familiar: set[Delivery] = set()
@@ -68,7 +68,7 @@ class SuspectScreening:
             for source in dict.fromkeys(delivery.source for delivery in new):
                 self._find_floods(source, [delivery for delivery in new if delivery.source is source])
 
-    def check_at_source(self, delivery: Delivery) -> list[DocumentProblem]:
+    def check_at_source(self, delivery: Delivery) -> list[Problem]:
         """Return any reasons for suspicion that can be detected without transferring the delivery."""
         problems = self._judged(delivery, _peek_at_source(delivery) if self._before(delivery.source) else [])
         if delivery in self._familiar:
@@ -107,7 +107,7 @@ class SuspectScreening:
         fuller = backup_fragments.list_fuller_backups(trusted) if trusted[-1] is manifest else []
         return min((len(backup.core) for backup in fuller), default=0)
 
-    def _judged(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[DocumentProblem]:
+    def _judged(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
         if any(reason.code == "TOO_SMALL" for reason in delivery.reasons):
             # The delivery was refused because of its size, and an operator has overridden the refusal.
             return []
@@ -119,7 +119,7 @@ class SuspectScreening:
             found.append(_MAY_BE_AUDIT_LOG)
         return found
 
-    def _differences(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[DocumentProblem]:
+    def _differences(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
         return list(
             suspects.check_against_earlier_backups(
                 _build_delivery_shape(delivery, heads), self._before(delivery.source), self._names
@@ -174,7 +174,7 @@ class SuspectScreening:
         self._floods.update(dict.fromkeys(others, self._flood(trusted, others)))
         self._floods.update(dict.fromkeys(continuing, self._flood(trusted, continuing)))
 
-    def _flood(self, trusted: t.Sequence[Manifest], deliveries: t.Sequence[Delivery]) -> list[DocumentProblem]:
+    def _flood(self, trusted: t.Sequence[Manifest], deliveries: t.Sequence[Delivery]) -> list[Problem]:
         """Return a problem if these deliveries are too many."""
         schedules = self._history.schedules()
         fit = [delivery for delivery in deliveries if delivery.key not in self._history.unfit]

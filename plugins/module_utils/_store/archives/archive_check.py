@@ -21,7 +21,7 @@ from itertools import count, takewhile
 
 from ..._base.errors import Unreadable
 from ..._base.filesystem.disk import read_in_chunks
-from ..._base.parsers.json_documents import DocumentProblem
+from ..._base.problems import Problem
 from . import archive_reader, sidecar_files, split_files, sstable
 from .archive_reader import ArchiveResult
 from .streams import SIP, JoinedFile, UnpackBudget, UnpackLimitError
@@ -44,7 +44,7 @@ class CompletenessResult(t.NamedTuple):
 
     #: ``archive``, ``snapshot``, both joined by ``+``, or ``unknown``
     structure: str
-    problems: list[DocumentProblem]
+    problems: list[Problem]
     #: why the backup's completeness is unknown, or ""
     not_checked: str = ""
 
@@ -69,7 +69,7 @@ def check_completeness(
         try:
             backup.read(path)
         except UnpackLimitError:
-            too_large = DocumentProblem(OVER_LIMIT, f"{path} unpacks to more than {backup.budget.limit} bytes")
+            too_large = Problem(OVER_LIMIT, f"{path} unpacks to more than {backup.budget.limit} bytes")
             return CompletenessResult("unknown", [*backup.problems, too_large], "it unpacks to more than the limit")
         except OSError as error:
             message = f"{error.filename or os.path.join(directory, path)}: {error.strerror or error}"
@@ -85,7 +85,7 @@ class _BackupFiles:
         self._remark = remark
         self.sizes = {path: _read_size(self._place(path)) for path in paths}
         self.budget = UnpackBudget(UNPACKED_BASE + UNPACKED_RATIO * sum(self.sizes.values()))
-        self.problems: list[DocumentProblem] = []
+        self.problems: list[Problem] = []
         series = split_files.find_file_series({path for path in self.sizes if not self._is_sidecar(path)})
         self._series = {one.paths[0]: one for one in series}
         self._later_parts = _find_later_parts(series)
@@ -116,7 +116,7 @@ class _BackupFiles:
 
     def _read_file(self, path: str) -> None:
         if gap := self._gap(path):
-            self.problems.append(DocumentProblem("TRUNCATED", f"{path} is part of a split file, and {gap}"))
+            self.problems.append(Problem("TRUNCATED", f"{path} is part of a split file, and {gap}"))
             self._read_as_parts.update(self._series[path].paths if path in self._series else ())
             return
         with open(self._place(path), "rb") as file:
@@ -129,7 +129,7 @@ class _BackupFiles:
             self._kinds.add("archive")
         if reading.damage:
             message = f"{name} is not a complete {reading.kind} file: {reading.damage}"
-            self.problems.append(DocumentProblem("TRUNCATED", message))
+            self.problems.append(Problem("TRUNCATED", message))
         elif reading.not_checked and (reading.kind or not self._is_note(path)):
             self._not_checked.add(reading.not_checked)
         if reading.not_checked == archive_reader.OTHER_BYTES:
@@ -204,7 +204,7 @@ def _read_size(path: str) -> int:
         return 0
 
 
-def _check_sstable(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[DocumentProblem]:
+def _check_sstable(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[Problem]:
     """Yield the SSTable problems revealed by one component file.
 
     ``TOC.txt`` lists the other components, and ``Digest.crc32`` contains the data file's CRC.
@@ -216,14 +216,14 @@ def _check_sstable(directory: str, path: str, listed: t.Container[str]) -> t.Ite
     with open(os.path.join(directory, path), "rb") as file:
         content = file.read(sstable.LONGEST_CONTENTS + 1)
     if component == sstable.CONTENTS and len(content) > sstable.LONGEST_CONTENTS:
-        yield DocumentProblem("BAD_CONTENTS", f"{path} is larger than any table of contents that Cassandra writes")
+        yield Problem("BAD_CONTENTS", f"{path} is larger than any table of contents that Cassandra writes")
     elif component == sstable.CONTENTS:
         needed = [f"{table}-{suffix}" for suffix in sstable.parse_toc(content) if suffix not in sstable.REBUILT]
         for name in [file_name for file_name in needed if file_name not in listed][:_MOST_REPORTED]:
-            yield DocumentProblem("COMPONENT_MISSING", f"{name} is missing")
+            yield Problem("COMPONENT_MISSING", f"{name} is missing")
     elif data in listed:
         checksum = 0
         for piece in read_in_chunks(os.path.join(directory, data)):
             checksum = zlib.crc32(piece, checksum)
         if content.strip() != b"%d" % checksum:
-            yield DocumentProblem("TRUNCATED", f"{data} does not match the digest written by Cassandra")
+            yield Problem("TRUNCATED", f"{data} does not match the digest written by Cassandra")

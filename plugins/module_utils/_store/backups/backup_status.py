@@ -14,7 +14,7 @@ import functools
 import typing as t
 from dataclasses import dataclass, field
 
-from ..._base.parsers.json_documents import DocumentProblem
+from ..._base.problems import Problem
 from ..._cluster.log_records import BackupRecord
 from ..ledger.events import list_manifest_contradictions
 from ..ledger.ledger_state import STRAY, EventLogState
@@ -37,7 +37,7 @@ class BackupEntry:
     id: str
     state: str  # published, incomplete (no manifest), failed (unusable manifest) or removing
     manifest: Manifest | None
-    problems: list[DocumentProblem]
+    problems: list[Problem]
     notes: BackupNotes = NO_NOTES
     verdict: str = "failed"  # or ok, or unverified
     record: BackupRecord = field(default_factory=BackupRecord)  # in the event log
@@ -45,7 +45,7 @@ class BackupEntry:
     content: str = ""  # equal for identical backups; "" if there is no trusted manifest
     rank: int = 0  # of its cluster, see :meth:`ledger.Folded.rank`
     first: tuple[int, str] = (0, "")  # number and time of the first publication of its content
-    suspect: t.Sequence[DocumentProblem] = ()  # why it must not be relied on until it is cleared
+    suspect: t.Sequence[Problem] = ()  # why it must not be relied on until it is cleared
 
     @property
     def arrival(self) -> dict[str, t.Any]:
@@ -76,7 +76,7 @@ class BackupEntry:
     def foreign(self) -> bool:
         return bool(self.select_problems(*FOREIGN))
 
-    def select_problems(self, *codes: str) -> list[DocumentProblem]:
+    def select_problems(self, *codes: str) -> list[Problem]:
         return [problem for problem in self.problems if problem.code in codes]
 
 
@@ -89,7 +89,7 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
     entry.first = (manifest.sequence, manifest.published_at) if manifest else (int(name[:8]), "")
     if manifest and not manifest.is_backup:
         message = f"{name} is not a backup: {manifest.files[0].path} only contains another file's checksum"
-        entry.problems.append(DocumentProblem("CHECKSUM_FILE", message))
+        entry.problems.append(Problem("CHECKSUM_FILE", message))
         return entry
     if manifest:
         entry.pairs = list_node_pairs(read_sealing_facts(manifest), state.opened)
@@ -98,7 +98,7 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
     if differing:
         facts = ", ".join(fact for fact in differing if fact != "manifest") or "times, members or provenance"
         message = f"the manifest of {name} differs from the event log ({facts}), so one of them was modified"
-        entry.problems.append(DocumentProblem("TAMPERED", message))
+        entry.problems.append(Problem("TAMPERED", message))
     if differing or not manifest:
         # The backup may be repaired later, and the event log still shows which nodes need it.
         entry.pairs = list(
@@ -112,17 +112,17 @@ def apply_event_log(entry: BackupEntry, state: EventLogState, log_damaged: bool)
         entry.first = earlier
     if log_damaged and entry.verdict == "ok":
         entry.problems.append(
-            DocumentProblem("LEDGER_BROKEN", f"{name} was verified, but the event log has since been damaged")
+            Problem("LEDGER_BROKEN", f"{name} was verified, but the event log has since been damaged")
         )
         entry.verdict = "unverified"
     return entry
 
 
-def _list_suspicions(manifest: Manifest, state: EventLogState) -> t.Sequence[DocumentProblem]:
+def _list_suspicions(manifest: Manifest, state: EventLogState) -> t.Sequence[Problem]:
     """Return the reasons why a backup is suspect. Earlier releases published audit log backups as ordinary ones."""
     found = manifest.suspect
     if is_audit_log(manifest.source["path"]) and "AUDIT_LOG" not in manifest.accepted:
-        found = (*found, DocumentProblem("AUDIT_LOG", "its name indicates that it contains only the audit log"))
+        found = (*found, Problem("AUDIT_LOG", "its name indicates that it contains only the audit log"))
     return () if found and state.is_cleared(manifest.id) else found
 
 

@@ -11,7 +11,8 @@ from datetime import datetime, timedelta, timezone
 from typing import Iterable, Sequence
 
 from ..._base.parsers.cron import CronError, CronSchedule, parse_cron_schedule
-from ..._base.parsers.json_documents import DocumentProblem, format_utc_time, parse_utc_time
+from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
+from ..._base.problems import Problem
 from .backup_status import BackupEntry, list_distinct_backups
 from .backup_time import MAX_SKEW, read_manifest_time
 from .manifest import Manifest
@@ -79,10 +80,10 @@ def check_freshness(
     schedule: CronSchedule | None = None,
     grace: float = 0.0,
     min_ratio: float = 0.0,
-) -> list[DocumentProblem]:
+) -> list[Problem]:
     """Check the newest backup in ``published`` (oldest first) for NO_BACKUP, STALE, LATE, CLOCK_SKEW and SHRUNK."""
     if not published:
-        return [DocumentProblem("NO_BACKUP", "there are no stored backups")]
+        return [Problem("NO_BACKUP", "there are no stored backups")]
     last = published[-1]
     found = []
     taken = read_manifest_time(last)
@@ -94,26 +95,26 @@ def check_freshness(
             f"the newest backup {last.id} was taken at {taken.text}{came}, so it is {format_age(seconds)} old; the "
             f"limit is {format_age(max_age)}"
         )
-        found.append(DocumentProblem("STALE", message))
+        found.append(Problem("STALE", message))
     if is_in_the_future(parse_utc_time(last.published_at), now):
         message = (
             f"the newest backup {last.id} has a storage time in the future: {last.published_at} (current time: "
             f"{format_utc_time(now)})"
         )
-        found.append(DocumentProblem("CLOCK_SKEW", message))
+        found.append(Problem("CLOCK_SKEW", message))
     due = find_last_due_time(schedule, now, grace) if schedule is not None else None
     if due is not None and taken.may_be_before(due - MAX_SKEW):
         message = (
             f"a backup was due at {format_utc_time(due)} and should have arrived within {format_age(grace)}, but the "
             f"newest backup {last.id} was taken at {taken.text}"
         )
-        found.append(DocumentProblem("LATE", message))
+        found.append(Problem("LATE", message))
     if len(published) > 1 and last.bytes < published[-2].bytes * min_ratio:
         message = (
             f"the newest backup {last.id} ({last.bytes} bytes) is less than {min_ratio:g} times the size of the "
             f"previous backup ({published[-2].bytes} bytes)"
         )
-        found.append(DocumentProblem("SHRUNK", message))
+        found.append(Problem("SHRUNK", message))
     return found
 
 

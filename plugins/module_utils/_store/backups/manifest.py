@@ -17,7 +17,8 @@ import re
 from dataclasses import dataclass, field
 from typing import Any, Mapping
 
-from ..._base.parsers.json_documents import DocumentProblem
+from ..._base.parsers.json_documents import serialise_problems
+from ..._base.problems import Problem
 from ..archives.sidecar_files import is_sidecar
 from ..document_formats import (
     COUNT,
@@ -96,7 +97,7 @@ class Manifest:
     accepted: tuple[str, ...] = ()
     ledger: Mapping[str, Any] = field(default_factory=lambda: {"sequence": 0, "hash": "0" * 64})
     #: How it differed from the backups before it when it arrived.
-    suspect: tuple[DocumentProblem, ...] = ()
+    suspect: tuple[Problem, ...] = ()
     #: The first bytes of a suspect file, in hexadecimal.
     begins: str = ""
     #: Checksum of the document that was read; '' for a new manifest.
@@ -123,7 +124,7 @@ class Manifest:
         value = {name: getattr(self, name) for name in _FORM}
         value.update({name: [dict(vars(item)) for item in value[name]] for name in ("sealed_for", "files")})
         if self.suspect:
-            value["suspect"] = [problem._asdict() for problem in self.suspect]
+            value["suspect"] = serialise_problems(self.suspect)
         if self.begins:
             value["begins"] = self.begins
         return dict(value, schema=SCHEMA, kind=_DOCUMENT.kind, members=list(self.members), accepted=list(self.accepted))
@@ -153,7 +154,7 @@ def parse_manifest(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
     value["files"] = files = tuple(FileEntry(**item) for item in value["files"])
     value["sealed_for"] = tuple(_share_sealed_copy(**item) for item in value["sealed_for"])
     value.update(members=tuple(value["members"]), accepted=tuple(value["accepted"]))
-    value["suspect"] = tuple(DocumentProblem(**item) for item in value.get("suspect", ()))
+    value["suspect"] = tuple(Problem(item["code"], item["message"]) for item in value.get("suspect", ()))
     found = Manifest(checksum=checksum, **value)
     dated = found.snapshot_source != "unknown"
     require_conditions(

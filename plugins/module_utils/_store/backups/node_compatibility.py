@@ -9,7 +9,8 @@ from __future__ import annotations
 from typing import Any, Container, Iterator, NamedTuple
 
 from ..._base.names import normalise_name
-from ..._base.parsers.json_documents import DocumentProblem, parse_utc_time
+from ..._base.parsers.json_documents import parse_utc_time, serialise_problems
+from ..._base.problems import Problem
 from ..._cluster.log_records import BackupRecord
 from ..._cluster.parsers import versions
 from .decryptability import DecryptionEvidence, DecryptionObstacle, judge_decryptability
@@ -40,10 +41,10 @@ class BackupNodePair(NamedTuple):
 
     node: str
     kind: str
-    reasons: tuple[DocumentProblem, ...]
+    reasons: tuple[Problem, ...]
 
     def as_dict(self) -> dict[str, Any]:
-        return {"node": self.node, "kind": self.kind, "reasons": [reason._asdict() for reason in self.reasons]}
+        return {"node": self.node, "kind": self.kind, "reasons": serialise_problems(self.reasons)}
 
 
 def read_recorded_sealing_facts(backup_id: str, backup: BackupRecord) -> SealingFacts:
@@ -75,7 +76,7 @@ def classify_pair(
     """
     sealed = {normalise_name(sealed.node): sealed for sealed in copy.sealed_for}.get(normalise_name(node))
     if sealed is None:
-        missing = DocumentProblem("NOT_SEALED", f"{copy.id} records no copy of the master key sealed for {node}")
+        missing = Problem("NOT_SEALED", f"{copy.id} records no copy of the master key sealed for {node}")
         return BackupNodePair(
             node, judge_decryptability(DecryptionEvidence(copy.version, version)).certainty, (missing,)
         )
@@ -94,17 +95,15 @@ def classify_pair(
         return BackupNodePair(node, answer.certainty, findings)
     if DecryptionObstacle.SEALED_FOR_OTHER_RELEASE in answer.against:
         message = f"its master key is sealed for DSM {sealed.version}, but {node} now runs {version}"
-        refuting["VERSION"] = DocumentProblem("VERSION", message)
+        refuting["VERSION"] = Problem("VERSION", message)
     elif DecryptionObstacle.MADE_BY_OTHER_RELEASE in answer.against:
         refuting.setdefault("VERSION", describe_release_mismatch(node, evidence))
     return BackupNodePair(node, answer.certainty, tuple(refuting[code] for code in _REFUTING if code in refuting))
 
 
-def describe_release_mismatch(node: str, evidence: DecryptionEvidence) -> DocumentProblem:
+def describe_release_mismatch(node: str, evidence: DecryptionEvidence) -> Problem:
     """Return the problem that describes ``DecryptionObstacle.MADE_BY_OTHER_RELEASE``."""
-    return DocumentProblem(
-        "VERSION", f"it was made by DSM {evidence.made_by}, but {node} now runs {evidence.node_runs}"
-    )
+    return Problem("VERSION", f"it was made by DSM {evidence.made_by}, but {node} now runs {evidence.node_runs}")
 
 
 def list_node_pairs(copy: SealingFacts, proved: Container[tuple[str, str]] = ()) -> list[BackupNodePair]:
@@ -112,45 +111,45 @@ def list_node_pairs(copy: SealingFacts, proved: Container[tuple[str, str]] = ())
     return [classify_pair(copy, sealed.node, proved=proved) for sealed in copy.sealed_for]
 
 
-def _check_sealed_copy(copy: SealingFacts, sealed: SealedKeyCopy, platform_id: str) -> Iterator[DocumentProblem]:
+def _check_sealed_copy(copy: SealingFacts, sealed: SealedKeyCopy, platform_id: str) -> Iterator[Problem]:
     """Yield every finding that refutes or casts doubt on a recorded copy of the master key."""
     node = sealed.node
     if not sealed.platform_id:
-        yield DocumentProblem("PLATFORM_UNKNOWN", f"the platform of {node} was not recorded with {copy.id}")
+        yield Problem("PLATFORM_UNKNOWN", f"the platform of {node} was not recorded with {copy.id}")
     elif platform_id not in ("", sealed.platform_id):
-        yield DocumentProblem(
+        yield Problem(
             "PLATFORM", f"sealed for platform {sealed.platform_id}, but {node} is now on platform {platform_id}"
         )
     if versions.releases_differ(copy.version, sealed.version):
         message = (
             f"it was made by DSM {copy.version}, but its master key is sealed for {node} with DSM {sealed.version}"
         )
-        yield DocumentProblem("VERSION", message)
+        yield Problem("VERSION", message)
     elif not sealed.version:
-        yield DocumentProblem("VERSION_UNKNOWN", f"the DSM version of {node} was not recorded with {copy.id}")
+        yield Problem("VERSION_UNKNOWN", f"the DSM version of {node} was not recorded with {copy.id}")
     yield from _check_join_time(copy, node, sealed.joined_at)
     if not copy.snapshot_started:
-        yield DocumentProblem("SNAPSHOT_UNKNOWN", f"the snapshot start time for {copy.id} is unknown")
+        yield Problem("SNAPSHOT_UNKNOWN", f"the snapshot start time for {copy.id} is unknown")
     if not sealed.member:
-        yield DocumentProblem(
+        yield Problem(
             "NOT_MEMBER", f"{node} may not have been a cluster member when the snapshot for {copy.id} started"
         )
 
 
-def _check_join_time(copy: SealingFacts, node: str, joined: str | None) -> Iterator[DocumentProblem]:
+def _check_join_time(copy: SealingFacts, node: str, joined: str | None) -> Iterator[Problem]:
     """Yield a finding if a backup predates, or may predate, the join that gave the node its master key copy."""
     started = copy.snapshot_started
     written = copy.oldest_mtime
     if joined is None:
-        yield DocumentProblem("JOIN_UNKNOWN", f"there is no record of when {node} joined")
+        yield Problem("JOIN_UNKNOWN", f"there is no record of when {node} joined")
     elif not started:
         if written is not None and written < int(parse_utc_time(joined)):
-            yield DocumentProblem("OLDER_THAN_JOIN", f"{copy.id} was written before {node} joined at {joined}")
+            yield Problem("OLDER_THAN_JOIN", f"{copy.id} was written before {node} joined at {joined}")
     elif parse_utc_time(started) < parse_utc_time(joined):
         may_have_started_later = copy.attested and written is not None and written >= int(parse_utc_time(joined))
         if may_have_started_later:
-            yield DocumentProblem("SNAPSHOT_UNKNOWN", f"the snapshot for {copy.id} may predate the join")
+            yield Problem("SNAPSHOT_UNKNOWN", f"the snapshot for {copy.id} may predate the join")
         else:
-            yield DocumentProblem(
+            yield Problem(
                 "OLDER_THAN_JOIN", f"the snapshot for {copy.id} started at {started}, before {node} joined at {joined}"
             )

@@ -15,9 +15,13 @@ import re
 import typing as t
 from collections import Counter
 
-from ..._base.output.playbook_commands import YOUR_NAME, format_command, format_extra_var, format_rehearse_command
-from ..._base.parsers.json_documents import DocumentProblem
-from ..ad_hoc_commands import format_store_command
+from ..._base.output.playbook_commands import (
+    HOST,
+    YOUR_NAME,
+    build_command,
+)
+from ..._base.problems import Problem, Way
+from ..ad_hoc_commands import build_store_command
 
 Record = t.Mapping[str, t.Any]
 
@@ -37,8 +41,8 @@ BY_HAND_AT_ONCE, BY_HAND_IN_A_DAY = 8, 24
 #: The code of a delivery that may be a backup of another cluster
 IN_DOUBT = "SHARED_DIRECTORY"
 END_THE_DOUBT = (
-    "Give each cluster its own directory, or power off the cluster that is not production. Then take a new backup: "
-    f"{format_command('ship_backups', dsm_backup_now='true')}."
+    Way("Give each cluster its own directory, or power off the cluster that is not production."),
+    Way("Then take a new backup", build_command("ship_backups", dsm_backup_now="true")),
 )
 
 _ARCHIVE_ENDINGS = (".gz", ".tar", ".tbz", ".tgz", ".txz", ".tzst", ".xz", ".zip", ".zst", ".zstd")
@@ -68,7 +72,7 @@ class BackupShape(t.NamedTuple):
 
 def check_against_earlier_backups(
     new: BackupShape, before: t.Sequence[BackupShape], names: t.Container[str]
-) -> t.Iterator[DocumentProblem]:
+) -> t.Iterator[Problem]:
     """Yield the ways in which a delivery differs from the trusted backups from the same source.
 
     :param before: the most recent trusted backups
@@ -76,17 +80,17 @@ def check_against_earlier_backups(
     """
     read = [shape for shape in before if shape.forms]
     if change := _describe_format_change(new, read) or _describe_header_change(new, read):
-        yield DocumentProblem("OTHER_FORMAT", change)
+        yield Problem("OTHER_FORMAT", change)
     smallest = min((shape.size for shape in before), default=0)
     if smallest >= SMALLEST_COMPARED and new.size * ALIKE < smallest:
-        yield DocumentProblem("SHRUNK", f"it has only {new.size} bytes, but earlier backups have at least {smallest}")
+        yield Problem("SHRUNK", f"it has only {new.size} bytes, but earlier backups have at least {smallest}")
     stem, ending = posixpath.splitext(new.name)
     is_strange = ending[1:].isalpha() and ending not in _ARCHIVE_ENDINGS
     endings = {posixpath.splitext(shape.name)[1] for shape in before}
     if is_strange and stem in names:
-        yield DocumentProblem("RENAMED", f"it has an earlier backup's name with {ending} added, but different content")
+        yield Problem("RENAMED", f"it has an earlier backup's name with {ending} added, but different content")
     elif is_strange and ending not in endings and posixpath.splitext(stem)[1] in endings:
-        yield DocumentProblem("RENAMED", f"it is named like earlier backups, but with {ending} added")
+        yield Problem("RENAMED", f"it is named like earlier backups, but with {ending} added")
 
 
 def _describe_format_change(new: BackupShape, before: t.Sequence[BackupShape]) -> str:
@@ -120,12 +124,12 @@ def is_bloated(size: int, before: t.Sequence[BackupShape]) -> bool:
     return bool(before) and size > BLOATED * max(shape.size for shape in before)
 
 
-def check_backup_count(arrived: int, scheduled: int, by_hand: int, since: str) -> list[DocumentProblem]:
+def check_backup_count(arrived: int, scheduled: int, by_hand: int, since: str) -> list[Problem]:
     """Return a problem if far more backups have arrived than were scheduled."""
     if arrived <= 2 * scheduled + by_hand:
         return []
     return [
-        DocumentProblem(
+        Problem(
             "FLOOD", f"{arrived} backups arrived since {since}, but dsm_backup_schedule accounts for only {scheduled}"
         )
     ]
@@ -150,25 +154,29 @@ def is_cleared_with(suspect: Record, cleared: Record, is_older: bool) -> bool:
     return all(suspect.get(name) == cleared.get(name) for name in facts) and large <= ALIKE * small
 
 
-def describe_suspicion(problems: t.Iterable[DocumentProblem]) -> str:
+def describe_suspicion(problems: t.Iterable[Problem]) -> str:
     """Describe the reasons for suspicion as a clause."""
     return ", and ".join(problem.message for problem in problems)
 
 
-def is_in_doubt(problems: t.Iterable[DocumentProblem]) -> bool:
+def is_in_doubt(problems: t.Iterable[Problem]) -> bool:
     """Return whether a backup is suspect because it may come from another cluster."""
     return any(problem.code == IN_DOUBT for problem in problems)
 
 
-def format_suspect_remedy(root: str, cluster_id: str, backup_id: str, problems: t.Iterable[DocumentProblem]) -> str:
+def list_suspect_ways(root: str, cluster_id: str, backup_id: str, problems: t.Iterable[Problem]) -> list[Way]:
     """Return the suggested fix for a suspect backup."""
-    clear = format_store_command(
+    clear = build_store_command(
         "backup_pin", state="cleared", store=root, cluster_id=cluster_id, id=backup_id, who=YOUR_NAME, why="checked"
     )
     if is_in_doubt(problems):
-        return f"{END_THE_DOUBT} If you know that this backup came from production, clear it: {clear}"
-    return (
-        "Check whether the delivery host has been compromised or DSM's backup settings have changed. If the backup is "
-        f"good, test it in a rehearsal: {format_rehearse_command()} {format_extra_var('dsm_backup_id', backup_id)}. "
-        f"Alternatively, clear it and all similar backups: {clear}"
-    )
+        return [
+            *END_THE_DOUBT,
+            Way(f"If you know that {backup_id} came from production, clear it", clear, is_override=True),
+        ]
+    rehearse = build_command("rehearse", dsm_rehearsal_host=HOST, dsm_backup_id=backup_id)
+    return [
+        Way("Check whether the delivery host has been compromised or DSM's backup settings have changed."),
+        Way(f"If {backup_id} is good, test it in a rehearsal", rehearse),
+        Way(f"To clear {backup_id} and all similar backups without a test", clear, is_override=True),
+    ]

@@ -18,13 +18,13 @@ from dataclasses import dataclass, field
 from ..._base.errors import DsmError, Refused, Unreadable
 from ..._base.filesystem.disk import read_in_chunks
 from ..._base.output import tables
-from ..._base.output.playbook_commands import format_command
+from ..._base.output.playbook_commands import build_command
 from ..._base.parsers.cron import CronSchedule
-from ..._base.parsers.json_documents import DocumentProblem, hash_json
-from ..._base.problems import UNCHECKED, Problem, Problems
+from ..._base.parsers.json_documents import hash_json, serialise_problems
+from ..._base.problems import UNCHECKED, Fix, Problem, Problems, Way
 from ..._base.reasons import split_by_acceptance
 from .. import bundles
-from ..ad_hoc_commands import format_store_command
+from ..ad_hoc_commands import build_store_command
 from ..archives import archive_check
 from ..ledger import events
 from ..ledger.unchanged_verdicts import MOST_UNCHANGED, UNCHANGED, build_unchanged_data
@@ -38,13 +38,15 @@ from .manifest import Manifest
 _LONGEST_UNRECORDED = 3600
 #: Verification reads only the store, so it cannot tell whether DSM or the shipping job has stopped.
 _NOTHING_NEW = (
-    "Find out whether DSM's backup job or the shipping job has stopped, or the delivery host is full: "
-    f"{format_command('report_readiness')}. "
-    "If backups are due less often, set dsm_backup_schedule or dsm_backup_max_age. "
-    "Override this only if no backup can arrive now, for example while production is lost."
+    Way(
+        "Find out whether DSM's backup job or the shipping job has stopped, or the delivery host is full",
+        build_command("report_readiness"),
+    ),
+    "If backups are due less often, set dsm_backup_schedule or dsm_backup_max_age.",
+    "Override this only if no backup can arrive now, for example while production is lost.",
 )
-_REMEDIES = {
-    "NO_BACKUP": f"Ship a backup: {format_command('ship_backups')}.",
+_REMEDIES: dict[str, Fix] = {
+    "NO_BACKUP": Way("Ship a backup", build_command("ship_backups")),
     "STALE": _NOTHING_NEW,
     "LATE": _NOTHING_NEW,
     "CLOCK_SKEW": "Fix time synchronisation on the backup store.",
@@ -91,7 +93,7 @@ class BackupVerdict:
     """The result for one backup, as documented in the module's ``verdicts``."""
 
     id: str
-    reasons: list[DocumentProblem] = field(default_factory=list)
+    reasons: list[Problem] = field(default_factory=list)
     bytes: int = 0
     files: int = 0
     seconds: float = 0.0
@@ -107,7 +109,7 @@ class BackupVerdict:
         return "failed" if self.reasons else "ok"
 
     def as_dict(self) -> dict[str, t.Any]:
-        return dict(vars(self), verdict=self.verdict, reasons=[reason._asdict() for reason in self.reasons])
+        return dict(vars(self), verdict=self.verdict, reasons=serialise_problems(self.reasons))
 
     def row(self) -> tables.BackupTableRow:
         cells = (
@@ -118,31 +120,29 @@ class BackupVerdict:
         return tables.BackupTableRow(self.id, self.bytes, cells, alone=bool(self.reasons))
 
 
-def check_files_against_manifest(data: str, manifest: Manifest) -> list[DocumentProblem]:
+def check_files_against_manifest(data: str, manifest: Manifest) -> list[Problem]:
     """Compare a new copy with its manifest, and return any differences in file names, sizes or SHA-256 hashes."""
     return list(_list_differences(data, manifest, BackupVerdict(manifest.id)))
 
 
-def _list_differences(data: str, manifest: Manifest, verdict: BackupVerdict) -> t.Iterator[DocumentProblem]:
+def _list_differences(data: str, manifest: Manifest, verdict: BackupVerdict) -> t.Iterator[Problem]:
     """Yield the differences between a directory and a manifest. For a partial verdict, the files are not read."""
     wanted = {item.path: item for item in manifest.files}
     try:
         for name, status in _walk_files(data):
             item = wanted.pop(name, None)
             if item is None:
-                yield DocumentProblem("EXTRA_FILE", f"{name!r} is not in the manifest")
+                yield Problem("EXTRA_FILE", f"{name!r} is not in the manifest")
             elif not stat.S_ISREG(status.st_mode):
-                yield DocumentProblem("NOT_A_FILE", f"{name} is not a regular file")
+                yield Problem("NOT_A_FILE", f"{name} is not a regular file")
             else:
                 if status.st_size != item.size:
-                    yield DocumentProblem(
-                        "WRONG_SIZE", f"{name} has {status.st_size} bytes, but {item.size} were stored"
-                    )
+                    yield Problem("WRONG_SIZE", f"{name} has {status.st_size} bytes, but {item.size} were stored")
                 if not verdict.partial and _hash_from_disk(os.path.join(data, name), verdict) != item.sha256:
-                    yield DocumentProblem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the manifest")
-        yield from (DocumentProblem("MISSING_FILE", f"{name} is missing") for name in sorted(wanted))
+                    yield Problem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the manifest")
+        yield from (Problem("MISSING_FILE", f"{name} is missing") for name in sorted(wanted))
     except OSError as error:
-        yield DocumentProblem("UNREADABLE", f"{error.filename or data}: {error.strerror or error}")
+        yield Problem("UNREADABLE", f"{error.filename or data}: {error.strerror or error}")
 
 
 def _walk_files(root: str, below: str = "") -> t.Iterator[tuple[str, os.stat_result]]:
@@ -200,17 +200,22 @@ class Verification:
             "INCONSISTENT",
             f"the checkpoint {log.checkpoint_path} contradicted the event log, so earlier runs may have reported "
             "incorrect information. This run used only the log",
-            "Find out who or what changed that file. Verification replaces it, except in check mode, so the next run "
-            f"should pass: {format_command('verify_backups')}",
+            [
+                "Find out who or what changed that file.",
+                Way(
+                    "Verification replaces it, except in check mode, so the next run should pass",
+                    build_command("verify_backups"),
+                ),
+            ],
         )
 
     def _check_newest(self, entries: t.Sequence[BackupEntry]) -> None:
         """Add a reason if the newest backup is missing, too old, incomplete or suspect."""
         suspect = list_latest_suspects(entries)
-        for code, message in self._problems(entries):
-            has_only_suspects = code == "NO_BACKUP" and suspect
+        for problem in self._problems(entries):
+            has_only_suspects = problem.code == "NO_BACKUP" and suspect
             if not has_only_suspects:
-                self._doubt(code, message)
+                self._doubt(problem.code, problem.message)
         if suspect and not self.request.ids:
             self._doubt_suspects(suspect)
 
@@ -218,7 +223,7 @@ class Verification:
         """Add a reason if the event log is damaged or disagrees with the store. A damaged log is never written to."""
         log = self.store.ledger
         damage = [
-            Problem("LEDGER_BROKEN", problem.message, log.remedy, risk=UNCHECKED) for problem in log.chain().problems
+            Problem("LEDGER_BROKEN", problem.message, log.ways, risk=UNCHECKED) for problem in log.chain().problems
         ]
         if damage:
             self.reasons += damage
@@ -256,9 +261,7 @@ class Verification:
                 if self.request.newest:
                     break
             elif self.request.ids:
-                self.verdicts.append(
-                    BackupVerdict(name, [DocumentProblem("NOT_PUBLISHED", f"there is no backup {name!r}")])
-                )
+                self.verdicts.append(BackupVerdict(name, [Problem("NOT_PUBLISHED", f"there is no backup {name!r}")]))
             else:
                 self.notes.append(f"{name} was pruned before it could be read.")
         if chosen and not self.verdicts:
@@ -273,7 +276,7 @@ class Verification:
                 f"{_format_first_names(failed)} failed an earlier verification and was not reread in this run",
             )
 
-    def _doubt(self, code: str, message: str, remedy: str = "") -> None:
+    def _doubt(self, code: str, message: str, remedy: Fix = ()) -> None:
         self.reasons.add(
             code, f"{message}.", remedy or _REMEDIES[code], risk=None if code == "NO_BACKUP" else UNCHECKED
         )
@@ -286,10 +289,10 @@ class Verification:
         self._doubt(
             "SUSPECT",
             message,
-            suspects.format_suspect_remedy(self.store.root, self.store.identity.cluster_id, newest.id, newest.suspect),
+            suspects.list_suspect_ways(self.store.root, self.store.identity.cluster_id, newest.id, newest.suspect),
         )
 
-    def _problems(self, entries: t.Sequence[BackupEntry]) -> t.Iterator[DocumentProblem]:
+    def _problems(self, entries: t.Sequence[BackupEntry]) -> t.Iterator[Problem]:
         """Yield problems with the newest backup's age, size, provenance and parts, and with the other site."""
         request = self.request
         latest = freshness.list_newest_manifests(entries)
@@ -298,12 +301,12 @@ class Verification:
         yield from freshness.check_freshness(latest, now=now, **limits)
         if request.provenance and latest and self._provenance(latest[-1]) == "by_source":
             message = f"the newest backup {latest[-1].id} is attributed to this cluster only by its delivery host"
-            yield DocumentProblem("PROVENANCE", message)
+            yield Problem("PROVENANCE", message)
         parts_by_cluster = bundles.read_bundle_states(self.store) if request.require else {}
         for cluster, parts in parts_by_cluster.items():
             if any(entry.manifest and entry.manifest.fingerprint == cluster for entry in entries):
-                for code, message in bundles.check_required_bundles(parts, request.require):
-                    yield DocumentProblem(code, f"the backups of generation {cluster[:16]} are incomplete: {message}")
+                for lack in bundles.check_required_bundles(parts, request.require):
+                    yield Problem(lack.code, f"the backups of generation {cluster[:16]} are incomplete: {lack.message}")
         if request.max_lag is not None:
             yield from check_replication_lag(read_other_site(self.store), now, request.max_lag)
 
@@ -318,7 +321,7 @@ class Verification:
         if begun := [entry.id for entry in absent if entry.state == "removing" and entry.record]:
             # A run that holds the lock is still deleting them.
             with contextlib.suppress(Refused), store.locked(write=False):
-                remedy = f"Run pruning, which puts intact backups back: {format_command('prune_backups')}."
+                remedy = Way("Run pruning, which puts intact backups back", build_command("prune_backups"))
                 self._doubt(
                     "LOST",
                     f"{_format_first_names(begun)} was partly deleted by an interrupted run and may still be intact",
@@ -326,8 +329,8 @@ class Verification:
                 )
         if lost := [entry.id for entry in absent if entry.state == "incomplete"]:
             whose = {"store": store.root, "cluster_id": store.identity.cluster_id}
-            record = format_store_command("ledger", state="appended", kind="pruned", subject=lost[0], **whose)
-            remedy = f"Find out what deleted it. Then record that {lost[0]} is gone: {record}"
+            record = build_store_command("ledger", state="appended", kind="pruned", subject=lost[0], **whose)
+            remedy = Way(f"Find out what deleted it. Then record that {lost[0]} is gone", record)
             self._doubt(
                 "LOST", f"{_format_first_names(lost)} was stored and never pruned, but no longer exists", remedy
             )
@@ -365,7 +368,7 @@ class Verification:
                     return False
                 self._read(entry, verdict, due)
             except (OSError, Unreadable) as error:
-                verdict.reasons.append(DocumentProblem("UNREADABLE", str(error)))
+                verdict.reasons.append(Problem("UNREADABLE", str(error)))
             verdict.seconds = round(time.monotonic() - started, 3)
             self.verdicts.append(verdict)
             if self.write and (verdict.reasons or not verdict.partial):
@@ -382,7 +385,7 @@ class Verification:
         except (OSError, DsmError) as error:
             failure = error if isinstance(error, DsmError) else Unreadable(str(error), remedy="Check the disk.")
             if all(reason.code != failure.code for reason in self.reasons):
-                self.reasons.add(failure.code, failure.message, failure.remedy)
+                self.reasons.add(failure.code, failure.message, failure.ways)
 
     def _read(self, entry: BackupEntry, verdict: BackupVerdict, due: bool) -> None:
         manifest = entry.manifest
@@ -417,7 +420,7 @@ class Verification:
         failure = summary.last_failures.get(name)
         if not verdict.reasons and failure and failure.sequence > known:
             found = ", ".join(failure.data.get("codes") or ["failed"])
-            verdict.reasons.append(DocumentProblem("CONTRADICTED", f"another run has since found it damaged: {found}"))
+            verdict.reasons.append(Problem("CONTRADICTED", f"another run has since found it damaged: {found}"))
             return
         if not verdict.reasons and record.get("sequence", 0) > known:
             self.notes.append(f"{name} was recorded as transferred while it was being read, so it remains unverified.")
@@ -468,9 +471,11 @@ class Verification:
         verdicts = [verdict.as_dict() for verdict in self.verdicts]
         headline = self._summary(standing, entries)
         summary = f"{headline} {self._not_checked()}".strip()
-        remedy = f"Ship the backup again while the delivery host still has it: {format_command('ship_backups')}."
+        remedy = Way("Ship the backup again while the delivery host still has it", build_command("ship_backups"))
         damage = [
-            Problem(code, f"{verdict.id}: {why}", remedy) for verdict in self.verdicts for code, why in verdict.reasons
+            Problem(reason.code, f"{verdict.id}: {reason.message}", remedy, subject=verdict.id)
+            for verdict in self.verdicts
+            for reason in verdict.reasons
         ]
         codes = {reason.code for reason in standing + damage}
         if codes and not report_only:

@@ -13,7 +13,8 @@ import typing as t
 import zlib
 
 from ..._base.errors import Unreadable
-from ..._base.parsers.json_documents import DocumentProblem, InvalidDocumentError
+from ..._base.parsers.json_documents import InvalidDocumentError
+from ..._base.problems import Problem
 from .events import Event, parse_event_line
 from .log_lines import compute_checksum, read_lines
 from .log_summary import LogSummary
@@ -32,7 +33,7 @@ class CheckedChain:
         self.size = 0
         self.checksum = 0
         #: what is wrong with the next line
-        self.problems: tuple[DocumentProblem, ...] = ()
+        self.problems: tuple[Problem, ...] = ()
         #: bytes of an unfinished next line, which is ignored: its writer was killed
         self.torn = 0
 

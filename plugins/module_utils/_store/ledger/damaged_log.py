@@ -9,7 +9,8 @@ from __future__ import annotations
 import json
 from typing import Any, BinaryIO, Iterator, Mapping, NamedTuple
 
-from ..._base.parsers.json_documents import DocumentProblem, InvalidDocumentError, hash_json
+from ..._base.parsers.json_documents import InvalidDocumentError, hash_json
+from ..._base.problems import Problem
 from .events import KINDS, Event, is_recovery
 from .log_lines import read_lines
 
@@ -66,7 +67,7 @@ class DamagedLog:
             return False
         if set(value) != set(Event._fields) or str(value["kind"]) not in KINDS:
             message = f"line {number} is intact, but has an unknown kind ({value.get('kind')}) or format"
-            raise InvalidDocumentError([DocumentProblem("NEWER_RELEASE", message)])
+            raise InvalidDocumentError([Problem("NEWER_RELEASE", message)])
         if number not in self._offsets:
             self._offsets[number] = self._file.tell() - len(line)
             if is_recovery(Event(**value)):

@@ -15,13 +15,8 @@ import json
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 
 from ..._base.names import normalise_name
-from ..._base.parsers.json_documents import (
-    DocumentProblem,
-    InvalidDocumentError,
-    encode_canonical_json,
-    hash_json,
-    parse_json_object,
-)
+from ..._base.parsers.json_documents import InvalidDocumentError, encode_canonical_json, hash_json, parse_json_object
+from ..._base.problems import Problem
 from ..backups.manifest import Manifest
 from ..document_formats import COUNT, TIME, ValueRule, build_choice_rule, check_format, fits_format, is_time
 
@@ -150,17 +145,17 @@ def build_event(
     return link_event(head, time=time, run_id=run_id, kind=kind, subject=subject, data=data)
 
 
-def check_event(kind: str, subject: str, data: Mapping[str, Any]) -> list[DocumentProblem]:
+def check_event(kind: str, subject: str, data: Mapping[str, Any]) -> list[Problem]:
     """Check an event for an unknown kind, a missing subject, and missing or malformed data."""
     if kind not in KINDS:
-        return [DocumentProblem("WRONG_VALUE", f"kind {kind!r} is unknown; kinds are {', '.join(KINDS)}")]
+        return [Problem("WRONG_VALUE", f"kind {kind!r} is unknown; kinds are {', '.join(KINDS)}")]
     wrong = [problem.message for problem in check_format(data, KINDS[kind].form, "data", False)]
     wrong += [f"an event of kind {kind} requires data.{name}" for name in KINDS[kind].needs if not data.get(name)]
     if not subject:
         wrong.append("subject is empty: set it to the node, backup or cluster that the event is about")
     if kind == "restored" and not isinstance(data.get("drill"), bool):
         wrong.append("data.drill in a restored event must be true (rehearsal) or false (disaster)")
-    return [DocumentProblem("WRONG_VALUE", message) for message in wrong]
+    return [Problem("WRONG_VALUE", message) for message in wrong]
 
 
 def sanitize_event(event: Event) -> Event | None:
@@ -208,11 +203,11 @@ def parse_event_line(line: bytes, head: Event | None) -> Event:
     start, _hash, end = line[:-1].rpartition(b'"hash":"%s",' % event.hash.encode("ascii", "replace"))
     if hashlib.sha256(start + end).hexdigest() != event.hash or not end.startswith(b'"kind":'):
         raise InvalidDocumentError(
-            [DocumentProblem("CHAIN", f"{what}: its hash does not match its content, so it has been modified")]
+            [Problem("CHAIN", f"{what}: its hash does not match its content, so it has been modified")]
         )
     if (event.sequence, event.previous) != (number, head.hash if head else GENESIS):
         raise InvalidDocumentError(
-            [DocumentProblem("CHAIN", f"{what} does not match the previous line: lines were removed or inserted")]
+            [Problem("CHAIN", f"{what} does not match the previous line: lines were removed or inserted")]
         )
     return event
 

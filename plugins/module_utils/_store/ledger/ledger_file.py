@@ -17,8 +17,9 @@ from ..._base.errors import Refused, Unreadable
 from ..._base.filesystem.atomic_write import sync_directory
 from ..._base.filesystem.disk import explain_write_error
 from ..._base.parsers.json_documents import InvalidDocumentError, format_utc_time
-from ..ad_hoc_commands import format_store_command
-from ..document_formats import convert_to_reasons
+from ..._base.problems import Way, format_fix
+from ..ad_hoc_commands import build_store_command
+from ..document_formats import attach_fix
 from ..locks import hold_file_lock
 from . import events
 from .checked_chain import CheckedChain
@@ -38,11 +39,10 @@ class LedgerFile:
     def __init__(self, path: str) -> None:
         self.path = path
         root, cluster_id = os.path.split(os.path.dirname(path))
-        repair = format_store_command("ledger", state="repaired", store=root, cluster_id=cluster_id, events="false")
-        self.remedy = (
-            f"Repair the event log: {repair}. The repair keeps the damaged file and all intact events, and reports "
-            "any lost events."
-        )
+        repair = build_store_command("ledger", state="repaired", store=root, cluster_id=cluster_id, events="false")
+        text = "Repair the event log, which keeps the damaged file and all intact events, and reports any lost events"
+        self.ways = (Way(text, repair),)
+        self.remedy = format_fix(self.ways)  # LEGACY
         self.checkpoint_path = f"{os.path.splitext(path)[0]}.checkpoint"
         self._open = functools.partial(open_log, path)
         self._stamp: object = None
@@ -71,7 +71,7 @@ class LedgerFile:
         chain = self.chain()
         if chain.problems:
             message = f"The event log {self.path} is damaged after {chain.count} events."
-            raise Unreadable(message, "LEDGER_BROKEN", self.remedy, convert_to_reasons(chain.problems))
+            raise Unreadable(message, "LEDGER_BROKEN", self.ways, chain.problems)
         return chain
 
     def state(self) -> EventLogState:
@@ -169,7 +169,7 @@ class LedgerFile:
             try:
                 new.append(events.build_event(head, time=now, run_id=run_id, kind=kind, subject=subject, data=data))
             except InvalidDocumentError as error:
-                reasons = convert_to_reasons(error.problems, "Correct kind, subject and data.")
+                reasons = attach_fix(error.problems, "Correct kind, subject and data.")
                 raise Refused("This event cannot be recorded.", "BAD_EVENT", reasons=reasons) from None
             if len(new[-1].line()) >= LONGEST_LINE:
                 message = f"This event cannot be recorded: it must be smaller than {LONGEST_LINE >> 20} MiB."

@@ -19,9 +19,10 @@ from typing import Any, BinaryIO, Container, Mapping, NamedTuple, Sequence
 from ..._base.errors import Unreadable
 from ..._base.filesystem.disk import build_side_copy_path, copy_within_store, replace_in_store
 from ..._base.names import normalise_name
-from ..._base.parsers.json_documents import DocumentProblem, InvalidDocumentError, format_utc_time
+from ..._base.parsers.json_documents import InvalidDocumentError, format_utc_time
+from ..._base.problems import Problem
 from ..backups.manifest import Manifest
-from ..document_formats import convert_to_reasons
+from ..document_formats import attach_fix
 from ..store import ClusterStore
 from ..store_identity import Generation, StoreIdentity
 from .damaged_log import DamagedLog, LostEvent
@@ -52,7 +53,7 @@ class RepairedLog(NamedTuple):
     lost: Sequence[LostEvent]
     unverified: Sequence[str]
     gone: Sequence[str]
-    problems: Sequence[DocumentProblem] = ()  # of the damaged file
+    problems: Sequence[Problem] = ()  # of the damaged file
 
 
 def repair_event_log(store: ClusterStore, run_id: str, write: bool) -> tuple[RepairedLog, str | None]:
@@ -72,9 +73,7 @@ def repair_event_log(store: ClusterStore, run_id: str, write: bool) -> tuple[Rep
         try:
             found, aside = _replace_damaged_file(log.path, known, run_id, write)
         except InvalidDocumentError as error:
-            reasons = convert_to_reasons(
-                error.problems, "A newer release has written to this store. Update the collection."
-            )
+            reasons = attach_fix(error.problems, "A newer release has written to this store. Update the collection.")
             raise Unreadable(f"The event log {log.path} was not repaired.", reasons[0].code, reasons=reasons) from None
     if write:
         log.audit_checkpoint(write)

@@ -12,7 +12,8 @@ import typing as t
 from ..._base.errors import DsmError
 from ..._base.filesystem.disk import read_bytes, write_to_store
 from ..._base.parsers.durations import DAY, HOUR
-from ..._base.parsers.json_documents import DocumentProblem, InvalidDocumentError, format_utc_time, hash_json
+from ..._base.parsers.json_documents import InvalidDocumentError, format_utc_time, hash_json
+from ..._base.problems import Problem
 from ..document_formats import DocumentFormat
 from ..store import ClusterStore
 from .free_space import DiskSpace, sum_disk_space
@@ -47,7 +48,7 @@ def judge_expiry(plan: RetentionPlan, policy: RetentionPolicy, last: ExpiryRecor
             id=item.id,
             taken=item.times[0],
             is_history=item.is_sound and item.id not in plan.always_kept,
-            has_expired=_BY_SETTINGS.issuperset(dict(plan.reasons[item.id])),
+            has_expired=_BY_SETTINGS.issuperset(reason.code for reason in plan.reasons[item.id]),
         )
         for item in plan.items
     ]
@@ -66,14 +67,14 @@ def apply_hold(
     reasons = dict(plan.reasons)
     needed = _estimate_daily_need(plan.items, policy)
     lacking = compute_missing_space(DiskSpace(needed.bytes - free.bytes, needed.files - free.files), going.values())
-    waits = DocumentProblem(LARGE_EXPIRY, f"large expiry on hold until {format_utc_time(record.until)[:10]}")
+    waits = Problem(LARGE_EXPIRY, f"large expiry on hold until {format_utc_time(record.until)[:10]}")
     waiting = [item for item in plan.going.values() if item.id in held]
     for item in _sort_by_worth(waiting):
         if any(lacking):
             going[item.id] = item
             reasons[item.id] = [
                 *reasons[item.id],
-                DocumentProblem("SPACE", "the store does not have enough space to hold it"),
+                Problem("SPACE", "the store does not have enough space to hold it"),
             ]
             lacking = compute_missing_space(lacking, [item])
         else:

@@ -13,7 +13,8 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from ..._base.parsers.json_documents import DocumentProblem, parse_utc_time
+from ..._base.parsers.json_documents import parse_utc_time
+from ..._base.problems import Problem
 from ..document_formats import TIME, DocumentFormat
 
 #: A pin remains valid for this long (s) after it expires, in case the clock is wrong by up to a day.
@@ -103,12 +104,12 @@ class BackupNotes:
         known = any((note.who, note.why, note.until) == (other.who, other.why, other.until) for note in self.notes)
         return self if longer is self.pin and known else replace(self, pin=longer, notes=(*notes, other))
 
-    def list_pin_reasons(self, now: float) -> list[DocumentProblem]:
+    def list_pin_reasons(self, now: float) -> list[Problem]:
         """Return the pin as a reason to keep the backup, if it has not expired."""
         if self.pin is None or _read_pin_end(self.pin) + MARGIN < now:
             return []
         until = f" until {self.pin.until}" if self.pin.until else ""
-        return [DocumentProblem("PINNED", f"pinned by {self.pin.who} at {self.pin.at}{until}: {self.pin.why}")]
+        return [Problem("PINNED", f"pinned by {self.pin.who} at {self.pin.at}{until}: {self.pin.why}")]
 
 
 NO_NOTES = BackupNotes()

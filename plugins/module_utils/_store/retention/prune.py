@@ -22,9 +22,9 @@ from ..._base.filesystem.atomic_write import sync_directory
 from ..._base.filesystem.disk import UNSUPPORTED, build_file_system_error, remove_tree
 from ..._base.filesystem.full_store import LEAST_FREE, STORE_FULL
 from ..._base.output import tables
-from ..._base.output.playbook_commands import format_command
-from ..._base.parsers.json_documents import DocumentProblem, format_utc_time
-from ..._base.problems import UNCHECKED, Problem, Problems
+from ..._base.output.playbook_commands import build_command
+from ..._base.parsers.json_documents import format_utc_time, serialise_problems
+from ..._base.problems import UNCHECKED, Problem, Problems, Way
 from ..._base.reasons import parse_accepted_codes
 from .. import bundles
 from ..backups.backup_status import FOREIGN, BackupEntry, compute_entry_positions, group_equal_backups
@@ -42,10 +42,10 @@ from .retention_wording import describe_retention_reasons, describe_verification
 
 #: Returns the planner's reasons to keep backups, given the backups (oldest first), the event log and the key rotation
 #: time.
-Needed = t.Callable[[t.Sequence[BackupEntry], EventLogState, str], t.Mapping[str, t.Sequence[DocumentProblem]]]
+Needed = t.Callable[[t.Sequence[BackupEntry], EventLogState, str], t.Mapping[str, t.Sequence[Problem]]]
 _LACKING = (
-    f"The backup is being kept for now. Check the disk and verify the backups: {format_command('verify_backups')}. "
-    "Then repair the backup or transfer it again."
+    Way("The backup is being kept for now. Check the disk and verify the backups", build_command("verify_backups")),
+    "Then repair the backup or transfer it again.",
 )
 _AGAIN = "Rerun to compute a new plan."
 
@@ -131,9 +131,7 @@ def _list_newest_cluster_verified(oldest_first: t.Sequence[BackupEntry]) -> list
     return [entry for entry in oldest_first if entry.verdict == "ok" and entry.rank == oldest_first[-1].rank]
 
 
-def _keep_undated(
-    oldest_first: t.Sequence[BackupEntry], policy: RetentionPolicy
-) -> dict[str, t.Sequence[DocumentProblem]]:
+def _keep_undated(oldest_first: t.Sequence[BackupEntry], policy: RetentionPolicy) -> dict[str, t.Sequence[Problem]]:
     """Return reasons to keep undated backups and the backup before them, since any of them may be the newest.
 
     The protection ends once there are as many later verified backups as the policy keeps.
@@ -146,7 +144,7 @@ def _keep_undated(
     if len(later) >= max(policy.keep, policy.max_copies or 0):
         return {}
     candidates = [usable[index] for index in (max(0, undated[0] - 1), *undated)]
-    reason = DocumentProblem(
+    reason = Problem(
         "NEWEST", "it may be the newest backup: some backups lost their timestamps when they were copied to the source"
     )
     return {entry.id: [reason] for entry in candidates if not entry.notes.released}
@@ -154,25 +152,25 @@ def _keep_undated(
 
 def _keep_wholes_of_fragments(
     wholes: t.Mapping[str, str], order: t.Mapping[str, tuple[int, BackupPosition]]
-) -> dict[str, t.Sequence[DocumentProblem]]:
+) -> dict[str, t.Sequence[Problem]]:
     """Return reasons to keep each backup until its later fragments are deleted, so they are never taken for backups.
 
     :param wholes: maps each fragment's ID to the ID of a backup that contains all its files
     """
     return {
-        whole: [DocumentProblem("NEWEST", f"the later backup {part} is only a fragment of it")]
+        whole: [Problem("NEWEST", f"the later backup {part} is only a fragment of it")]
         for part, whole in wholes.items()
         if part in order and whole in order and order[part] > order[whole]
     }
 
 
-def _keep_last_with_all_files(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[DocumentProblem]]:
+def _keep_last_with_all_files(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[Problem]]:
     """Return a reason to keep the last backup with the usual number of files, if the newest backup has fewer."""
     usable = {entry.id: entry for entry in oldest_first if entry.usable and entry.rank == oldest_first[-1].rank}
     manifests = [entry.manifest for entry in usable.values() if entry.manifest]
     fuller = [usable[manifest.id] for manifest in backup_fragments.list_fuller_backups(manifests)]
     verified = [entry for entry in fuller if entry.verdict == "ok"]
-    reason = DocumentProblem(
+    reason = Problem(
         "NEWEST", "the last backup with the usual number of files: the newest has fewer and may be incomplete"
     )
     return {entry.id: [reason] for entry in (verified or fuller)[-1:] if not entry.notes.released}
@@ -180,7 +178,7 @@ def _keep_last_with_all_files(oldest_first: t.Sequence[BackupEntry]) -> dict[str
 
 def _keep_last_of_other_clusters(
     oldest_first: t.Sequence[BackupEntry], state: EventLogState
-) -> dict[str, t.Sequence[DocumentProblem]]:
+) -> dict[str, t.Sequence[Problem]]:
     """Return reasons to keep each replaced cluster's newest backup, unless production was restored from it.
 
     Newer backups from another cluster may lack its keys. If it is unverified, the newest verified one is also kept.
@@ -196,13 +194,11 @@ def _keep_last_of_other_clusters(
     for entries in by_cluster.values():
         verified = [entry for entry in entries if entry.verdict == "ok"]
         last += [entries[-1], *verified[-1:]]
-    reason = DocumentProblem(
-        "NEWEST", "the newest backup from a replaced cluster: production may lack some of its keys"
-    )
+    reason = Problem("NEWEST", "the newest backup from a replaced cluster: production may lack some of its keys")
     return {entry.id: [reason] for entry in last if entry.content not in carried_on and not entry.notes.released}
 
 
-def _keep_last_arrived(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[DocumentProblem]]:
+def _keep_last_arrived(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[Problem]]:
     """Return a reason to keep the last backup to arrive, even if other backups have later times.
 
     The source's clock may have been set back, which is only detected where clock skew is measured.
@@ -212,31 +208,25 @@ def _keep_last_arrived(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Seq
     if last is None or last.content == verified[-1].content:
         return {}
     return {
-        last.id: [
-            DocumentProblem("NEWEST", "the last backup to arrive: it is the newest if the source's clock was set back")
-        ]
+        last.id: [Problem("NEWEST", "the last backup to arrive: it is the newest if the source's clock was set back")]
     }
 
 
-def _keep_last_written(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[DocumentProblem]]:
+def _keep_last_written(oldest_first: t.Sequence[BackupEntry]) -> dict[str, t.Sequence[Problem]]:
     """Return a reason to keep the backup with the latest time, if the store's clock was set back after it arrived."""
     verified = _list_newest_cluster_verified(oldest_first)
     last = max(verified, key=lambda entry: entry.taken.latest, default=None)
     if last is None or not verified[-1].taken.is_before(last.taken.latest - 86400):
         return {}
-    return {last.id: [DocumentProblem("WRITTEN_LAST", "it may be the newest: later deliveries have older files")]}
+    return {last.id: [Problem("WRITTEN_LAST", "it may be the newest: later deliveries have older files")]}
 
 
-def _keep_newest_proved(
-    oldest_first: t.Sequence[BackupEntry], state: EventLogState
-) -> dict[str, t.Sequence[DocumentProblem]]:
+def _keep_newest_proved(oldest_first: t.Sequence[BackupEntry], state: EventLogState) -> dict[str, t.Sequence[Problem]]:
     """Return a reason to keep the best copy of the newest backup proved by a rehearsal or recovery."""
     opened = {backup for backup, _node in state.opened}
     contents = {entry.content for entry in oldest_first if entry.id in opened}
     proved = [entry.id for entry in oldest_first if entry.usable and entry.content in contents]
-    return {
-        name: [DocumentProblem("PROVED", "the newest backup proved by a rehearsal or recovery")] for name in proved[-1:]
-    }
+    return {name: [Problem("PROVED", "the newest backup proved by a rehearsal or recovery")] for name in proved[-1:]}
 
 
 def _build_retention_items(
@@ -281,14 +271,14 @@ def _build_retention_items(
         )
 
 
-def _list_pins(entry: BackupEntry, state: EventLogState) -> list[DocumentProblem]:
+def _list_pins(entry: BackupEntry, state: EventLogState) -> list[Problem]:
     """Return operator pins, and the implicit pins that protect DR nodes' golden backups until they are released."""
     found = entry.notes.list_pin_reasons(time.time()) + entry.select_problems("NOTES_UNREADABLE")
     if entry.notes.released:
         return found
     for node, kind, _reasons in entry.pairs:
         if kind in ("proved", "golden") and not state.is_member(node):
-            found.append(DocumentProblem("GOLDEN", f"{kind} for {node}, which is a DR node"))
+            found.append(Problem("GOLDEN", f"{kind} for {node}, which is a DR node"))
     return found
 
 
@@ -327,7 +317,7 @@ class PruneRun:
         self._freed: list[DiskSpace] = []
         self._entries: dict[str, BackupEntry] = {}
         #: what is wrong with each backup that this run has read
-        self._damage: dict[str, list[DocumentProblem]] = {}
+        self._damage: dict[str, list[Problem]] = {}
         self._last_news = 0  # the event on which the current plan is based
 
     def run(
@@ -427,7 +417,7 @@ class PruneRun:
         except DsmError as error:
             is_explained = error.code == STORE_FULL and any(failure.code == STORE_FULL for failure in self.failures)
             if not is_explained:
-                self.failures.add(error.code, f"{name}: {error.message}", error.remedy)
+                self.failures.add(error.code, f"{name}: {error.message}", error.ways)
         except OSError as error:
             if error.errno in UNSUPPORTED:
                 self.failures += list_error_reasons(
@@ -539,12 +529,12 @@ class PruneRun:
                 return plan
         return plan_pruning(self.store, entries, self.policy, self.needed, free, self._may_make_room)
 
-    def _find_damage(self, entry: BackupEntry) -> DocumentProblem | None:
+    def _find_damage(self, entry: BackupEntry) -> Problem | None:
         """Return any differences between a backup and its manifest. Each backup is read only once per run."""
         if entry.manifest and entry.id not in self._damage:
             self._damage[entry.id] = check_files_against_manifest(self.store.data_path(entry.id), entry.manifest)
-        for code, message in self._damage.get(entry.id, ()):
-            return DocumentProblem(code, f"{entry.id}: {message}")
+        for problem in self._damage.get(entry.id, ()):
+            return Problem(problem.code, f"{entry.id}: {problem.message}")
         return None
 
     def _delete(self, item: RetentionItem, plan: RetentionPlan) -> None:
@@ -623,20 +613,24 @@ class PruneRun:
 
 def _list_backups_relied_on(plan: RetentionPlan) -> set[str]:
     """Return the IDs of the backups that must be intact for a plan's deletions to be safe."""
-    in_floor = {name for name, reasons in plan.reasons.items() if dict(reasons).keys() & {"FLOOR", "UNVERIFIED"}}
+    in_floor = {
+        name
+        for name, reasons in plan.reasons.items()
+        if any(reason.code in ("FLOOR", "UNVERIFIED") for reason in reasons)
+    }
     needed = {item.id for item in plan.items if item.needed and item.verdict != "failed"}
     in_their_place = {name for item in plan.going.values() for name in (item.copy_of, item.part_of)}
     staying = {item.id for item in plan.items if item.id not in plan.going and item.verdict != "failed"}
     return in_floor | needed | (in_their_place & staying) | set(plan.standing_in)
 
 
-def _mark_distrusted(entry: BackupEntry, problem: DocumentProblem) -> BackupEntry:
+def _mark_distrusted(entry: BackupEntry, problem: Problem) -> BackupEntry:
     """Mark a backup with a missing, damaged or unreadable file so that it neither counts nor is deleted."""
     if problem.code == "UNREADABLE":
         # It may be complete.
         verdict = "unverified" if entry.usable else "failed"
         return replace(entry, verdict=verdict, problems=[*entry.problems, problem])
-    return replace(entry, verdict="failed", problems=[*entry.problems, problem._replace(code="WRECK")])
+    return replace(entry, verdict="failed", problems=[*entry.problems, replace(problem, code="WRECK")])
 
 
 def _refuse_if_a_staying_backup_failed(first: RetentionPlan, current: RetentionPlan) -> None:
@@ -672,7 +666,7 @@ def _build_plan_result(plan: RetentionPlan) -> dict[str, t.Any]:
                 "verdict": verdict,
                 "bytes": item.size.bytes,
                 "age": round(plan.ages[item.id]) if plan.ages else None,
-                "reasons": [reason._asdict() for reason in reasons],
+                "reasons": serialise_problems(reasons),
             }
         )
         said = (describe_verification(item), "delete" if goes else "keep", describe_retention_reasons(reasons))

@@ -16,7 +16,8 @@ from __future__ import annotations
 import math
 from typing import Collection, Container, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
-from ..._base.parsers.json_documents import DocumentProblem, format_utc_time
+from ..._base.parsers.json_documents import format_utc_time
+from ..._base.problems import Problem
 from . import retention_history
 from .free_space import DiskSpace, sum_disk_space
 
@@ -28,11 +29,11 @@ class RetentionItem(NamedTuple):
     verdict: str  # of its data
     size: DiskSpace
     times: tuple[float, float]  # the latest time it could have been taken (s), by the store and source clocks
-    holds: Sequence[DocumentProblem] = ()  # why it does not expire, such as a pin
+    holds: Sequence[Problem] = ()  # why it does not expire, such as a pin
     content: str = ""  # equal for identical backups that have not failed
     copy_of: str = ""  # the identical backup that counts instead
     complete: bool = True  # it has all required parts
-    needed: Sequence[DocumentProblem] = ()  # why it is kept although it has expired
+    needed: Sequence[Problem] = ()  # why it is kept although it has expired
     suspect: bool = False
     part_of: str = ""  # a backup that has all its files, and more
     cluster: str = ""  # the cluster that made it
@@ -70,21 +71,19 @@ class RetentionPolicy(NamedTuple):
     rotated_at: str = ""
     keep_history: retention_history.Counts = {}
 
-    def problems(self) -> Iterator[DocumentProblem]:
+    def problems(self) -> Iterator[Problem]:
         """Yield every reason why the policy is dangerous or contradictory."""
         if self.keep < 1:
-            yield DocumentProblem("KEEP_NOTHING", f"keep is {self.keep}: at least 1 verified copy must be kept")
+            yield Problem("KEEP_NOTHING", f"keep is {self.keep}: at least 1 verified copy must be kept")
         if self.max_copies is not None and self.max_copies < self.keep:
-            yield DocumentProblem("BAD_POLICY", f"max_copies ({self.max_copies}) is less than keep ({self.keep})")
+            yield Problem("BAD_POLICY", f"max_copies ({self.max_copies}) is less than keep ({self.keep})")
         if self.max_age is not None and not 0 < self.max_age < math.inf:
-            yield DocumentProblem(
-                "BAD_POLICY", f"max_age is {self.max_age:g} s: specify a positive duration or omit it"
-            )
+            yield Problem("BAD_POLICY", f"max_age is {self.max_age:g} s: specify a positive duration or omit it")
         for name in ("keep_within", "failed_grace", "fresh_within", "need", "need_files", "headroom", "incoming_grace"):
             if not 0 <= (getattr(self, name) or 0) < math.inf:
-                yield DocumentProblem("BAD_POLICY", f"{name} is {getattr(self, name):g}: it cannot be negative")
+                yield Problem("BAD_POLICY", f"{name} is {getattr(self, name):g}: it cannot be negative")
         for problem in retention_history.check_history_counts("keep_history", self.keep_history):
-            yield DocumentProblem("BAD_POLICY", problem)
+            yield Problem("BAD_POLICY", problem)
 
 
 class RetentionPlan(NamedTuple):
@@ -92,7 +91,7 @@ class RetentionPlan(NamedTuple):
 
     items: Sequence[RetentionItem]  # oldest first
     going: dict[str, RetentionItem]  # items to delete, in order: failed items first, then oldest first
-    reasons: dict[str, list[DocumentProblem]]  # why each item is deleted or kept
+    reasons: dict[str, list[Problem]]  # why each item is deleted or kept
     ages: dict[str, float]  # empty if nothing is verified
     frozen: str  # why deletion by age is suspended, "" if it is not
     missing: DiskSpace  # space that the next backup will still lack after pruning
@@ -118,7 +117,7 @@ def plan_retention(
     floor = _select_minimum_to_keep(newest_first, policy.keep)
     ages, frozen = _compute_ages(newest_first, policy, now)
 
-    reasons: dict[str, list[DocumentProblem]] = {}
+    reasons: dict[str, list[Problem]] = {}
     going: dict[str, RetentionItem] = {}
     spare: list[RetentionItem] = []
     newer_verified = 0
@@ -145,7 +144,7 @@ def plan_retention(
     for_space = _choose_to_free_space(_sort_least_valuable_first([*spare[::-1], *rescued], history), missing)
     in_the_way = [item for item in for_space if not item.is_dispensable]
     if for_space and (may_make_room or not in_the_way):
-        reason = DocumentProblem("SPACE", f"the next backup needs {missing} more than expiry would free")
+        reason = Problem("SPACE", f"the next backup needs {missing} more than expiry would free")
         going.update({item.id: item for item in for_space})
         reasons.update({item.id: [reason] for item in for_space})
         missing = DiskSpace()
@@ -182,18 +181,18 @@ def _list_history_candidates(items: Iterable[RetentionItem]) -> Iterator[retenti
 
 def _build_history_reasons(
     periods: Mapping[retention_history.Period, Sequence[str]],
-) -> dict[str, list[DocumentProblem]]:
+) -> dict[str, list[Problem]]:
     """Return the reasons for keeping each backup that represents a period, keyed by backup ID.
 
     The least valuable backups come first: daily, then weekly, then monthly, each oldest first.
     """
-    found: dict[str, list[DocumentProblem]] = {}
+    found: dict[str, list[Problem]] = {}
     for period, (first, *_others) in periods.items():
-        found[first] = [*found.pop(first, ()), DocumentProblem("HISTORY", f"{period.kind} history")]
+        found[first] = [*found.pop(first, ()), Problem("HISTORY", f"{period.kind} history")]
     return found
 
 
-def _list_protections(item: RetentionItem, floor_reasons: Sequence[DocumentProblem]) -> list[DocumentProblem]:
+def _list_protections(item: RetentionItem, floor_reasons: Sequence[Problem]) -> list[Problem]:
     """Return the reasons to keep an item regardless of age. The planner's NEWEST is omitted if redundant."""
     own_reasons = [*item.holds, *floor_reasons]
     if not own_reasons:
@@ -218,7 +217,7 @@ def _sort_for_deletion(oldest_first: Sequence[RetentionItem], going: Container[s
     return {item.id: item for item in deleted}
 
 
-def _select_minimum_to_keep(newest_first: Sequence[RetentionItem], keep: int) -> dict[str, list[DocumentProblem]]:
+def _select_minimum_to_keep(newest_first: Sequence[RetentionItem], keep: int) -> dict[str, list[Problem]]:
     """Return the items that never expire, with the reason: the ``keep`` newest in each of five classes.
 
     The classes are verified copies, incomplete copies (a missing part can be recreated), unverified copies (they may be
@@ -227,9 +226,9 @@ def _select_minimum_to_keep(newest_first: Sequence[RetentionItem], keep: int) ->
     """
     distinct = [item for item in newest_first if not item.copy_of and not item.suspect]
     own = [item for item in distinct if not item.part_of]
-    found: dict[str, list[DocumentProblem]] = {}
+    found: dict[str, list[Problem]] = {}
     if newest_first and newest_first[0].suspect:
-        found[newest_first[0].id] = [DocumentProblem("SUSPECT", "the newest backup, although it is suspect")]
+        found[newest_first[0].id] = [Problem("SUSPECT", "the newest backup, although it is suspect")]
     for code, words, members in (
         ("FLOOR", "verified copies", [item for item in own if item.counts]),
         ("FLOOR", "with verified data, although a part is missing", [item for item in own if item.verdict == "ok"]),
@@ -242,7 +241,7 @@ def _select_minimum_to_keep(newest_first: Sequence[RetentionItem], keep: int) ->
             contents.add(item.content or item.id)
             if len(contents) > keep:
                 break
-            found.setdefault(item.id, [DocumentProblem(code, f"one of the {keep} newest {words}")])
+            found.setdefault(item.id, [Problem(code, f"one of the {keep} newest {words}")])
     return found
 
 
@@ -277,36 +276,32 @@ def _compute_ages(
 
 def _list_expiry_reasons(
     item: RetentionItem, policy: RetentionPolicy, newer: int, age: float, frozen: str
-) -> Iterator[DocumentProblem]:
+) -> Iterator[Problem]:
     """Yield the reasons why an item has expired, given the number of ``newer`` verified copies."""
     if policy.max_copies and newer >= policy.max_copies and (not policy.keep_within or age >= policy.keep_within):
-        yield DocumentProblem("COUNT", f"there are at least {policy.max_copies} newer verified copies")
+        yield Problem("COUNT", f"there are at least {policy.max_copies} newer verified copies")
     if frozen or newer < policy.keep:
         return
     if policy.max_age and age > policy.max_age:
-        yield DocumentProblem("AGE", f"more than {policy.max_age:.0f} s older than the newest verified copy")
+        yield Problem("AGE", f"more than {policy.max_age:.0f} s older than the newest verified copy")
     if item.verdict == "failed" and age > policy.failed_grace:
-        yield DocumentProblem(
-            "FAILED", f"it failed verification, and there are at least {policy.keep} newer verified copies"
-        )
+        yield Problem("FAILED", f"it failed verification, and there are at least {policy.keep} newer verified copies")
 
 
-def _list_reasons_to_stay(
-    item: RetentionItem, policy: RetentionPolicy, newer: int, frozen: str
-) -> list[DocumentProblem]:
+def _list_reasons_to_stay(item: RetentionItem, policy: RetentionPolicy, newer: int, frozen: str) -> list[Problem]:
     """Return the reasons why an item has not expired."""
     if item.copy_of:
-        return [DocumentProblem("COPY", f"identical to {item.copy_of}: they count as one")]
+        return [Problem("COPY", f"identical to {item.copy_of}: they count as one")]
     if item.part_of and not item.suspect:
-        return [DocumentProblem("COPY", f"a fragment of {item.part_of}: it does not count")]
+        return [Problem("COPY", f"a fragment of {item.part_of}: it does not count")]
     if item.suspect:
-        return [DocumentProblem("SUSPECT", "it is suspect, so retention does not count it until it is cleared")]
-    reasons = [DocumentProblem("FROZEN", f"age-based deletion is suspended: {frozen}")] if frozen else []
+        return [Problem("SUSPECT", "it is suspect, so retention does not count it until it is cleared")]
+    reasons = [Problem("FROZEN", f"age-based deletion is suspended: {frozen}")] if frozen else []
     if newer < policy.keep:
         reasons.append(
-            DocumentProblem("FEW_VERIFIED", f"there are only {newer} newer verified copies; {policy.keep} are required")
+            Problem("FEW_VERIFIED", f"there are only {newer} newer verified copies; {policy.keep} are required")
         )
-    return reasons or [DocumentProblem("WANTED", "no retention rule applies to it")]
+    return reasons or [Problem("WANTED", "no retention rule applies to it")]
 
 
 def _sort_least_valuable_first(oldest_first: Sequence[RetentionItem], history: Iterable[str]) -> list[RetentionItem]:

@@ -9,7 +9,6 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.filesystem.full_store import STORE_FULL
-from ..._base.parsers.json_documents import DocumentProblem
 from ..._base.problems import UNCHECKED, Problem
 from .retention_policy import RetentionItem, RetentionPlan
 
@@ -44,7 +43,7 @@ def describe_verification(item: RetentionItem) -> str:
     return ", ".join(words)
 
 
-def describe_retention_reasons(reasons: t.Iterable[DocumentProblem]) -> str:
+def describe_retention_reasons(reasons: t.Iterable[Problem]) -> str:
     """Return a short description of why a backup is kept or deleted."""
     return ", ".join(dict.fromkeys(_IN_SHORT.get(reason.code, reason.message) for reason in reasons))
 

@@ -15,7 +15,7 @@ from typing import Callable, NamedTuple
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import list_backups_to_keep
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
     build_site_from_manifests,
@@ -35,7 +35,7 @@ HISTORIES = int(os.environ.get("HISTORIES", "20000"))
 CHUNKS = 8
 DAY = 86400.0
 SIZE = 10
-PINNED = (DocumentProblem("PINNED", "somebody wants it"),)
+PINNED = (Problem("PINNED", "somebody wants it"),)
 
 
 class Item(NamedTuple):
@@ -46,7 +46,7 @@ class Item(NamedTuple):
     verdict: str
     times: tuple[float, float]
     kind: str
-    holds: tuple[DocumentProblem, ...] = ()
+    holds: tuple[Problem, ...] = ()
     released: bool = False
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
     RetentionItem,
@@ -207,7 +207,7 @@ def test_next_expiry() -> None:
     now = T0 + 5 * HOUR
     policy = ONE._replace(max_age=DAY)
     assert decide(items, policy, now=now).next_expiry == now + DAY - 2 * HOUR
-    held = [items[0]._replace(holds=(DocumentProblem("PINNED", "x"),)), *items[1:]]
+    held = [items[0]._replace(holds=(Problem("PINNED", "x"),)), *items[1:]]
     assert decide(held, policy, now=now).next_expiry == now + DAY - HOUR
     assert decide(items, ONE, now=now).next_expiry is None
     assert decide(items, policy._replace(fresh_within=0.0), now=now).next_expiry is None

@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from many_backups import Filler
 from store_runs import module, prune
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import DocumentProblem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.expiry_hold import judge_expiry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.large_expiry import ExpiryRecord
@@ -112,7 +112,7 @@ ITEMS = st.builds(
     verdict=st.sampled_from(["ok", "ok", "ok", "unverified", "failed"]),
     size=st.builds(DiskSpace, st.integers(0, 20), st.integers(0, 2)),
     times=st.tuples(TIMES, TIMES),
-    holds=st.sampled_from([(), (), (), (DocumentProblem("PINNED", ""),)]),
+    holds=st.sampled_from([(), (), (), (Problem("PINNED", ""),)]),
     suspect=st.sampled_from([False, False, False, True]),
     cluster=st.sampled_from("aab"),
 )
