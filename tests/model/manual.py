@@ -11,7 +11,7 @@ from model.answers import observe
 from model.events import happen
 from model.playbooks import WAITS, update_inventory
 from model.safety import Lost, list_restartable_clusters
-from model.world import PRODUCTION, Groups, Host, World
+from model.world import OPENED, PRODUCTION, Groups, Host, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import (
     Action,
@@ -20,7 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_s
     When,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, RECOVERY
 
 #: The events that repair the backup store and the path to it
 STORE_REPAIRS = ("store mounted", "store returns", "store has room", "delivery host returns")
@@ -44,7 +44,7 @@ class Operator(NamedTuple):
         is_serving = bool(cluster) and cluster == world.used()
         answers: dict[When, Callable[[], bool]] = {
             When.MAY_RETURN: lambda: may_return,
-            When.NO_FAILOVER: lambda: may_return and (is_serving or not _was_replaced(world, cluster)),
+            When.NO_FAILOVER: lambda: may_return and (is_serving or not _have_clients_moved(world, cluster)),
             When.FAILOVER_CANCELLED: lambda: may_return,
             When.STAYS_DOWN: lambda: stays_down,
             When.BEYOND_REPAIR: lambda: stays_down,
@@ -153,6 +153,17 @@ def _find_hosts(world: World, names: Iterable[str]) -> list[Host]:
 def _was_replaced(world: World, cluster: str) -> bool:
     generation = world.clusters[cluster].generation if cluster else 0
     return any(other.purpose and other.generation > generation for other in world.clusters.values())
+
+
+def _have_clients_moved(world: World, cluster: str) -> bool:
+    """Return whether clients have been directed to a later recovery, with or without an approval."""
+    generation = world.clusters[cluster].generation if cluster else 0
+    directed = {host.cluster for host in world.hosts.values() if host.opened == OPENED or host.name in world.service}
+    for name, other in world.clusters.items():
+        is_later_recovery = other.purpose == RECOVERY and name != cluster and not 0 < other.generation < generation
+        if is_later_recovery and (other.written or name in directed):
+            return True
+    return False
 
 
 def _is_retired(world: World, cluster: str) -> bool:

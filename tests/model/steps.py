@@ -310,9 +310,6 @@ class Tasks:
             raise Stopped("the canary cannot be written")
         self._read_service()
 
-    def _do_note_clients(self) -> None:
-        self._change_host(opened=OPENED)
-
     def _read_service(self) -> None:
         if self._written and self._canary(SERVICE) != self._written:
             raise Stopped("clients do not read the new canary value")

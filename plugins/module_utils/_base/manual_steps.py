@@ -15,7 +15,7 @@ class When(enum.Enum):
 
     OTHERWISE = enum.auto()  # the previous way does not apply
     MAY_RETURN = enum.auto()  # the hosts can be started or repaired
-    NO_FAILOVER = enum.auto()  # the same, and their cluster has not been replaced or still has the clients
+    NO_FAILOVER = enum.auto()  # the same, and they are serving clients or have never lost them to a restored cluster
     FAILOVER_CANCELLED = enum.auto()  # the hosts can be started, and the operator decides against the failover
     STAYS_DOWN = enum.auto()  # the hosts will not return in time
     BEYOND_REPAIR = enum.auto()  # the hosts will never return

@@ -22,7 +22,7 @@ from .terminal import format_terminal_text
 _CONDITIONS = {
     When.OTHERWISE: "otherwise",
     When.MAY_RETURN: "if possible",
-    When.NO_FAILOVER: "if no failover has moved clients to another cluster",
+    When.NO_FAILOVER: "if no failover has moved clients to another cluster, or these hosts are serving them",
     When.FAILOVER_CANCELLED: "only if you decide against the failover",
     When.STAYS_DOWN: "if {hosts} will not return in time",
     When.BEYOND_REPAIR: "only if {hosts} cannot be repaired",

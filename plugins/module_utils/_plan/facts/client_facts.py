@@ -30,7 +30,9 @@ def judge_client_use(cluster: Cluster, site: Site) -> ClientUse:
     The result is UNKNOWN unless this run observed the answer.
     """
     seen = frozenset() if site.service_is_assumed else site.service
-    if seen & cluster.members:
+    # A cluster still lists a member that was wiped while the cluster was off, and that now works in another cluster.
+    reused = [other.up for other in site.clusters.values() if other.has_quorum and other.name != cluster.name]
+    if seen & cluster.members.difference(*reused):
         return ClientUse.YES
     # The service name may also resolve to a responding address that belongs to no known node.
     has_another_address = not site.is_balanced and site.service_answers

@@ -12,7 +12,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.output.entry_wording import capitalise
 from ..._base.output.summary_fields import SummaryFields
+from ..._base.output.tables import format_hosts
 from ..._cluster.event_log import EventLog
 from ..facts.dns_reading import read_dns
 from ..facts.site_facts import (
@@ -72,6 +74,18 @@ def format_host_names(nodes: t.Iterable[str], site: Site) -> str:
     return ", ".join(sorted(map(site.find_host_name, nodes)))
 
 
+def awaits_clients(site: Site) -> bool:
+    """Return whether a new cluster has been approved as production, but clients are not directed to it."""
+    production = site.production()
+    return production.generation > 1 and site.service.isdisjoint(production.members)
+
+
+def name_production(hosts: t.Iterable[str], site: Site) -> str:
+    """Return a name for production, in lower case. To an operator, production is the cluster that has the clients."""
+    names = format_hosts(hosts)
+    return f"the approved cluster on {names}" if awaits_clients(site) else f"production ({names})"
+
+
 def describe_origin_backup(recovery: Cluster, site: Site) -> str:
     """Return the ID and time of the backup from which a cluster was restored."""
     backup = site.find_backup_with(recovery.restored)
@@ -129,7 +143,7 @@ def _may_still_be_isolated(cluster: Cluster, site: Site) -> bool:
 def _describe_serving_nodes(nodes: frozenset[str], site: Site, state: str = "") -> str:
     """Return which nodes serve clients. Behind a load balancer, only a newly written canary value can confirm this."""
     source = ", according to the records" if site.service_is_assumed else ""
-    return f"Served by {format_host_names(nodes, site)}{state}{source}."
+    return f"Served by {format_hosts(sorted(map(site.find_host_name, nodes)))}{state}{source}."
 
 
 def _describe_production_status(cluster: Cluster, site: Site, log: EventLog) -> str:
@@ -137,7 +151,7 @@ def _describe_production_status(cluster: Cluster, site: Site, log: EventLog) -> 
     if site.is_production(cluster):
         return _describe_approval(cluster.name, site, log)
     if is_former_production(cluster, site):
-        return " This is a former production cluster."
+        return " Another cluster has been approved to replace it."
     return " This cluster has not been approved as production."
 
 
@@ -178,7 +192,7 @@ def _describe_production(site: Site, store: str) -> str:
     cluster = site.production_cluster()
     if not cluster:
         return _describe_unreached_production(site, store)
-    production = f"Production ({format_host_names(site.production().members | cluster.members, site)})"
+    production = _name_subject(site.production().members | cluster.members, site)
     if cluster.certificate_problem:
         return f"{production} is responding, but its state is unknown because its certificate is not trusted."
     if cluster.writes_unlisted:
@@ -192,6 +206,10 @@ def _describe_production(site: Site, store: str) -> str:
     return f"{production} is operational, but there is no sign that clients are directed to it."
 
 
+def _name_subject(members: frozenset[str], site: Site) -> str:
+    return capitalise(name_production(sorted(map(site.find_host_name, members)), site))
+
+
 def _describe_unreached_production(site: Site, store: str) -> str:
     """Return what is known about production if this run could not log in to any of its hosts."""
     if not site.nodes and not site.store and not site.api_responds and not site.inaccessible:
@@ -202,7 +220,7 @@ def _describe_unreached_production(site: Site, store: str) -> str:
     members = recorded - {node.name for node in site.nodes.values()}
     if not members:
         return f"Production is no longer running on {format_host_names(recorded, site)}."
-    production = f"Production ({format_host_names(members, site)})"
+    production = _name_subject(members, site)
     writing = list_writers_without_login(site)
     if is_production_inaccessible(site) and writing:
         return f"{production} is operational, but its hosts could not be queried."
@@ -230,13 +248,14 @@ def _describe_unreached_production(site: Site, store: str) -> str:
 
 def _describe_other_cluster(cluster: Cluster, site: Site) -> str:
     """Return the state of a cluster that is neither production nor in use. Rehearsal clusters are omitted."""
-    hosts = ", ".join(sorted(site.hosts_with(cluster.name)))
+    hosts = format_hosts(sorted(site.hosts_with(cluster.name)))
     if cluster.stage is Stage.RESTORED:
         state = "no longer needed" if is_abandoned(cluster, site) else "not serving clients"
         return f"The restored cluster on {hosts} is {state}. It holds {describe_origin_backup(cluster, site)}."
     if cluster.stage in RECOVERING:
         return f"The restore on {hosts} is not complete."
+    if is_former_production(cluster, site) and cluster.has_quorum:
+        return f"A former production cluster is running on {hosts}."
     if is_former_production(cluster, site):
-        state = "running" if cluster.has_quorum else "powered on"
-        return f"A former production cluster is {state} on {hosts}."
+        return f"Hosts of a former production cluster are up ({hosts}), but have no quorum."
     return ""

@@ -7,8 +7,16 @@
 from __future__ import annotations
 
 from ..._base.names import may_be_same_node
-from ..._base.output.playbook_commands import THIS_RUN, YOUR_NAME, format_command
-from ..._base.output.summary_fields import SummaryFields
+from ..._base.output.entry_wording import format_entry
+from ..._base.output.playbook_commands import (
+    YOUR_NAME,
+    AnsibleCommand,
+    build_command,
+    build_rerun,
+)
+from ..._base.output.summary_fields import Entry, SummaryFields
+from ..._base.output.tables import format_hosts
+from ..._base.problems import Problem, Way
 from ..facts.goal_facts import MoveSides, find_move_sides, split_members_for_move
 from ..plan_types import Goal, Plan, join_names
 from ..planner import predict_site
@@ -58,7 +66,7 @@ def clients_have_moved(members: MoveSides, site: Site) -> bool:
 def format_run_result(goal: Goal, site: Site, planned: Plan) -> list[str]:
     """Return the fields of :func:`build_run_result` as plain lines, for the plan module's ``answer``."""
     fields = build_run_result(goal, site, planned)
-    return [*fields.result, *fields.warning, *fields.next]
+    return [format_entry(entry) for entry in (*fields.result, *fields.warning, *fields.next)]
 
 
 def build_run_result(goal: Goal, site: Site, planned: Plan) -> SummaryFields:
@@ -79,7 +87,7 @@ def build_run_result(goal: Goal, site: Site, planned: Plan) -> SummaryFields:
 def _describe_replacement(goal: Goal, site: Site) -> SummaryFields:
     """Return what has happened to the broken node. It counts as replaced only if this run has added a member."""
     broken = goal.broken_node
-    members = f"Production runs on {', '.join(sorted(site.production().members))}."
+    members = f"Production runs on {format_hosts(sorted(site.production().members))}."
     has_added_one = goal.did(JOIN) or goal.did(KEEP_MEMBER)
     is_still_a_member = any(may_be_same_node(name, broken) for name in (goal.host, site.nodes[goal.host].name))
     if is_still_a_member and not has_added_one:
@@ -100,7 +108,7 @@ def _build_move_preview(goal: Goal, site: Site, planned: Plan) -> SummaryFields:
     return SummaryFields(
         result=[f"Production can move to {', '.join(goal.hosts)}."],
         warning=[f"The move will wipe the former production cluster on {former}."] if former else [],
-        next=[f"Start the move: {_format_move_command(goal, site, planned, _choose_stage_variables(goal))}"],
+        next=[Way("start the move", _build_move_command(goal, site, planned, _choose_stage_variables(goal)))],
     )
 
 
@@ -112,15 +120,18 @@ def _build_move_result(goal: Goal, site: Site, planned: Plan) -> SummaryFields:
         return SummaryFields(result=[f"Nothing to do. Production runs on {', '.join(goal.hosts)}."])
 
     has_redirected = goal.redirect_clients or (members.new_site_has_majority and clients_have_moved(members, site))
-    stage = "The move can still be undone." if has_redirected else "This run has not redirected clients."
-    fields = SummaryFields(result=[f"Production also runs on {', '.join(sorted(members.staying))}. {stage}"])
+    joined = format_hosts(sorted(members.staying))
+    result = f"Stage 1 of 3 is complete: {joined} joined production. This run has not redirected clients."
+    if has_redirected:
+        result = f"Stage 2 of 3 is complete: clients are directed to {joined}. The move can still be undone."
+    fields = SummaryFields(result=[result])
     if site.is_balanced:
         fields = fields._replace(warning=["A run cannot detect which node a load balancer or a virtual address uses."])
     if site.move:
         return fields
     # The store has not recorded this move, so the list of open work does not include it.
-    command = _format_move_command(goal, site, planned, _LEAVE if has_redirected else _REDIRECT)
-    return fields._replace(next=[f"Continue the move: {command}"])
+    command = _build_move_command(goal, site, planned, _LEAVE if has_redirected else _REDIRECT)
+    return fields._replace(next=[Way("continue the move", command)])
 
 
 def _choose_stage_variables(goal: Goal) -> dict[str, str]:
@@ -130,7 +141,7 @@ def _choose_stage_variables(goal: Goal) -> dict[str, str]:
     return _LEAVE if goal.accepted_by_person else _REDIRECT
 
 
-def _format_move_command(goal: Goal, site: Site, planned: Plan, stage: dict[str, str]) -> str:
+def _build_move_command(goal: Goal, site: Site, planned: Plan, stage: dict[str, str]) -> AnsibleCommand:
     """Return the command that carries out one stage of this move."""
     variables = {
         "dsm_move_to": goal.move_to,
@@ -139,8 +150,7 @@ def _format_move_command(goal: Goal, site: Site, planned: Plan, stage: dict[str,
         "dsm_attested_by": YOUR_NAME if _list_wiped_former_hosts(planned) else "",
         **stage,
     }
-    given = {name: value for name, value in variables.items() if value}
-    return format_command("move_production" if goal.move_to else "fail_back", **given)
+    return build_command("move_production" if goal.move_to else "fail_back", **variables)
 
 
 def _list_wiped_former_hosts(planned: Plan) -> list[str]:
@@ -175,10 +185,10 @@ def _describe_restored_last_backup(host: str, site: Site) -> SummaryFields:
     backup = site.find_backup_with(cluster.restored) if cluster else None
     if not backup or not backup.is_last or not site.production_with_quorum():
         return SummaryFields()
-    wipe = format_command("abort_recovery", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
+    wipe = build_command("abort_recovery", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
     return SummaryFields(
         result=[f"Restored on {host}, in isolation: the final backup of a former production cluster."],
-        next=[f"Use the keys that you need on {host}, then wipe that host: {wipe}"],
+        next=[Way(f"use the keys that you need on {host}, then wipe that host", wipe)],
     )
 
 
@@ -189,7 +199,7 @@ def _describe_saved_last_backup(site: Site) -> SummaryFields:
     return SummaryFields(result=[*kept, hint])
 
 
-def warn_of_equal_sites(goal: Goal, site: Site, planned: Plan) -> str:
+def warn_of_equal_sites(goal: Goal, site: Site, planned: Plan) -> Entry:
     """Return the error to show if the run ends while both sites have the same number of members."""
     if find_move_sides(goal, site).are_equal:
         are = "ARE"
@@ -201,5 +211,5 @@ def warn_of_equal_sites(goal: Goal, site: Site, planned: Plan) -> str:
     # Operators paste the first command that they see, so the rerun must follow the DNS change.
     if planned.steps and planned.steps[0].kind is REDIRECT and not planned.refusals:
         return f"{alarm} Carry out the next steps immediately."
-    again = format_command(THIS_RUN, dsm_open_service="true")
-    return f"{alarm} Fix any other error, then continue immediately: {again}"
+    again = Way("fix any other error, then continue immediately", build_rerun(dsm_open_service="true"))
+    return Problem("", alarm, again)

@@ -63,6 +63,21 @@ def build_replace_command(broken: str, new: str, dead: t.Iterable[str] = ()) -> 
     return build_command("replace_node", dsm_broken_node=broken, dsm_new_node=new_node, dsm_also_dead=",".join(dead))
 
 
+def build_fixing_way(hosts: tuple[str, ...], fix: t.Sequence[Way], then: Way | None = None) -> Way:
+    """Combine a problem's fix, up to its first command, into one way. A work item's ways are alternatives.
+
+    :param then: the command to run afterwards if the fix has none
+    """
+    repairs: list[ManualStep] = []
+    for way in fix:
+        if way.is_override:
+            continue
+        if way.command or way.shell:
+            return way._replace(first=(*repairs, *way.first))
+        repairs.append(ManualStep(Action.REPAIR, hosts, way.text))
+    return (then or Way())._replace(first=tuple(repairs))
+
+
 def build_power_off_step(cluster: ClusterOverview) -> ManualStep:
     return ManualStep(Action.POWER_OFF, tuple(cluster.hosts), addresses=tuple(cluster.hosts.values()))
 

@@ -9,13 +9,14 @@ from __future__ import annotations
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.output.playbook_commands import YOUR_NAME, build_command
+from ..._base.output.tables import format_hosts
 from ..._base.problems import Way
 from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup, should_decrypt
 from ..goals.standby_goals import explain_needed_preparation
 from ..plan_types import Goal
 from .advance_plans import plan_way
-from .common_ways import NEW_HOST, build_failback_way, join_hosts
+from .common_ways import NEW_HOST, build_failback_way, build_fixing_way
 from .situation import Situation
 from .work import Kind, Work, build_work
 
@@ -39,7 +40,7 @@ def find_missing_dr_node(situation: Situation) -> Work | None:
     if able:
         finding = f"{able[0]} must be prepared again: {reasons[able[0]]}."
     elif dr_nodes and not reachable:
-        finding = f"No DR node is reachable ({join_hosts(dr_nodes)}), so a failover is not possible."
+        finding = f"No DR node is reachable ({format_hosts(dr_nodes)}), so a failover is not possible."
     ways = (
         _list_preparation_ways(able or reachable, situation) if reachable else _list_new_node_ways(dr_nodes, situation)
     )
@@ -133,9 +134,7 @@ def _build_returning_way(host: str, situation: Situation) -> Way:
     """Return the steps to bring an unavailable host back as a DR node. A listed DR node may only need to be started."""
     condition = Condition(When.MAY_RETURN, (host,))
     if host in situation.site.inaccessible:
-        return Way(
-            condition=condition, first=(ManualStep(Action.REPAIR, (host,), situation.site.inaccessible[host].remedy),)
-        )
+        return build_fixing_way((host,), situation.site.inaccessible[host].ways)._replace(condition=condition)
     if host in _list_dr_nodes(situation) and not situation.find_former_production(host):
         return Way(condition=condition, first=(ManualStep(Action.START, (host,)),))
     return _build_preparation_way(host, situation)._replace(condition=condition)

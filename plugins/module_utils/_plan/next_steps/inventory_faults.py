@@ -12,8 +12,8 @@ from __future__ import annotations
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.output.playbook_commands import YOUR_NAME, build_command
+from ..._base.output.tables import format_hosts
 from ..._base.problems import Way
-from .common_ways import join_hosts
 from .outages import list_failover_ways
 from .protection_gaps import find_unusable_store
 from .situation import Situation
@@ -55,7 +55,7 @@ def _list_unqueried(hosts: tuple[str, ...], situation: Situation) -> tuple[str, 
 
 
 def _describe_unlisted(hosts: tuple[str, ...]) -> str:
-    return f"Production needs {join_hosts(hosts)}, which the inventory does not list and this run could not query."
+    return f"Production needs {format_hosts(hosts)}, which the inventory does not list and this run could not query."
 
 
 def _find_unlisted_members(situation: Situation, has_other_clusters: bool) -> Work | None:

@@ -14,6 +14,7 @@ from dataclasses import replace
 
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, ManualStep
+from ..._base.output.tables import format_hosts
 from ..._base.problems import Way
 from ..._cluster.event_log import EventLog
 from ..facts.cluster_overview import BEGUN, REPLACED, ClusterOverview
@@ -22,7 +23,7 @@ from ..observe.host_reports import ModuleReports
 from ..site import RECOVERY, InventoryHost, Site
 from . import outages, protection_gaps, recoveries, unfinished_runs
 from .advance_plans import plan_way
-from .common_ways import join_hosts
+from .common_ways import build_fixing_way
 from .dr_node_gap import find_missing_dr_node
 from .inventory_faults import find_inventory_fault
 from .inventory_needs import add_inventory_needs
@@ -67,8 +68,8 @@ def _build_doubt_work(situation: Situation) -> Work:
     """Return a work item for a site where it is unclear whether the only reachable cluster is production."""
     listed = tuple(situation.groups.nodes)
     finding = (
-        f"Cannot tell which cluster is production: the inventory lists {join_hosts(listed)}, but only the cluster on "
-        f"{situation.production.names} is responding."
+        f"Cannot tell which cluster is production: the inventory lists {format_hosts(listed)}, but only the cluster on "
+        f"{format_hosts(situation.production.hosts)} is responding."
     )
     unreachable = tuple(filter(situation.is_unreachable, listed))
     store = (situation.groups.store,) if situation.groups.store and not situation.site.store else ()
@@ -246,5 +247,5 @@ def _find_kubectl_problem(situation: Situation) -> Work | None:
     problem = production.kubectl_problem if production else None
     if not problem:
         return None
-    repair = Way(first=(ManualStep(Action.REPAIR, detail=problem.remedy),))
+    repair = build_fixing_way((), problem.ways)
     return build_work(Kind.NODE_FAULT, Harm.NO_MARGIN, situation.production_hosts, f"{problem.message}.", repair)

@@ -10,7 +10,9 @@ from dataclasses import replace
 
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.entry_wording import capitalise
 from ..._base.output.playbook_commands import AnsibleCommand, build_command
+from ..._base.output.tables import format_hosts
 from ..._base.problems import Way
 from ..._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
@@ -51,15 +53,14 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
     """
     site = situation.site
     hosts = situation.production_hosts
-    names = join_hosts(hosts)
-    unreachable = tuple(filter(situation.is_unreachable, hosts)) or _list_unrecorded_members(situation)
+    unreachable = tuple(filter(situation.is_unreachable, sorted(hosts))) or _list_unrecorded_members(situation)
     cautions = ["Do not remove any nodes."]
     when = When.FAILOVER_CANCELLED if has_failover_begun else When.MAY_RETURN
     if not site.store and not situation.production.name:
         when = When.NO_FAILOVER
         cautions.append(
             "Cannot tell whether a failover has happened. "
-            f"The inventory lists {names} as production, but it may be outdated. "
+            f"The inventory lists {format_hosts(hosts)} as production, but it may be outdated. "
             "If a failover has moved clients to another cluster, DO NOT start these hosts."
         )
     ways = [build_restart_way(unreachable, when) if unreachable else _build_repair_way(hosts)]
@@ -69,7 +70,7 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
     if site.nodes and not has_dr_node and situation.groups.store and not site.store:
         # Only the store can show that production has moved, or that a responding host can decrypt a backup.
         ways.append(Way(first=(ManualStep(Action.START, (situation.groups.store,)),)))
-    finding = f"Production ({names}) is not operational."
+    finding = f"{capitalise(situation.production_name)} is not operational."
     return build_work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, finding, ways, cautions)
 
 
@@ -83,7 +84,7 @@ def _list_unrecorded_members(situation: Situation) -> tuple[str, ...]:
     has_restored_cluster = any(cluster.purpose for cluster in site.clusters.values())
     if not is_new_store or has_restored_cluster:
         return ()
-    return tuple(filter(situation.is_unreachable, situation.groups.nodes))
+    return tuple(filter(situation.is_unreachable, sorted(situation.groups.nodes)))
 
 
 def build_untrusted_api_work(situation: Situation, problem: str) -> Work:
@@ -94,7 +95,7 @@ def build_untrusted_api_work(situation: Situation, problem: str) -> Work:
 
 
 def _build_repair_way(hosts: tuple[str, ...]) -> Way:
-    look = f"find out why DSM is not running on {join_hosts(hosts)} (kubectl get pods, nodetool status)"
+    look = f"find out why DSM is not running on {join_hosts(hosts)}"
     return build_restart_way(hosts)._replace(first=(ManualStep(Action.REPAIR, hosts, look),))
 
 
@@ -206,7 +207,7 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
     remedy = refusals[0].remedy
     hosts = situation.production_hosts
     work = build_work(
-        Kind.CLIENTS_ELSEWHERE, Harm.NO_SERVICE, hosts, f"Clients are not using production ({join_hosts(hosts)})."
+        Kind.CLIENTS_ELSEWHERE, Harm.NO_SERVICE, hosts, f"Clients are not using {situation.production_name}."
     )
     production = site.production_with_quorum()
     running = situation.name_hosts(production.up - production.guests) if production else hosts
@@ -252,7 +253,7 @@ def find_down_members(situation: Situation, handled: frozenset[str]) -> Work | N
         ways = []
     working = len(production.up - production.guests)
     harm = Harm.TOO_FEW_NODES if working < ENOUGH else Harm.NO_MARGIN
-    return build_work(Kind.MEMBER_DOWN, harm, down, f"Production is running without {join_hosts(down)}.", ways)
+    return build_work(Kind.MEMBER_DOWN, harm, down, f"Production is running without {format_hosts(down)}.", ways)
 
 
 def build_replacement_way(lost: tuple[str, ...], situation: Situation) -> Way:

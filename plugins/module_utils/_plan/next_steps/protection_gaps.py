@@ -12,7 +12,8 @@ from __future__ import annotations
 from ..._base.filesystem.full_store import DISK_IS_FULL
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
-from ..._base.output.playbook_commands import build_command, format_command
+from ..._base.output.playbook_commands import build_command
+from ..._base.output.tables import format_hosts
 from ..._base.problems import Way
 from ..._cluster.quorum import ENOUGH
 from ..facts.missing_backups import BackupCause, BackupObstacle, find_backup_obstacle
@@ -20,7 +21,7 @@ from ..facts.site_facts import find_current_recovery
 from ..messages.backup_wording import explain_backup_obstacle
 from ..site import Cluster, Site
 from .advance_plans import list_inventory_steps
-from .common_ways import NEW_HOST, build_going_back_way, build_replace_command, join_hosts
+from .common_ways import NEW_HOST, build_fixing_way, build_going_back_way, build_replace_command
 from .situation import Situation
 from .work import Kind, Work, build_work
 
@@ -34,20 +35,19 @@ def find_unusable_store(situation: Situation) -> Work | None:
         return None
     if site.store is None:
         finding = f"Backups cannot be shipped: the backup store ({store}) {site.store_absence}."
-        step = ManualStep(Action.START, (store,))
+        ways = [Way(first=(ManualStep(Action.START, (store,)),))]
         if site.store_access:
-            step = ManualStep(Action.REPAIR, (store,), site.store_access.remedy)
-        way = Way(first=(step,))
+            ways = [build_fixing_way((store,), site.store_access.ways)]
     elif site.store.problem:
         finding = f"The backup store ({store}) cannot be written: {site.store.problem}."
         repair = f"repair the disk of {store}, or free space on it"
+        ways = [Way(first=(ManualStep(Action.REPAIR, (store,), repair),))]
         if site.store.problem == DISK_IS_FULL:
-            repair += f". To delete expired backups and see how to make more room: {format_command('prune_backups')}"
-        way = Way(first=(ManualStep(Action.REPAIR, (store,), repair),))
+            ways.append(Way("delete expired backups, and see how to make more room", build_command("prune_backups")))
     else:
         finding = f"The event log on {store} is damaged, so nothing can be recorded."
-        way = Way(command=build_command("verify_backups"), text="print the command that repairs the event log")
-    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, way)
+        ways = [Way("print the command that repairs the event log", build_command("verify_backups"))]
+    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, ways)
 
 
 def find_mount_step(situation: Situation) -> ManualStep | None:
@@ -83,7 +83,7 @@ def find_outdated_store(situation: Situation) -> Work | None:
     store = situation.groups.store
     finding = (
         f"The backup store ({store}) has not recorded that production is back on "
-        f"{join_hosts(situation.production_hosts)}. Backups cannot be shipped, and a failover would restore another "
+        f"{format_hosts(situation.production_hosts)}. Backups cannot be shipped, and a failover would restore another "
         "cluster's data."
     )
     declare = build_going_back_way(Condition(When.CLIENTS_USE, situation.production_hosts), situation, loss="")
@@ -115,7 +115,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
     if obstacle.cause in (BackupCause.NOT_SHIPPED, BackupCause.NOT_CHECKED):
         way = Way(command=build_command("ship_backups"), text="ship the delivered backups")
     elif obstacle.problem:
-        way = way._replace(first=(ManualStep(Action.REPAIR, detail=obstacle.problem.remedy),))
+        way = build_fixing_way((), obstacle.problem.ways, then=way)
     elif obstacle.cause is BackupCause.NOT_DELIVERED:
         way = way._replace(first=(ManualStep(Action.REPAIR, detail=_CHECK_BACKUP_JOB),))
     return build_work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, hosts, f"{finding} {cause}", way)
@@ -128,7 +128,7 @@ def _find_unreadable_deliveries(situation: Situation) -> Work | None:
         return None
     problem = site.delivery_problems[0]
     finding = explain_backup_obstacle(BackupObstacle(BackupCause.SOURCE_UNREADABLE, problem=problem)).message
-    repair = Way(first=(ManualStep(Action.REPAIR, detail=problem.remedy or "repair the delivery host"),))
+    repair = build_fixing_way((), problem.ways or [Way("repair the delivery host")])
     return build_work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, situation.production_hosts, finding, repair)
 
 
@@ -198,6 +198,6 @@ def find_outdated_inventory(situation: Situation) -> Work | None:
         # ``discover`` refuses to run while ``dsm_nodes`` is empty.
         way = Way(first=(*first, ManualStep(Action.LIST_AS_PRODUCTION, situation.production_hosts)))
     finding = (
-        f"The inventory is outdated: dsm_nodes does not list production ({join_hosts(situation.production_hosts)})."
+        f"The inventory is outdated: dsm_nodes does not list production ({format_hosts(situation.production_hosts)})."
     )
     return build_work(Kind.OUTDATED_INVENTORY, Harm.NO_DR_NODE, situation.groups.nodes, finding, way)

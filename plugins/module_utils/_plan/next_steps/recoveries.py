@@ -14,6 +14,7 @@ from dataclasses import replace
 
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.output.tables import format_hosts
 from ..._base.problems import Way
 from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup
@@ -41,7 +42,7 @@ def build_failover_way(target: ClusterOverview, situation: Situation, is_restore
     condition = _build_outage_condition(situation)
     survivors = join_hosts(situation.name_hosts(list_read_only_survivors(situation.site)))
     if survivors and not is_restored:
-        purpose = f"leave {survivors} running so that clients can still read, and restore a backup on {target.names}"
+        purpose = f"leave {survivors} running in case clients can read there, and restore a backup on {target.names}"
         return Way(condition=condition, command=build_restore_command(target, situation), text=purpose)
     purpose = f"restore a backup on {target.names} and redirect clients"
     if is_restored:
@@ -66,8 +67,10 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
         text="cancel the failover, because production is operational",
     )
     cancel = _leave_cluster_if_needed(cancel, begun, situation)
+    if not begun.led:
+        work = replace(work, harm=Harm.KEYS_AT_RISK if begun.requested else Harm.NO_DR_NODE)
     if not begun.requested:
-        return replace(work, harm=Harm.NO_SERVICE if begun.led else Harm.NO_DR_NODE, ways=(cancel,))
+        return replace(work, ways=(cancel,))
     # An operator who requests an earlier backup may know that production's data is corrupt.
     restore = Way(
         condition=build_condition(When.WANTS_EARLIER_DATA, begun),
@@ -160,7 +163,7 @@ def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview, 
 
 def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a recovery that was cancelled or has been superseded by another cluster."""
-    production = join_hosts(situation.production_hosts)
+    production = format_hosts(situation.production_hosts)
     finding = f"A failover was cancelled, but {leftover.names} still holds the restored cluster."
     if leftover.kind == ABANDONED:
         finding = f"The restored cluster on {leftover.names} is no longer needed: production now runs on {production}."
@@ -191,7 +194,7 @@ def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_
         finding = f"The restored cluster on {restored.names} is not operational."
         return build_work(Kind.OPEN_RECOVERY, Harm.NO_DR_NODE, hosts, finding, wipe)
 
-    production = join_hosts(situation.production_hosts)
+    production = format_hosts(situation.production_hosts)
     is_cut_off = restored.is_isolated and not restored.led
     finding = (
         f"TWO CLUSTERS RUN: production ({production}) is operational, and so is the restored cluster on "

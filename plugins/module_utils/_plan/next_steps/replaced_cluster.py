@@ -15,6 +15,7 @@ from dataclasses import replace
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.output.playbook_commands import build_command
+from ..._base.output.tables import format_hosts
 from ..._base.problems import Way
 from ..facts.cluster_overview import RECOVERED, ClusterOverview
 from ..facts.site_facts import can_serve_again
@@ -43,16 +44,16 @@ def describe_replaced_cluster(replaced: str, replaced_works: bool, production: s
     """Return the warning about a former production cluster.
 
     :param replaced: the hosts of the former production cluster
-    :param production: the hosts of the current production cluster
+    :param production: the name of the current production cluster
     """
     if replaced_works and production_works:
         return (
-            f"TWO CLUSTERS RUN: production ({production}) and the cluster that it replaced ({replaced}). "
+            f"TWO CLUSTERS RUN: {production} and the cluster that it replaced ({replaced}). "
             "Some clients may still be writing to the old cluster."
         )
     if replaced_works:
         return (
-            f"THE REPLACED PRODUCTION RUNS ({replaced}), but current production ({production}) does not. "
+            f"THE REPLACED PRODUCTION RUNS ({replaced}), but {production} does not. "
             "Some clients may still be writing to the old cluster."
         )
     return f"Hosts of the replaced cluster are powered on ({replaced}), so it may start serving again."
@@ -64,7 +65,7 @@ def build_replaced_cluster_work(old: ClusterOverview, situation: Situation, is_u
     :param is_use_unknown: true if the run cannot tell which cluster clients are using
     """
     production = situation.production
-    alarm = describe_replaced_cluster(old.names, old.works, join_hosts(situation.production_hosts), production.works)
+    alarm = describe_replaced_cluster(format_hosts(old.hosts), old.works, situation.production_name, production.works)
     work = build_work(Kind.REPLACED_CLUSTER, Harm.TWO_CLUSTERS, old.hosts, alarm)
     if old.led:
         return replace(work, ways=tuple(_list_ways_while_used(old, situation)), forbids_start=old.works)

@@ -12,6 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.summary_fields import SummaryFields
+from ..._base.output.tables import format_hosts
 from ..facts.cluster_overview import RECOVERED
 from .common_ways import join_hosts
 from .open_work import list_work_for_summary
@@ -24,6 +25,8 @@ class SiteState(t.TypedDict):
     #: False if production may only be the last cluster that responds. The records then count instead.
     is_certain: bool
     members: list[str]
+    #: "production (a, b, c)", or a name without that word if a new cluster has no clients yet
+    name: str
     is_operational: bool
     #: Whether production's hosts now hold a recovery, whose API could be mistaken for production's
     is_wiped: bool
@@ -45,6 +48,7 @@ def build_site_state(situation: Situation, standing: SummaryFields, kept_copies:
     return SiteState(
         is_certain=not overview.is_doubtful,
         members=list(overview.production.hosts),
+        name=situation.production_name,
         is_operational=overview.production.works,
         is_wiped=bool(overview.restarted),
         no_failover=_describe_absent_failover(situation),
@@ -62,8 +66,8 @@ def _describe_absent_failover(situation: Situation) -> str:
     if may_be_running or may_be_over or not situation.groups.dr_nodes:
         return ""
     if unseen := [host for host in situation.groups.dr_nodes if host not in situation.site.nodes]:
-        return f"This run cannot detect a failover to {join_hosts(unseen)}."
-    return f"No failover to {join_hosts(situation.groups.dr_nodes)} has been detected."
+        return f"This run cannot detect a failover to {format_hosts(unseen)}."
+    return f"No failover to {format_hosts(situation.groups.dr_nodes)} has been detected."
 
 
 def _list_inventory_warnings(situation: Situation) -> list[str]:
@@ -73,9 +77,10 @@ def _list_inventory_warnings(situation: Situation) -> list[str]:
     if overview.former:
         warnings.append(
             f"Production is {overview.production.names}, according to its own nodes. The backup store does not confirm "
-            f"this. The inventory still lists the former production cluster ({join_hosts(overview.former)})."
+            f"this. The inventory still lists the former production cluster ({format_hosts(overview.former)})."
         )
-    is_replaced = overview.is_outdated and not situation.has_moved
+    has_predecessor = situation.site.production().generation > 1
+    is_replaced = has_predecessor and overview.is_outdated and not situation.has_moved
     listed = overview.former or situation.groups.nodes
     unreachable = [host for host in listed if situation.is_unreachable(host) and not situation.is_member(host)]
     if is_replaced and unreachable:

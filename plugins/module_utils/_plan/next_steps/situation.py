@@ -14,6 +14,7 @@ import typing as t
 
 from ..._cluster.event_log import EventLog
 from ..facts.cluster_overview import ClusterOverview, SiteOverview, build_site_overview
+from ..messages.active_cluster import name_production
 from ..observe.host_reports import ModuleReports
 from ..observe.node_identities import NodeIdentities
 from ..site import InventoryHost, ProductionGeneration, Site
@@ -48,6 +49,11 @@ class Situation:
     def production_hosts(self) -> tuple[str, ...]:
         """Production's members. Falls back to the inventory if neither the nodes nor the records identify them."""
         return tuple(self.production.hosts or self.name_hosts(self.site.production().members) or self.groups.nodes)
+
+    @property
+    def production_name(self) -> str:
+        """Production and its hosts, for use in the middle of a sentence."""
+        return name_production(self.production_hosts, self.site)
 
     @property
     def has_node_groups(self) -> bool:

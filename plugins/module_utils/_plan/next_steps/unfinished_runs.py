@@ -9,6 +9,7 @@ from __future__ import annotations
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.output.playbook_commands import YOUR_NAME, build_command
+from ..._base.output.tables import format_hosts
 from ..._base.problems import Way
 from ..facts.client_facts import is_seen_to_serve
 from ..facts.cluster_overview import ClusterOverview
@@ -18,7 +19,7 @@ from ..planner import build_plan
 from ..site import Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
-from .common_ways import build_abort_command, build_dns_step, build_open_command, build_replace_command, join_hosts
+from .common_ways import build_abort_command, build_dns_step, build_open_command, build_replace_command
 from .outages import build_replacement_way
 from .recoveries import build_begun_work
 from .situation import Situation
@@ -127,7 +128,7 @@ def find_emptied_member(situation: Situation) -> Work | None:
     # The replacement must not wait for the other emptied members.
     command = build_replace_command(host, host, emptied[1:])
     rejoin = Way(command=command, text=f"remove {host} from the cluster and rejoin it")
-    finding = f"Production still lists {join_hosts(emptied)}, but the data there is gone. A restart will not help."
+    finding = f"Production still lists {format_hosts(emptied)}, but the data there is gone. A restart will not help."
     return build_work(Kind.EMPTIED_MEMBER, Harm.TOO_FEW_NODES, emptied, finding, rejoin)
 
 
