@@ -224,6 +224,20 @@ MISADVISED = {
         "open d1 before 2 accepting IS_IT_OFF:c1; power back at A; clients led to a1; power lost at A; fail_over d2; "
         "follow advice"
     ),
+    "a spare node that is offered to a manual restore behind a load balancer": (
+        f"{BALANCER}; prepare d1; power lost at A; {RESTORE_FAILS}; fail_over d1; clients write to d1; "
+        f"expand s1 with d1; {WITHOUT_A}"
+    ),
+    "a member of the former production cluster that has joined the new one": (
+        f"{SAVED}; power lost at A; fail_over d1; clients write to d1; power back at A; clients led to a1; "
+        "replace a3 by d2 after 1: d2 has the address of a3; follow advice and fail back"
+    ),
+    "a former production cluster that the inventory lacks": (
+        f"{FAILED_OVER}; power back at A; inventory without A; follow advice"
+    ),
+    "a blocked failover, and another DR node that is lost": (
+        "prepare d2; no command to redirect clients; follow advice without a1,a2,a3,d1"
+    ),
 }
 
 

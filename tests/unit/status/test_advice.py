@@ -11,16 +11,24 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, When
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep, When
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import build_host_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
+    build_standing_fields,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.goal_results import build_goal_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import advance_plans, open_work
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.common_ways import build_dns_step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.common_ways import (
+    build_dns_step,
+    build_fixing_way,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.plan_steps import add_open_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.site_state import build_site_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.situation import Situation
@@ -28,13 +36,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_ste
     Groups,
     Kind,
     Work,
+    is_emergency,
+    list_next_ways,
     select_next_work,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_results import (
-    parse_work,
-    serialise_work,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_wording import format_next_steps
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan, predict_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
@@ -133,9 +138,9 @@ def situation(seen: Site, groups: Groups | tuple[str, ...] = HOME, address: str 
 
 def work_on(seen: Site, groups: Groups | tuple[str, ...] = HOME, address: str = "") -> list[Work]:
     items = open_work.list_work_for_summary(situation(seen, groups, address))
-    assert [work.findings for work in items if work.harm is Harm.CHORE and work.kind is Kind.UNDETERMINED] == []
-    assert parse_work(serialise_work(items)) == items
-    assert "dsm_accept=" not in "\n".join(format_next_steps(items))
+    assert [work.message for work in items if work.harm is Harm.CHORE and work.code == Kind.UNDETERMINED] == []
+    assert [Work.from_dict(work.as_dict()) for work in items] == items
+    assert "dsm_accept=" not in "\n".join(map(format_entry, list_next_ways(items)))
     return items
 
 
@@ -247,7 +252,7 @@ def test_a_failover_is_only_ruled_out_if_nothing_points_to_one() -> None:
 
 def test_work_is_sorted_by_harm() -> None:
     seen = site(OLD, NEW._replace(makes_backups=False), service="dr1")
-    kinds = [work.kind for work in work_on(changed(seen, "spare", isolated=True))]
+    kinds = [work.code for work in work_on(changed(seen, "spare", isolated=True))]
     assert kinds == [
         Kind.UNSAVED_CLUSTER, Kind.UNFINISHED_FAILOVER, Kind.TOO_FEW_NODES, Kind.NO_DR_NODE, Kind.LEFTOVER_ISOLATION
     ]  # fmt: skip
@@ -260,8 +265,8 @@ def test_a_blocked_command_says_what_it_needs_and_does_not_hide_the_next_item() 
     seen = changed(without(site(NEW, service="dr1"), "dr2"), "spare", inventory=problem)
     growth, following = select_next_work(work_on(seen))
     assert [blocker.code for blocker in growth.ways[0].blocked] == ["WRONG_HOST", "NODE_UNREADABLE"]
-    assert following.kind is Kind.NO_DR_NODE
-    assert "Fix: fix the address" in format_next_steps([growth])[0]
+    assert following.code == Kind.NO_DR_NODE
+    assert growth.ways[0].blocked[0].ways == (Way("fix the address"),)
 
 
 @pytest.mark.parametrize(("release", "steps"), [("5.6", ""), ("5.4", "INSTALL dr1; ")])
@@ -283,7 +288,7 @@ def test_the_playbooks_that_need_a_current_inventory_refuse_an_outdated_one() ->
 def test_an_error_in_the_advice_does_not_fail_the_run(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(open_work, "find_missing_dr_node", lambda _situation: 1 / 0)
     digest = steps_after(Goal("abort", "dr1"), site(OLD))
-    assert "ZeroDivisionError" in digest.fields.warning[0] and "runbook" in digest.following[0]
+    assert "ZeroDivisionError" in digest.fields.warning[0] and "runbook" in digest.following[0].first[0].detail
 
 
 # -- a second cluster --------------------------------------------------------------------------------------------------
@@ -321,14 +326,15 @@ def test_a_replaced_cluster_is_saved_before_it_is_wiped_or_powered_off(verified:
 
 
 def test_the_failback_is_previewed_and_the_power_off_commands_are_printed() -> None:
-    failback, power_off = format_next_steps(work_on(with_last_backup(site(OLD, GROWN, service="dr1")), DISCOVERED)[:1])
-    assert failback.endswith("fortanix_dsm.fail_back --check") and "\nssh 192.0.2.1 sudo poweroff  # a1" in power_off
+    failback, power_off = work_on(with_last_backup(site(OLD, GROWN, service="dr1")), DISCOVERED)[0].ways
+    assert failback.preview == AnsibleCommand("fail_back", {}, check=True)
+    assert "\nssh 192.0.2.1 sudo poweroff  # a1" in format_entry(power_off)
 
 
 def test_saving_the_old_cluster_ends_with_the_failback() -> None:
     seen = with_last_backup(site(OLD, GROWN, service="dr1"))
     digest = add_open_work(PlanDigest(), Goal("save_former"), Plan(()), situation(seen, DISCOVERED))
-    assert digest.following[0].endswith("fail_back --check")
+    assert digest.following[0].preview.playbook == "fail_back"
 
 
 def test_after_a_failed_redirection_the_operator_chooses_a_cluster_before_anything_else() -> None:
@@ -347,8 +353,33 @@ def test_a_false_alarm_does_not_end_with_the_dns_change() -> None:
     assert next_ways(site(OLD, NEW, service="dr1"))[-1] == "POINT_DNS a1 a2 a3; cluster_status"
 
 
+@pytest.mark.parametrize(("service", "name"), [("a1", "the approved cluster on dr1"), ("dr1", "production (dr1)")])
+def test_a_new_cluster_is_called_production_only_when_it_has_the_clients(service: str, name: str) -> None:
+    seen = site(OLD, NEW, service=service)
+    assert status_plan(seen)["state"]["name"] == name and name in work_on(seen)[0].message
+    clients = " ".join(build_standing_fields(seen, EventLog(None), "store").clients)
+    assert ("former production" in clients) == (service == "dr1") and "Production (dr1)" not in clients
+
+
+def test_mistaken_hosts_in_dsm_nodes_are_not_called_a_former_production_cluster() -> None:
+    only = cluster("old", *STANDBY, generation=1)
+    assert status_plan(site(only, service="dr1", recorded=(only,)))["state"]["warnings"] == []
+
+
+def test_an_interrupted_isolated_restore_beside_production_is_no_emergency() -> None:
+    choice = "before:2026-11-22T12:00:00Z"
+    (work,) = work_on(changed(site(OLD), "dr1", isolated=True, requested_backup=choice))
+    assert not is_emergency(work) and [outline(way) for way in work.ways] == [f"fail_over dr1 {choice}", ABORT]
+
+
+def test_a_fix_keeps_its_command_as_data() -> None:
+    ship = Way("ship the backups", AnsibleCommand("ship_backups", {}))
+    way = build_fixing_way(("store",), [Way("mount the disk"), ship._replace(text="skip", is_override=True), ship])
+    assert (outline(way), way.text) == ("REPAIR store; ship_backups", ship.text)
+
+
 def test_a_member_is_only_replaced_if_it_cannot_be_repaired() -> None:
-    (down,) = [work for work in work_on(without(site(OLD), "a3")) if work.kind is Kind.MEMBER_DOWN]
+    (down,) = [work for work in work_on(without(site(OLD), "a3")) if work.code == Kind.MEMBER_DOWN]
     assert [way.condition.when for way in down.ways] == [When.MAY_RETURN, When.BEYOND_REPAIR]
 
 
@@ -374,7 +405,7 @@ def test_a_finished_failover_does_not_forbid_the_start_that_it_asks_for() -> Non
     goal = Goal("open", "dr1")
     digest = PlanDigest(fields=build_goal_result(goal, seen))
     digest = add_open_work(digest, goal, Plan(()), situation(seen, DISCOVERED))
-    assert digest.following[0].startswith("If possible, start a1, a2, a3 where no client can connect")
+    assert outline(digest.following[0]).startswith("START_APART a1 a2 a3")
     assert digest.fields.warning[0] == "Keep a1, a2, a3 powered off, except where no client can connect."
 
 
@@ -389,7 +420,7 @@ def test_a_host_that_only_the_event_log_knows_counts_by_its_address() -> None:
     running = frozenset({"dr1", "a1"})
     seen = site(NEW, service="dr1")._replace(api_responds=running, api_writes=running)
     work = work_on(seen, ("dr1",))[0]
-    assert work.findings[0].startswith("TWO CLUSTERS RUN") and outline(work.ways[-1]) == "POWER_OFF a1"
+    assert work.message.startswith("TWO CLUSTERS RUN") and outline(work.ways[-1]) == "POWER_OFF a1"
 
 
 def test_production_is_not_started_while_clients_use_an_unapproved_recovery() -> None:
@@ -416,22 +447,22 @@ def test_in_an_outage_the_nodes_are_started_or_a_failover_is_previewed() -> None
 
 
 def test_a_preview_ends_with_the_failover_itself() -> None:
-    fence, failover = steps_after(Goal("fail_over", "dr1", only_checks=True), site()).following
-    assert "(a1, a2, a3) is powered off" in fence and "dsm_confirm=dr1 -e dsm_open_service=true" in failover
+    (failover,) = steps_after(Goal("fail_over", "dr1", only_checks=True), site()).following
+    assert outline(failover) == f"KEEP_OFF a1 a2 a3; {OPEN}" and not failover.condition
     assert steps_after(Goal("fail_over", "dr1", only_checks=True), site(OLD)).following == ()
 
 
 def test_a_read_only_survivor_keeps_running_until_the_restore_has_finished() -> None:
     survivor = cluster("old", "a1", generation=1, state=NO_MAJORITY)
     (step,) = steps_after(Goal("fail_over", "dr1", only_checks=True), site(survivor, recorded=(OLD,))).following
-    assert step.startswith("Leave a1 running") and step.endswith("fail_over -e dsm_confirm=dr1")
+    assert step.text.startswith("leave a1 running") and outline(step) == "fail_over dr1"
     assert next_ways(site(survivor, WAITING, recorded=(OLD,)))[0] == f"KEEP_OFF a1 a2 a3; {OPEN}"
 
 
 def test_a_job_leads_to_the_failover_only_if_production_is_down() -> None:
     assert "next" not in build_site_outlook(None, status_plan(site(OLD)))["fields"]
     steps = build_site_outlook(None, status_plan(site()))["fields"]["next"]
-    assert steps[-1].endswith("fail_over -e dsm_confirm=dr1 --check")
+    assert Way.from_dict(steps[-1]).preview == AnsibleCommand("fail_over", {"dsm_confirm": "dr1"}, check=True)
 
 
 def test_a_failed_run_is_not_told_to_do_its_own_work() -> None:
@@ -457,7 +488,7 @@ def test_a_production_that_only_the_store_reaches_is_operational() -> None:
 
 def test_only_one_of_two_recoveries_continues() -> None:
     first, second, _outage = work_on(site(WAITING, ABANDONED._replace(state=NO_MAJORITY), service=""))
-    assert outline(first.ways[0]).endswith(OPEN) and (second.hosts, second.ways) == (("dr2",), ())
+    assert outline(first.ways[0]).endswith(OPEN) and (second.subject, second.ways) == ("dr2", ())
 
 
 def test_the_requested_backup_stays_in_the_command() -> None:
@@ -471,7 +502,7 @@ def test_a_chosen_backup_is_reported_and_no_pasted_command_makes_it_final(produc
     choice = "before:2026-11-22T12:00:00Z"
     seen = changed(site(*production, WAITING._replace(chosen=choice)), "dr1", isolated=True, requested_backup=choice)
     work = work_on(seen)[0]
-    assert f"chose the backup on dr1 ({choice})" in work.findings[-1]
+    assert f"chose the backup on dr1 ({choice})" in work.message
     # While production is operational, the command is refused until the operator has powered it off.
     assert (choice in outline(work.ways[0])) == bool(production)
 
@@ -479,13 +510,13 @@ def test_a_chosen_backup_is_reported_and_no_pasted_command_makes_it_final(produc
 @pytest.mark.parametrize(("listed", "finish"), [(HOME, OPEN), (("dr1", "dr2", "spare"), "declare_production")])
 def test_a_spare_that_is_still_isolated_has_a_command(listed: tuple[str, ...], finish: str) -> None:
     seen = changed(site(GROWN, service="dr1"), "spare", isolated=True)
-    (work,) = (work for work in work_on(seen, listed) if work.kind is Kind.UNFINISHED_FAILOVER)
+    (work,) = (work for work in work_on(seen, listed) if work.code == Kind.UNFINISHED_FAILOVER)
     assert outline(work.ways[0]) == finish and "still isolated" in described(seen, "spare")["why"]
 
 
 def test_an_expansion_ends_with_the_backups_that_the_failover_has_not_enabled() -> None:
     digest = steps_after(Goal("expand", "spare"), site(GROWN._replace(makes_backups=False), service="dr1"))
-    assert digest.fields.warning[0].startswith("NO BACKUPS ARE MADE.") and "dsm_open_service" in digest.following[0]
+    assert digest.fields.warning[0].startswith("NO BACKUPS ARE MADE.") and outline(digest.following[0]) == OPEN
 
 
 def test_behind_a_load_balancer_a_failover_records_clients_that_it_did_not_redirect() -> None:
@@ -528,7 +559,9 @@ def test_a_member_that_is_down_comes_before_the_inventory() -> None:
 
 def test_after_discover_its_summary_no_longer_asks_for_it() -> None:
     steps = build_site_outlook(None, status_plan(site(GROWN, service="dr1")), wrote_inventory=True)["fields"]["next"]
-    assert "save_former_production" in steps[0] and "discover" not in " ".join(steps)
+    outlines = [outline(Way.from_dict(step)) for step in steps]
+    assert outlines[0].endswith("save_former_production")
+    assert not any("discover" in text or "UPDATE_INVENTORY" in text for text in outlines)
 
 
 def test_after_a_failover_the_home_site_leads_to_a_dr_node() -> None:
@@ -562,7 +595,7 @@ def test_late_backups_are_shipped_if_one_is_waiting_and_taken_otherwise(
 
 def test_without_the_store_it_is_started_and_nothing_is_claimed_about_backups() -> None:
     (work,) = work_on(site(OLD)._replace(store=None))
-    assert (work.kind, outline(work.ways[0])) == (Kind.STORE_UNUSABLE, "START store")
+    assert (work.code, outline(work.ways[0])) == (Kind.STORE_UNUSABLE, "START store")
 
 
 @pytest.mark.parametrize(("host", "way"), [("spare", "replace_node spare"), ("dr1", "prepare_dr_node dr1")])
@@ -653,9 +686,9 @@ def test_going_back_keeps_down_members_and_the_restored_hosts_in_the_inventory()
 
 def test_discover_prints_no_command_that_needs_the_groups_it_has_replaced() -> None:
     planned = status_plan(site(OLD, GROWN))
-    assert "abort_recovery" in build_site_outlook(None, planned)["fields"]["next"][0]
+    assert build_site_outlook(None, planned)["fields"]["next"][0]["command"]["playbook"] == "abort_recovery"
     (step,) = build_site_outlook(None, planned, wrote_inventory=True)["fields"]["next"]
-    assert step.endswith("cluster_status")
+    assert outline(Way.from_dict(step)) == "cluster_status"
 
 
 def test_a_host_that_is_known_only_by_address_is_added_to_the_inventory_first() -> None:
@@ -665,9 +698,9 @@ def test_a_host_that_is_known_only_by_address_is_added_to_the_inventory_first() 
     hosts = [*(InventoryHost(name, address=ADDRESSES[name]) for name in HOME), InventoryHost(address, address=address)]
     reports = {"cluster_info": {}, "health_info": {}}
     items = open_work.list_open_work(seen, hosts, reports, EventLog(None), Groups(HOME, store="store"))
-    addition, wipe = format_next_steps(select_next_work(items))
-    assert addition.startswith(f"Add dr1 to dsm_dr_nodes in the inventory, at {address} ")
-    assert "-e dsm_dr_host=dr1 -e dsm_confirm=dr1 " in wipe
+    (wipe,) = list_next_ways(select_next_work(items))
+    assert wipe.first == (ManualStep(Action.ADD_TO_GROUP, ("dr1",), "dsm_dr_nodes", (address,)),)
+    assert (wipe.command.variables["dsm_dr_host"], wipe.command.variables["dsm_confirm"]) == ("dr1", "dr1")
 
 
 def test_a_recovery_on_a_spare_node_is_only_wiped_once_there_is_a_dr_node() -> None:

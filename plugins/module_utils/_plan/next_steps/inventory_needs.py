@@ -13,6 +13,7 @@ import typing as t
 
 from ..._base.manual_steps import Action, ManualStep
 from ..._base.problems import Way
+from ..facts.cluster_overview import ClusterOverview
 from ..site import Cluster
 from .situation import Situation
 from .work import Work
@@ -55,6 +56,14 @@ def list_steps_to_standby(dr_node: str, hosts: t.Sequence[str], situation: Situa
     spare_nodes = [host for host in hosts if host != dr_node]
     additions = {"dsm_dr_nodes": dr_nodes, "dsm_spare_nodes": spare_nodes}
     return [_build_addition(added, group, situation) for group, added in additions.items() if added]
+
+
+def list_steps_to_query(cluster: ClusterOverview, situation: Situation) -> tuple[ManualStep, ...]:
+    """Return the step that adds a former production cluster to the inventory, if only the event log knows its hosts."""
+    if not situation.has_node_groups or any(_is_listed(host, situation) for host in cluster.hosts):
+        return ()
+    group = "dsm_spare_nodes" if situation.groups.home_nodes else "dsm_home_nodes"
+    return (ManualStep(Action.ADD_TO_GROUP, tuple(cluster.hosts), group, tuple(cluster.hosts.values())),)
 
 
 def _list_steps_for_recovery(host: str, cluster: Cluster | None, situation: Situation) -> list[ManualStep]:

@@ -108,8 +108,9 @@ def list_failover_ways(situation: Situation) -> list[Way]:
     if not any(_rank_backup(host, situation) >= 0 for host in candidates):
         candidates += [host for host in _list_unlisted_standby_hosts(situation) if _rank_backup(host, situation) >= 0]
     best = _build_best_failover_way(candidates, situation)
-    if any(_rank_backup(host, situation) >= 0 for host in candidates):
-        return [best]
+    if able := [host for host in candidates if _rank_backup(host, situation) >= 0]:
+        # A host that can decrypt a backup is offered even if its failover is blocked, as the others may be useless.
+        return list(dict.fromkeys([_build_best_failover_way(able, situation), best]))
     unlisted = [host for host in list_absent_dr_nodes(situation) if host not in candidates]
     if not unlisted:
         return [best, *_list_last_resort_ways(candidates, situation)]

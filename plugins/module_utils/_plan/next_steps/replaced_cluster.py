@@ -31,6 +31,7 @@ from .common_ways import (
     join_hosts,
 )
 from .dr_node_gap import find_missing_dr_node
+from .inventory_needs import list_steps_to_query
 from .situation import Situation
 from .work import Kind, Work, build_work, list_hosts
 
@@ -197,7 +198,10 @@ def _list_saving_ways(condition: Condition | None, old: ClusterOverview, situati
     If saving is blocked, also suggest powering off the cluster to preserve its data.
     """
     save = Way(
-        condition=condition, command=build_command("save_former_production"), text=f"save the keys on {old.names}"
+        condition=condition,
+        first=list_steps_to_query(old, situation),
+        command=build_command("save_former_production"),
+        text=f"save the keys on {old.names}",
     )
     if plan_way(save, situation).can_run:
         return [save]
