@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.output.playbook_commands import YOUR_NAME, format_extra_var, is_name_placeholder
-from .._base.problems import Problem
+from .._base.output.playbook_commands import YOUR_NAME, build_rerun, is_name_placeholder
+from .._base.problems import Problem, Way
 from . import planner
 from .facts.backup_requests import check_rotation_time, parse_backup_choice
 from .facts.goal_facts import name_recovery_in_progress
@@ -34,7 +34,9 @@ def check_names_and_times(goal: GoalKind, seen: PlannerInput) -> list[Problem]:
     found = check_rotation_time(seen.times.rotated_at) if goal == "prepare" else []
     for variable, name in (("dsm_accepted_by", people.accepted_by), ("dsm_attested_by", people.attested_by)):
         if is_name_placeholder(name):
-            remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {format_extra_var(variable, YOUR_NAME)}"
+            remedy = Way(
+                f"replace {YOUR_NAME} with your name, and keep all quotes", build_rerun(**{variable: YOUR_NAME})
+            )
             found.append(Problem("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is a placeholder", remedy))
     fence: object = people.fence_attested
     if not isinstance(fence, t.Mapping):

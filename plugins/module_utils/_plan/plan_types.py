@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import enum
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from .._base.problems import Risk
+from .._base.output.summary_fields import Entry
+from .._base.problems import Fix, Problem, Risk
 from .._base.reasons import TYPED_LENGTH
 from .facts.backup_requests import NEWEST, BackupChoice
 from .goal_traits import GOAL_TRAITS, GoalKind, GoalTraits
-from .messages.remedies import Remedy
 from .site import NONE, UNKNOWN_CLUSTER, Cluster, Purpose, Site
 
 #: Refusals that can be overridden only with the full dated token, which old commands and job templates cannot contain
@@ -177,23 +177,27 @@ class Step(t.NamedTuple):
         return self.kind.summary.format(**{**self._asdict(), **readable})
 
 
-class Refusal(t.NamedTuple):
-    """A reason why a step must not run."""
+@dataclass(frozen=True, init=False)
+class Refusal(Problem):
+    """A reason why a step must not run. An override applies only to its subject: a host, cluster or variable."""
 
-    code: str
-    about: str  # a host, cluster or variable; an override applies only to this subject
-    why: str
-    remedy: Remedy
-    risk: Risk | None = None  # None if the refusal cannot be overridden
     step: Step | None = None  # None if the refusal applies to the whole goal
     wipes: str = ""  # the cluster that this step would wipe
     seen: tuple[str, ...] = ()  # other facts that the override covers, such as the backup that clients would get
     lets_restore: bool = False  # the refusal only keeps clients out, so the run finishes the restore before stopping
 
-    @property
-    def is_hard(self) -> bool:
-        """Whether the refusal cannot be overridden."""
-        return self.risk is None
+    def __init__(self, code: str, subject: str, message: str, ways: Fix, risk: Risk | None = None, **fields: t.Any):
+        super().__init__(code, message, ways, subject=subject, risk=risk)
+        vars(self).update(fields)
+
+    def as_dict(self) -> dict[str, t.Any]:
+        """Return the refusal as plain data, in which ``harm`` is the risk of any kind of override.
+
+        If its ways ask for a name or an answer, it is marked as hard so that its code is not offered as well.
+        """
+        asks_for_name = any(self.code in codes for codes in ACCEPTED_BY_NAME.values())
+        shown = replace(self, risk=None) if asks_for_name or self.code in QUESTIONS else self
+        return {**Problem.as_dict(shown), "harm": self.risk or ""}
 
     @property
     def token(self) -> str:
@@ -201,19 +205,19 @@ class Refusal(t.NamedTuple):
         return ":".join(self._list_token_parts())
 
     def _list_token_parts(self) -> list[str]:
-        names = [self.about, *self.seen]
-        if self.wipes not in ("", self.about):
+        names = [self.subject, *self.seen]
+        if self.wipes not in ("", self.subject):
             names.append("unknown" if self.wipes.startswith(UNKNOWN_CLUSTER) else self.wipes)
         return [self.code, *(name[:TYPED_LENGTH] for name in names)]
 
-    def is_accepted(self, accept: frozenset[str]) -> bool:
+    def is_accepted(self, accepted: t.Container[str]) -> bool:
         """Return whether the operator has overridden this refusal. A shortened token overrides more situations."""
         spellings = {self.token}
         if self.code not in ACCEPTED_BY_TOKEN | QUESTIONS:
             parts = self._list_token_parts()
             spellings |= {":".join(parts[:length]) for length in range(1, len(parts))}
-            spellings.add(f"{self.code}:{self.about}")
-        return not self.is_hard and not accept.isdisjoint(spellings)
+            spellings.add(f"{self.code}:{self.subject}")
+        return not self.is_hard and any(spelling in accepted for spelling in spellings)
 
 
 class Plan(t.NamedTuple):
@@ -221,11 +225,11 @@ class Plan(t.NamedTuple):
 
     steps: tuple[Step, ...]
     refusals: tuple[Refusal, ...] = ()
-    notes: tuple[str, ...] = ()  # information for the operator
-    warning: str = ""  # the most important information, shown first
+    notes: tuple[Entry, ...] = ()  # information for the operator
+    warning: tuple[Entry, ...] = ()  # the most important information, shown first
     accepted: tuple[Refusal, ...] = ()  # refusals that the operator has overridden; they are recorded in the event log
     later: tuple[Step, ...] = ()  # the remaining steps of a move, which have not been approved yet
-    restore_notes: tuple[str, ...] = ()  # the notes that say which backup is restored and what data is lost
+    restore_notes: tuple[Entry, ...] = ()  # the notes that say which backup is restored and what data is lost
 
 
 def name_origin(recovery: Cluster, site: Site) -> str:

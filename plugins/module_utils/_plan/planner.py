@@ -11,11 +11,14 @@ repeats.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
+from .._base.manual_steps import Action
+from .._base.output.summary_fields import Entry
 from .facts.goal_facts import find_move_sides
 from .facts.newer_data import warn_of_newer_data
 from .goals.registry import choose_next_step
-from .messages import plan_notes
+from .messages import plan_notes, remedies
 from .plan_types import ACCEPTED_BY_TOKEN, Goal, Plan, Refusal, Step
 from .rules.choice_rules import check_backup_choice
 from .rules.goal_rules import check_goal
@@ -62,14 +65,10 @@ def build_plan(goal: Goal, site: Site) -> Plan:
         planned = planned._replace(refusals=(last.kind.no_progress(last, site),))
     if goal.asks_gate and goal.kind == "fail_over" and not planned.refusals:
         planned = planned._replace(refusals=_ask_gate(goal, predict_site(planned.steps, site)))
-    warnings = [
-        plan_notes.choose_plan_warning(goal, planned, site),
-        *map(plan_notes.announce_refusal, postponed),
-    ]
+    warnings = [*plan_notes.choose_plan_warnings(goal, planned, site), *map(plan_notes.announce_refusal, postponed)]
     if goal.kind == "fail_over" and not planned.refusals:
         warnings.append(warn_of_newer_data(goal, predict_site(planned.steps, site)))
-    refusals = tuple(refusal._replace(remedy=refusal.remedy.adapt_to_access(site)) for refusal in planned.refusals)
-    return planned._replace(refusals=refusals, warning=" ".join(filter(None, warnings)))
+    return planned._replace(warning=tuple(filter(None, warnings)))
 
 
 def advance_goal(goal: Goal, step: Step) -> Goal:
@@ -166,12 +165,12 @@ def _plan_steps(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
 class _PlanDraft:
     """A plan under construction."""
 
-    def __init__(self, against_the_goal: list[Refusal], notes: list[str]) -> None:
+    def __init__(self, against_the_goal: list[Refusal], notes: list[Entry]) -> None:
         self._against_the_goal = against_the_goal
         self._against_steps: list[Refusal] = []
         self._steps: list[Step] = []
         self._notes = notes
-        self._restore_notes: list[str] = []
+        self._restore_notes: list[Entry] = []
 
     def has_steps(self, goal: Goal) -> bool:
         """Return whether steps should be planned, which requires knowing the hosts and the cluster involved."""
@@ -194,7 +193,7 @@ class _PlanDraft:
             self._steps.append(step)
         wipes = step.cluster if step.kind is RESET else ""
         for rule in rules:
-            self._against_steps += [refusal._replace(step=step, wipes=wipes) for refusal in rule(goal, step, site)]
+            self._against_steps += [replace(refusal, step=step, wipes=wipes) for refusal in rule(goal, step, site)]
         if self._has_hard_refusal():
             return
         notes = plan_notes.list_step_notes(goal, step, site)
@@ -207,7 +206,7 @@ class _PlanDraft:
         against_steps = self._against_steps
         if self._goal_is_refused("CLIENTS_ELSEWHERE"):
             # Do not advise starting a production cluster that clients may have left.
-            against_steps = [refusal for refusal in against_steps if not refusal.remedy.starts_hosts]
+            against_steps = [refusal for refusal in against_steps if not _starts_hosts(refusal)]
         # Omit the token for a wipe that is refused anyway (while clients use the cluster, say), as it would stay valid.
         refused_anyway = {refusal.wipes for refusal in against_steps if refusal.is_hard} - {""}
         by_token = {refusal.wipes for refusal in against_steps if refusal.code in ACCEPTED_BY_TOKEN}
@@ -230,6 +229,10 @@ class _PlanDraft:
 
     def _has_hard_refusal(self) -> bool:
         return any(refusal.is_hard for refusal in self._against_steps)
+
+
+def _starts_hosts(refusal: Refusal) -> bool:
+    return bool(remedies.list_steps(refusal.ways, Action.START, Action.START_APART, Action.REPAIR))
 
 
 def _drop_repeated_refusals(refusals: list[Refusal]) -> tuple[Refusal, ...]:

@@ -313,7 +313,7 @@ def list_skipped_backups(
         elif obstacle := find_restore_obstacle(backup, node):
             yield SkippedBackup(backup, obstacle.code, obstacle.why)
         elif backup.suspect:
-            why = f"it is suspect: {backup.suspect}. To restore it anyway, add -e dsm_backup_id={backup.name}"
+            why = f"it is suspect: {backup.suspect}. To restore it anyway, choose it with dsm_backup_id"
             yield SkippedBackup(backup, "SUSPECT", why)
         elif backup.number in choice.tried:
             yield SkippedBackup(backup, *_build_decryption_obstacle(node))

@@ -11,7 +11,8 @@ import re
 import typing as t
 
 from ..._base.errors import Refused, refuse_unless_accepted
-from ..._base.problems import Problem, Problems
+from ..._base.output.playbook_commands import build_rerun
+from ..._base.problems import Problem, Problems, Way
 from ..._store.backups.manifest import BACKUP_ID
 from ..observe.host_reports import Result
 from ..site import Backup, Site
@@ -119,7 +120,7 @@ def check_backup_request(wanted: str) -> list[Problem]:
             "BACKUP_TIME_INVALID",
             f"'{before.group(1).strip()}' is not a valid time with a time zone, so the run cannot tell which backups "
             "are older",
-            f"specify the time in UTC, ending in Z: -e dsm_backup_id=before:{TIME_FORM}",
+            Way("specify the time in UTC, ending in Z", build_rerun(dsm_backup_id=f"before:{TIME_FORM}")),
         )
     if _asks_for_latest(wanted) or asks_for_older_backup(wanted):
         return []

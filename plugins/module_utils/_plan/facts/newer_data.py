@@ -9,10 +9,9 @@
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import format_command, format_prepare_command
-from ..._base.output.rerun_offers import build_offer
+from ..._base.output.playbook_commands import HOST, build_command, build_rerun, format_command, format_prepare_command
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
-from ..._base.problems import OLDER_DATA
+from ..._base.problems import OLDER_DATA, Fix, Problem, Way, list_ways
 from ..client_gate import (
     ALL_TIME,
     SETTINGS,
@@ -24,13 +23,15 @@ from ..client_gate import (
     list_newer_backups,
     measure_backup_gap,
 )
+from ..messages import remedies
 from ..messages.loss_wording import describe_age, describe_loss, describe_restart, format_gap, is_of_unapproved_recovery
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
 from ..plan_types import Goal, Refusal, name_origin
 from ..site import Backup, Cluster, Site, Stage
 from .backup_choice import choose_best_backup, decrypts_no_backup, should_decrypt
 from .backup_requests import TIME_FORM
 from .site_facts import serves_clients
+
+SHIP_FIRST = (remedies.SHIP, remedies.RERUN)
 
 
 def find_data_loss(goal: Goal, host: str, recovery: Cluster, site: Site) -> UnapprovedLoss | None:
@@ -62,18 +63,18 @@ def build_loss_refusal(goal: Goal, host: str, recovery: Cluster, loss: Unapprove
 
     Its token identifies the start and end of the loss, so it cannot be reused for a greater loss.
     """
-    remedy = _choose_loss_remedy(goal, host, recovery, loss, site)
+    ways = list_ways(_choose_loss_remedy(goal, host, recovery, loss, site))
     # Shipping first takes less time than a restore that would have to be repeated.
     is_first_restore = recovery.restore_is_planned and len(goal.choice.tried) == 1
-    saves_a_restore = is_first_restore and remedy.action is RemedyAction.SHIP_FIRST
+    saves_a_restore = is_first_restore and ways[-2:] == SHIP_FIRST
 
     times = list_named_times(read_given_up_time(goal, recovery, site), site)
     subject = _name_in_token(loss.newer.newest) if loss.newer else "age"
     return Refusal(
         code="NEWER_BACKUP",
-        about=subject,
-        why=describe_loss(host, recovery, loss, site),
-        remedy=remedy,
+        subject=subject,
+        message=describe_loss(host, recovery, loss, site),
+        ways=ways,
         risk=OLDER_DATA,
         seen=(name_origin(recovery, site), *_name_times_in_token(times)),
         lets_restore=not saves_a_restore,
@@ -96,14 +97,12 @@ def check_restart_from_own_backup(goal: Goal, recovery: Cluster, site: Site) -> 
     node = site.nodes[goal.host]
     # max() returns the first of equal candidates, so the list is reversed to prefer the newest.
     better = max(reversed(newer), key=lambda backup: (should_decrypt(backup, node), not backup.suspect))
-    keep_own = ". Or keep the restored cluster's data by overriding this refusal"
     if better in site.backups:
-        words = (
-            f"either restore {better.name}, which will lose everything that clients wrote to the restored cluster: add"
-        )
-        remedy = build_remedy(build_offer(words, dsm_backup_id=better.name), keep_own)
+        words = f"either restore {better.name}, which will lose everything that clients wrote to the restored cluster"
+        restore = Way(words, build_rerun(dsm_backup_id=better.name))
     else:
-        remedy = build_remedy("either copy the newer backup into this store and select it with dsm_backup_id", keep_own)
+        restore = Way("either copy the newer backup into this store and select it with dsm_backup_id")
+    remedy = [restore, Way("or keep the restored cluster's data by overriding this refusal")]
     why = describe_restart(goal.host, recovery, better, site)
     return Refusal("NEWER_BACKUP", goal.host, why, remedy, OLDER_DATA)
 
@@ -117,49 +116,40 @@ def _can_replace(backup: Backup, goal: Goal, recovery: Cluster) -> bool:
     return is_of_another_cluster and goal.choice.allows(backup)
 
 
-def warn_of_newer_data(goal: Goal, site: Site) -> str:
-    """Return a warning for a restore-only run if the gate will later ask for confirmation, or "".
+def warn_of_newer_data(goal: Goal, site: Site) -> Problem | None:
+    """Return a warning for a restore-only run if the gate will later ask for confirmation.
 
     :param site: the site as predicted after the run
     """
     recovery = site.cluster_on(goal.host)
     if not recovery:
-        return ""
+        return None
     awaits_clients = recovery.stage is Stage.RESTORED and not serves_clients(recovery, site)
     if not awaits_clients:
-        return ""
+        return None
     loss = find_data_loss(goal, goal.host, recovery, site)
     if not loss:
-        return ""
+        return None
     # While production is operational, newer backups keep arriving. That alone does not justify a warning.
     has_only_newer_backups = not loss.age and not omits_noted_choice(goal, recovery)
     if has_only_newer_backups and site.production_with_quorum():
-        return ""
+        return None
 
     refusal = build_loss_refusal(goal, goal.host, recovery, loss, site)
-    advice = _format_advice_with_commands(refusal.remedy, goal.host)
+    ways = [_spell_out_rerun(way, goal.host) for way in refusal.ways]
     if not refusal.is_accepted(goal.accept):
-        headline = _choose_headline(loss, site)
-        return (
-            f"{headline}: {refusal.why}. Clients will not be redirected to this data unless you override "
-            f"NEWER_BACKUP. Fix: {advice}"
-        )
+        consequence = "Clients will not be redirected to this data unless you override NEWER_BACKUP."
+        return Problem("", f"{_choose_headline(loss, site)}: {refusal.message}. {consequence}", ways)
     # The summary already reports the accepted loss and who accepted it.
     can_lose_less = loss.newer and loss.newer.left_to_try
-    if can_lose_less:
-        return f"NEWER DATA EXISTS. To lose less data: {advice}"
-    return ""
+    return Problem("", "NEWER DATA EXISTS, so you can still lose less data.", ways) if can_lose_less else None
 
 
-def _format_advice_with_commands(remedy: Remedy, host: str) -> str:
-    """Return the text of a fix, with a complete ``fail_over`` command after each suggested rerun."""
-    advice = remedy.text
-    for offer in remedy.offers:
-        command = format_command(
-            "fail_over", dsm_confirm=host, **dict((offer.command.variables if offer.command else {}).items())
-        )
-        advice = advice.replace(offer.text, f"{offer.text}: {command}")
-    return advice
+def _spell_out_rerun(way: Way, host: str) -> Way:
+    """Replace a rerun with a new ``fail_over`` command, which does not repeat this run's choices."""
+    if not way.command or not way.command.is_rerun:
+        return way
+    return way._replace(command=build_command("fail_over", dsm_confirm=host, **way.command.variables))
 
 
 def _choose_headline(loss: UnapprovedLoss, site: Site) -> str:
@@ -210,13 +200,13 @@ def _restrict_to_rehearsal_candidates(rehearsal: Cluster, site: Site) -> Site:
 # -- advice on losing less data ----------------------------------------------------------------------------------------
 
 
-def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> Remedy:
+def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: UnapprovedLoss, site: Site) -> Fix:
     if not goal.traits.is_failover:
-        return Remedy(RemedyAction.OPEN, host)
+        return remedies.open_service(host)
     if loss.newer and loss.newer.left_to_try:
         remedy = _advise_on_newer_backup(goal, host, recovery, loss.newer, site)
     elif unreadable := _list_unreadable_limits(site):
-        remedy = build_remedy(f"correct the setting, or specify it with {' and '.join(unreadable)}")
+        remedy = f"correct {' and '.join(unreadable)} in the inventory, or specify the value on the command line"
     else:
         remedy = _advise_looking_elsewhere(loss)
     if omits_noted_choice(goal, recovery):
@@ -225,24 +215,24 @@ def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: Unapprov
 
 
 def _list_unreadable_limits(site: Site) -> list[str]:
-    """Return a command-line option template for each unreadable client gate setting."""
-    return [f"-e {name}=VALUE" for name, _reason in site.unreadable if name in SETTINGS]
+    """Return the client gate's settings that are unreadable."""
+    return [name for name, _reason in site.unreadable if name in SETTINGS]
 
 
-def offer_both_ways(chosen: str, to_newer_data: Remedy) -> Remedy:
+def offer_both_ways(chosen: str, to_newer_data: Fix) -> Fix:
     """Return a fix that explains both how to keep an earlier backup choice and how to drop it.
 
     Only the operator knows whether the later data is corrupt.
     """
-    keep = build_offer("To keep that choice and lose all keys created after that backup, add", dsm_backup_id=chosen)
-    first = (
-        f"find out why that backup was chosen before you decide. {keep.text}. Alternatively, use newer data, which "
-        "will bring back any damage that the choice was meant to undo: "
-    )
-    return to_newer_data._replace(first=first + to_newer_data.first, offered=(keep, *to_newer_data.offered))
+    return [
+        "find out why that backup was chosen before you decide",
+        Way("to keep that choice and lose all keys created after that backup", build_rerun(dsm_backup_id=chosen)),
+        "alternatively, use newer data, which will bring back any damage that the choice was meant to undo",
+        *list_ways(to_newer_data),
+    ]
 
 
-def _advise_looking_elsewhere(loss: UnapprovedLoss) -> Remedy:
+def _advise_looking_elsewhere(loss: UnapprovedLoss) -> Fix:
     advice = (
         "no newer backup is left to try here. Check whether the old site or a second store has one, or whether "
         "another DR node can restore one"
@@ -250,29 +240,28 @@ def _advise_looking_elsewhere(loss: UnapprovedLoss) -> Remedy:
     # After a long outage, the newest backup is old although little data was lost. The disaster time shows that.
     is_measured_until_now = loss.age is not None and loss.age.until is None
     if is_measured_until_now:
-        advice += f". If production stopped soon after this backup, specify when with -e dsm_disaster_at={TIME_FORM}"
-    return build_remedy(advice)
+        when = build_rerun(dsm_disaster_at=TIME_FORM)
+        return [advice, Way("if production stopped soon after this backup, specify when", when)]
+    return advice
 
 
-def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: NewerData, site: Site) -> Remedy:
+def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: NewerData, site: Site) -> Fix:
     """Return a fix that restores the best of the newer backups that have not been tried yet."""
     production = site.production().cluster
     better = max(reversed(newer.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
     if better in site.in_other_store:
-        return build_remedy(
-            build_offer("to continue with the other store, add", dsm_store_group=site.other_store_group)
-        )
+        return Way("to continue with the other store", build_rerun(dsm_store_group=site.other_store_group))
     has_production_data = site.find_origin_backup(recovery).cluster == production
     if has_production_data and better.cluster != production:
         return _advise_on_other_cluster(better, site)
     is_unshipped = better not in site.backups
     if is_unshipped:
-        return Remedy(_choose_shipping(host, recovery, site), host)
+        return _advise_shipping(host, recovery, site)
     conditions = _describe_conditions(better, host, recovery, newer, site)
-    return _advise_restore(better, goal, host, recovery, site)._replace(first=conditions)
+    return [conditions, _advise_restore(better, goal, host, recovery, site)]
 
 
-def _advise_on_other_cluster(backup: Backup, site: Site) -> Remedy:
+def _advise_on_other_cluster(backup: Backup, site: Site) -> Fix:
     """Return advice about a backup from a cluster other than production.
 
     There is deliberately no command to paste: it would lose everything that clients have written to production.
@@ -282,33 +271,35 @@ def _advise_on_other_cluster(backup: Backup, site: Site) -> Remedy:
         condition = "only if clients were last using that restored cluster"
     else:
         condition = "that backup is not from the production cluster. Only if clients were last using its cluster"
-    return build_remedy(f"{condition}, {how} (see docs/failover.md). Otherwise, override this refusal")
+    return Way(f"{condition}, {how} (see docs/failover.md). Otherwise, override this refusal")
 
 
-def _choose_shipping(host: str, recovery: Cluster, site: Site) -> RemedyAction:
+def _advise_shipping(host: str, recovery: Cluster, site: Site) -> Fix:
     """Return the fix for a newer backup that has not been shipped yet."""
     if decrypts_no_backup(site.nodes[host], site):
         # Starting over on this host would destroy a restored cluster that it cannot rebuild.
-        return RemedyAction.SHIP_AND_KEEP
+        keep = f"do not start over on {host}, which is not expected to decrypt any backup. Use a prepared DR node"
+        return [remedies.SHIP, keep]
     has_to_be_wiped = not recovery.restore_is_planned
     if has_to_be_wiped and _is_simple_to_start_over(recovery):
-        return RemedyAction.SHIP_AND_START_OVER
-    return RemedyAction.SHIP_FIRST
+        return [remedies.SHIP, remedies.start_over("then wipe the restored cluster and restore that backup")]
+    return SHIP_FIRST
 
 
-def _advise_restore(better: Backup, goal: Goal, host: str, recovery: Cluster, site: Site) -> Remedy:
+def _advise_restore(better: Backup, goal: Goal, host: str, recovery: Cluster, site: Site) -> Way:
     """Return the command that restores a better backup."""
     node = site.nodes[host]
     if not should_decrypt(better, node):
-        return Remedy(RemedyAction.FAIL_OVER_ELSEWHERE, _find_empty_host_for(better, site), better.name)
+        other = _find_empty_host_for(better, site) or HOST
+        return remedies.fail_over(other, f"restore {better.name} on {other}, where it should decrypt")
     if recovery.restore_is_planned:
-        return build_remedy(build_offer(f"to restore {better.name} instead, add", dsm_backup_id=better.name))
+        return Way(f"to restore {better.name} instead", build_rerun(dsm_backup_id=better.name))
     # Omit the ID where possible: the run can then fall back to the next backup if this one fails.
     is_default_choice = choose_best_backup(site, node, goal.choice) == better
     needs_no_id = is_default_choice and better == site.backups[-1]
     if needs_no_id and _is_simple_to_start_over(recovery):
-        return Remedy(RemedyAction.START_OVER, host)
-    return Remedy(RemedyAction.START_OVER_WITH, host, better.name)
+        return remedies.START_OVER
+    return remedies.start_over(f"to wipe {host} and restore that backup", dsm_backup_id=better.name)
 
 
 def _find_empty_host_for(backup: Backup, site: Site) -> str:
@@ -337,6 +328,4 @@ def _describe_conditions(better: Backup, host: str, recovery: Cluster, newer: Ne
     may_have_client_writes = recovery.stage is Stage.ACCEPTED or recovery.was_opened
     if may_have_client_writes:
         sentences.append(f"Starting over will lose everything that clients have written to {host}")
-    if not sentences:
-        return ""
-    return ". ".join(sentences) + ". Then, "
+    return ". ".join(sentences)

@@ -11,12 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.problems import Problem
+from ..._base.problems import Problem, build_fix_fields, format_fix
 from ..._cluster.event_log import EventLog
 from ..._lifecycle.guards.member_responses import find_member_address
 from ..messages.backup_wording import explain_backup_obstacle
 from ..observe.host_reports import NodeReport, ReportedMember, Result, read_first_address, read_listed_members
-from ..rules.setup_rules import describe_enabling_backups
+from ..rules.setup_rules import list_ways_to_enable_backups
 from ..site import RECOVERY, Cluster, InventoryHost, Site
 from .inventory_choices import InventoryChoice, RemovedOption
 from .missing_backups import find_backup_obstacle
@@ -77,7 +77,8 @@ class ProductionSurroundings:
     def explain_missing_backups(self) -> Data:
         """Return the ``cause``, ``message`` and ``remedy`` to report if backups are missing or late."""
         obstacle = find_backup_obstacle(self._site)
-        return {"cause": obstacle.cause.value, **explain_backup_obstacle(obstacle)._asdict()}
+        problem = explain_backup_obstacle(obstacle)
+        return {"cause": obstacle.cause.value, "message": problem.message, **build_fix_fields(problem.ways)}
 
     def watched(self) -> Data:
         """Return the quorum watcher's targets: production's ``endpoints`` and the endpoints of ``replaced`` clusters.
@@ -158,7 +159,7 @@ class ProductionSurroundings:
         if production.purpose != RECOVERY or production.makes_backups or not hosts:
             return ""
         host = production.restored_on if production.restored_on in hosts else hosts[0]
-        return describe_enabling_backups(host, self._site)
+        return format_fix(list_ways_to_enable_backups(host, self._site))
 
     def _members(self) -> dict[str, Result]:
         """Return the members that Kubernetes lists, keyed by inventory name."""

@@ -6,61 +6,51 @@
 
 from __future__ import annotations
 
-import typing as t
-
-from ..._base.output.playbook_commands import CHECK_BACKUP_JOB, format_command
+from ..._base.output.playbook_commands import build_command
+from ..._base.problems import Problem, Way
 from ..facts.missing_backups import BackupCause, BackupObstacle
-from .remedies import Remedy, RemedyAction
+from . import remedies
 
-_SHIP = format_command("ship_backups")
-
-
-class BackupExplanation(t.NamedTuple):
-    """A cause and its fix, both written as complete sentences."""
-
-    message: str
-    remedy: str
-
+_SHIP = build_command("ship_backups")
+CHECK_BACKUP_JOB = remedies.BACK_UP._replace(
+    text="Check DSM's backup job, its password and the free space on the delivery host. Then start a backup"
+)
 
 _FIXED_EXPLANATIONS = {
-    BackupCause.STORE_UNAVAILABLE: BackupExplanation(
-        "The backup store is unreachable or cannot be written.", f"Repair the backup store, then ship backups: {_SHIP}"
+    BackupCause.STORE_UNAVAILABLE: (
+        "The backup store is unreachable or cannot be written.",
+        Way("Repair the backup store, then ship backups", _SHIP),
     ),
-    BackupCause.PRODUCTION_DOWN: BackupExplanation(
+    BackupCause.PRODUCTION_DOWN: (
         "Production is not operational, so it cannot make backups.",
-        f"Check the cluster's status: {format_command('cluster_status')}",
+        remedies.check_status("Check the cluster's status"),
     ),
-    BackupCause.NOT_CONFIGURED: BackupExplanation(
+    BackupCause.NOT_CONFIGURED: (
         "Production is not running with any backup settings.",
-        f"Configure its backups: {format_command('configure_backup')}",
+        Way("Configure its backups", build_command("configure_backup")),
     ),
-    BackupCause.DELIVERY_UNUSABLE: BackupExplanation(
-        "DSM has delivered a backup that is broken or cannot be fetched.", f"Run the shipment to see why: {_SHIP}"
+    BackupCause.DELIVERY_UNUSABLE: (
+        "DSM has delivered a backup that is broken or cannot be fetched.",
+        Way("Run the shipment to see why", _SHIP),
     ),
-    BackupCause.NOT_CHECKED: BackupExplanation(
-        "This run has not read the delivery directory, which may hold newer backups.", f"Ship backups: {_SHIP}"
+    BackupCause.NOT_CHECKED: (
+        "This run has not read the delivery directory, which may hold newer backups.",
+        Way("Ship backups", _SHIP),
     ),
-    BackupCause.NOT_DELIVERED: BackupExplanation("DSM has not delivered a new backup.", CHECK_BACKUP_JOB),
+    BackupCause.NOT_DELIVERED: ("DSM has not delivered a new backup.", CHECK_BACKUP_JOB),
 }
 
 
-def explain_backup_obstacle(obstacle: BackupObstacle) -> BackupExplanation:
+def explain_backup_obstacle(obstacle: BackupObstacle) -> Problem:
+    """Return the cause as a problem without a code. Its message is a complete sentence."""
     if obstacle.cause is BackupCause.NOT_SHIPPED:
         count = len(obstacle.waiting)
         delivered = "1 backup that has" if count == 1 else f"{count} backups that have"
-        return BackupExplanation(
-            f"DSM has delivered {delivered} not been shipped to the backup store.",
-            f"Check that the scheduled shipping job is running. Ship the waiting backups now: {_SHIP}",
-        )
+        ship = Way("Check that the scheduled shipping job is running. Ship the waiting backups now", _SHIP)
+        return Problem("", f"DSM has delivered {delivered} not been shipped to the backup store.", ship)
     if obstacle.cause is BackupCause.NOT_ENABLED:
-        return BackupExplanation(
-            f"The failover to {obstacle.host} has not finished enabling backups.",
-            f"Finish the failover: {Remedy(RemedyAction.OPEN, obstacle.host).text}",
-        )
-    if obstacle.problem:
-        remedy = obstacle.problem.remedy
-        return BackupExplanation(
-            f"Backups cannot be shipped ({obstacle.problem.code}): {obstacle.problem.message.rstrip('.')}.",
-            remedy[:1].upper() + remedy[1:],
-        )
-    return _FIXED_EXPLANATIONS[obstacle.cause]
+        finish = remedies.open_service(obstacle.host, "Finish the failover")
+        return Problem("", f"The failover to {obstacle.host} has not finished enabling backups.", finish)
+    if problem := obstacle.problem:
+        return Problem("", f"Backups cannot be shipped ({problem.code}): {problem.message.rstrip('.')}.", problem.ways)
+    return Problem("", *_FIXED_EXPLANATIONS[obstacle.cause])

@@ -8,9 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import ATTESTED
+from ..._base.output.playbook_commands import build_rerun
+from ..._base.output.summary_fields import Entry
 from ..._base.output.time_spans import format_duration
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
+from ..._base.problems import Way
 from ..client_gate import list_newer_backups
 from ..facts.backup_choice import (
     SkippedBackup,
@@ -24,6 +26,7 @@ from ..facts.backup_requests import BackupChoice
 from ..facts.newer_data import find_data_loss
 from ..plan_types import Goal
 from ..site import Backup, Cluster, Node, Site
+from . import remedies
 from .loss_wording import describe_unread_places, may_have_diverged
 
 
@@ -37,7 +40,7 @@ def build_loss_record(site: Site, node: Node, chosen: Backup, choice: BackupChoi
     }
 
 
-def format_restore_notes(site: Site, node: Node, number: int | None, choice: BackupChoice) -> t.Iterator[str]:
+def format_restore_notes(site: Site, node: Node, number: int | None, choice: BackupChoice) -> t.Iterator[Entry]:
     """Yield notes on the selected backup and on the data that restoring it will lose."""
     chosen = site.find_numbered_backup(number)
     if not chosen:
@@ -79,7 +82,7 @@ def _explain_skipped_backups(chosen: Backup, newer: t.Sequence[SkippedBackup]) -
         )
 
 
-def _describe_maybe_good_backups(newer: t.Sequence[SkippedBackup], choice: BackupChoice) -> t.Iterator[str]:
+def _describe_maybe_good_backups(newer: t.Sequence[SkippedBackup], choice: BackupChoice) -> t.Iterator[Entry]:
     """Yield notes on backups that are skipped as too late, but may predate the last good time.
 
     The first backup after that time is always listed, because its snapshot began before its files were written.
@@ -94,15 +97,14 @@ def _describe_maybe_good_backups(newer: t.Sequence[SkippedBackup], choice: Backu
     last_good = parse_utc_time(choice.before_time)
     too_late = [other.backup for other in reversed(newer) if other.code == "NOT_ASKED" and not other.backup.is_damaged]
     for backup in too_late:
-        take_it = f"To restore it instead, add -e dsm_backup_id={backup.name}"
         if backup.taken and backup.taken.may_be_before(last_good):
             between = f"between {backup.taken.text} and {format_utc_time(backup.taken.latest)}"
-            yield f"Backup {backup.name} may be good: it was taken {between}. {take_it}"
+            yield _offer_backup(backup, f"Backup {backup.name} may be good: it was taken {between}")
         elif backup is too_late[0]:
             yield f"The next backup is {backup.name}{_format_time_taken(backup)}."
 
 
-def _describe_maybe_newer_backup(chosen: Backup, choice: BackupChoice, site: Site) -> t.Iterator[str]:
+def _describe_maybe_newer_backup(chosen: Backup, choice: BackupChoice, site: Site) -> t.Iterator[Entry]:
     """Yield a note if a backup that is ranked as older than the selected one may in fact be newer because of a clock
     error.
     """
@@ -113,11 +115,16 @@ def _describe_maybe_newer_backup(chosen: Backup, choice: BackupChoice, site: Sit
     for backup in reversed(own[: own.index(chosen)]):
         has_later_start = backup.taken is not None and backup.taken.earliest > chosen.taken.earliest
         if (has_later_start or backup.number == last_arrival) and not backup.suspect and not backup.is_damaged:
-            yield (
+            yield _offer_backup(
+                backup,
                 f"Backup {backup.name}{_format_time_taken(backup)}, is treated as older, but may be newer if the "
-                f"delivery host's clock was wrong. To restore it instead, add -e dsm_backup_id={backup.name}"
+                "delivery host's clock was wrong",
             )
             return
+
+
+def _offer_backup(backup: Backup, reason: str) -> Way:
+    return Way(f"{reason}. To restore it instead", build_rerun(dsm_backup_id=backup.name))
 
 
 def _name_skipped_backups(skipped: t.Sequence[SkippedBackup]) -> str:
@@ -137,7 +144,7 @@ def _find_later_foreign_backup(chosen: Backup, choice: BackupChoice, site: Site)
     return None
 
 
-def describe_restored_backup(goal: Goal, recovery: Cluster, site: Site) -> t.Iterator[str]:
+def describe_restored_backup(goal: Goal, recovery: Cluster, site: Site) -> t.Iterator[Entry]:
     """Yield notes on the backup that an earlier run restored on the host, or a note that it is not in the store."""
     backup = site.find_backup_with(recovery.restored)
     if backup and not goal.start_over and not goal.choice.tried:
@@ -148,9 +155,9 @@ def describe_restored_backup(goal: Goal, recovery: Cluster, site: Site) -> t.Ite
             later = format_time_between(backup, newer[-1])
             yield f"The store has {newer[-1].name}, which is {later} newer. Clients will not see the writes in between."
     if not backup and site.backups and not decrypts_no_backup(site.nodes[goal.host], site):
-        yield (
+        yield remedies.start_over(
             f"The backup restored on {goal.host} is not in this store, so the store may hold a newer backup. To "
-            f"restore from this store instead, add -e dsm_start_over=true {ATTESTED}."
+            "restore from this store instead"
         )
 
 

@@ -72,5 +72,5 @@ def describe_accepted_loss(goal: Goal, recovery: Cluster, site: Site, accepted_b
         return ""
     person = format_person(accepted_by)
     who = f"by {person}" if person else "in this command"
-    accepted = f"THIS LOSS IS ACCEPTED {who}: {question.why}."
+    accepted = f"THIS LOSS IS ACCEPTED {who}: {question.message}."
     return accepted if serves_clients(recovery, site) else f"{accepted} Redirecting clients will make it final."

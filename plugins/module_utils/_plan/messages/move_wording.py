@@ -156,7 +156,7 @@ def _build_move_command(goal: Goal, site: Site, planned: Plan, stage: dict[str, 
 def _list_wiped_former_hosts(planned: Plan) -> list[str]:
     """Return the hosts on which a plan wipes a former production cluster."""
     reasons = (*planned.accepted, *planned.refusals)
-    return sorted({refusal.about for refusal in reasons if refusal.code == "RETIRED_MEMBER"})
+    return sorted({refusal.subject for refusal in reasons if refusal.code == "RETIRED_MEMBER"})
 
 
 def _build_finished_move(goal: Goal) -> SummaryFields:

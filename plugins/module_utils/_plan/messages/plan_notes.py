@@ -8,21 +8,19 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import format_command
+from ..._base.output.summary_fields import Entry
+from ..._base.problems import Problem
 from ..facts import recovery_config
 from ..facts.goal_facts import find_move_sides, holds_last_writes
 from ..facts.site_facts import find_current_recovery, has_last_backup, lacks_last_backup, store_takes_backups
 from ..plan_types import QUESTIONS, Goal, Plan, Refusal, Step
-from ..rules.setup_rules import describe_enabling_backups, goes_without_backups
+from ..rules.setup_rules import goes_without_backups, list_ways_to_enable_backups
 from ..site import NO_MAJORITY, Site, Stage
 from ..steps.host_steps import RESET
 from ..steps.member_steps import JOIN, JOIN_AS_GUEST
 from ..steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from ..steps.service_steps import ENABLE_BACKUPS
-from . import data_loss
-from .remedies import Remedy, RemedyAction
-
-_SAVE_FORMER = Remedy(RemedyAction.SAVE_FORMER).text
+from . import data_loss, remedies
 
 
 def describe_silent_hosts(site: Site) -> list[str]:
@@ -37,9 +35,9 @@ def _describe_missing_store(site: Site) -> str:
     return f"The store {site.store_absence}. It may hold newer backups."
 
 
-def list_site_notes(goal: Goal, site: Site) -> list[str]:
+def list_site_notes(goal: Goal, site: Site) -> list[Entry]:
     """Return the notes that do not depend on a step."""
-    notes = describe_silent_hosts(site)
+    notes: list[Entry] = [*describe_silent_hosts(site)]
     store_is_new = site.store_access is not None and site.store_access.kind == "new store"
     if site.store is None and goal.kind != "test_node" and not store_is_new:
         notes.append(_describe_missing_store(site))
@@ -72,7 +70,7 @@ def _announce_missing_labels(goal: Goal, site: Site) -> list[str]:
     return [note]
 
 
-def list_step_notes(goal: Goal, step: Step, site: Site) -> list[str]:
+def list_step_notes(goal: Goal, step: Step, site: Site) -> list[Entry]:
     """Return the notes for a step, given the state of the site before that step."""
     if step.kind is RESTORE:
         return list(data_loss.format_restore_notes(site, site.nodes[step.host], step.backup, goal.choice))
@@ -81,7 +79,7 @@ def list_step_notes(goal: Goal, step: Step, site: Site) -> list[str]:
     if step.kind is RESET and holds_last_writes(step.host, goal, site) and not goal.accepts("WRITES_MISSING"):
         return _describe_missing_last_backup(step, site)
     if step.kind in (JOIN, JOIN_AS_GUEST):
-        return list_join_notes([step])
+        return [*list_join_notes([step])]
     return []
 
 
@@ -104,7 +102,7 @@ def list_join_notes(steps: t.Iterable[Step]) -> list[str]:
     return [f"With Secure Node Join, a system administrator must approve {host} during the join." for host in hosts]
 
 
-def _describe_missing_last_backup(reset: Step, site: Site) -> list[str]:
+def _describe_missing_last_backup(reset: Step, site: Site) -> list[Entry]:
     """Return a note if a former production cluster has no final backup.
 
     An outdated final backup is reported by the refusal instead.
@@ -112,37 +110,36 @@ def _describe_missing_last_backup(reset: Step, site: Site) -> list[str]:
     former = site.cluster_on(reset.host)
     if former and has_last_backup(former, site):
         return []
-    return [
-        (
-            "The former production cluster has no final backup yet. Do not wipe its other nodes until you have taken "
-            f"one: {_SAVE_FORMER}"
-        )
-    ]
+    text = "The former production cluster has no final backup yet. Do not wipe its other nodes until you have taken one"
+    return [remedies.SAVE_FORMER._replace(text=text)]
 
 
-def choose_plan_warning(goal: Goal, planned: Plan, site: Site) -> str:
-    """Return the plan's most important warning, or ""."""
+def choose_plan_warnings(goal: Goal, planned: Plan, site: Site) -> list[Entry | None]:
+    """Return the plan's most important warnings. Some entries may be empty."""
     if two_clusters := _warn_of_living_production(goal, site) or _warn_of_two_clusters(goal, site):
-        return f"{two_clusters} {_warn_of_waived_backups(goal, site)}".strip()
+        return [two_clusters, _warn_of_waived_backups(goal, site)]
     if planned.refusals:
-        return _warn_of_unsaved_former(goal, site) or _warn_of_majority_move(goal, site)
-    return _warn_of_no_backups(goal, site) or _warn_of_majority_move(goal, site)
+        return [_warn_of_unsaved_former(goal, site) or _warn_of_majority_move(goal, site)]
+    return [_warn_of_no_backups(goal, site) or _warn_of_majority_move(goal, site)]
 
 
 def announce_refusal(refusal: Refusal) -> str:
     """Return the warning for a run that will restore the backup, but will not admit clients."""
-    return f"THIS RUN WILL RESTORE, THEN STOP WITH {refusal.code}: {refusal.why}."
+    return f"THIS RUN WILL RESTORE, THEN STOP WITH {refusal.code}: {refusal.message}."
 
 
-def warn_before_first_backup(goal: Goal, planned: Plan) -> str:
+def warn_before_first_backup(goal: Goal, planned: Plan) -> Entry:
     """Return the error to show if the run fails while enabling backups on a cluster that is serving clients."""
     is_next = bool(planned.steps) and planned.steps[0].kind is ENABLE_BACKUPS
     if goal.kind != "open" or not is_next or planned.refusals:
         return ""
-    return (
-        f"CLIENTS ARE SERVED WITHOUT A BACKUP: they are using {goal.host}, but its first backup is not in the store. "
-        "If the backup destination is lost, change dsm_recovery_backup and dsm_recovery_sources. Fix the failure, "
-        f"then run: {Remedy(RemedyAction.OPEN, goal.host).text}"
+    return Problem(
+        "",
+        f"CLIENTS ARE SERVED WITHOUT A BACKUP: they are using {goal.host}, but its first backup is not in the store.",
+        [
+            "if the backup destination is lost, change dsm_recovery_backup and dsm_recovery_sources",
+            remedies.open_service(goal.host, "fix the failure, then finish the failover"),
+        ],
     )
 
 
@@ -178,7 +175,7 @@ def _warn_of_living_production(goal: Goal, site: Site) -> str:
     return ""
 
 
-def _warn_of_two_clusters(goal: Goal, site: Site) -> str:
+def _warn_of_two_clusters(goal: Goal, site: Site) -> Entry:
     """Return a warning if nodes are being added to a restored cluster while production still accepts writes."""
     recovery = find_current_recovery(site) if goal.kind == "expand" else None
     if not recovery or recovery.stage is not Stage.RESTORED or not site.production_with_quorum():
@@ -186,35 +183,35 @@ def _warn_of_two_clusters(goal: Goal, site: Site) -> str:
     # The operator chose this backup to discard later writes, for example after data corruption.
     if recovery.backup_was_chosen and not recovery.is_old:
         return ""
-    return (
+    return Problem(
+        "",
         "TWO CLUSTERS RUN: production is operational, and the restored cluster is missing everything that clients "
-        "have written to production since the backup. Before you power off production, check which cluster clients "
-        f"are using: {format_command('cluster_status')}"
+        "have written to production since the backup.",
+        remedies.check_status("before you power off production, check which cluster clients are using"),
     )
 
 
-def _warn_of_majority_move(goal: Goal, site: Site) -> str:
+def _warn_of_majority_move(goal: Goal, site: Site) -> Entry:
     """Return a warning if production has a single node, which cannot keep the majority during a move's first stage."""
     members = find_move_sides(goal, site)
     if len(members.leaving) != 1 or members.staying or goal.done:
         return ""
-    return (
+    return Problem(
+        "",
         f"THE MAJORITY MOVES AT ONCE: {min(members.leaving)} is the only production node. After the first join, "
-        "losing the other site will stop production. To avoid this, add nodes at the current site first: "
-        f"{Remedy(RemedyAction.EXPAND).text}"
+        "losing the other site will stop production.",
+        remedies.EXPAND._replace(text="add nodes at the current site first"),
     )
 
 
-def _warn_of_unsaved_former(goal: Goal, site: Site) -> str:
+def _warn_of_unsaved_former(goal: Goal, site: Site) -> Entry:
     """Return a warning if fixing a refusal may involve reinstalling, and thus wiping, a host with unsaved data."""
     named = dict.fromkeys((goal.host, *goal.hosts))
     hosts = [host for host in named if holds_last_writes(host, goal, site) and _was_never_saved(host, site)]
     if not hosts:
         return ""
-    return (
-        "SAVE THE FORMER PRODUCTION FIRST: its latest client writes exist only on its hosts. Before you reinstall "
-        f"{', '.join(hosts)}, run: {_SAVE_FORMER}"
-    )
+    save = remedies.SAVE_FORMER._replace(text=f"take its final backup before you reinstall {', '.join(hosts)}")
+    return Problem("", "SAVE THE FORMER PRODUCTION FIRST: its latest client writes exist only on its hosts.", save)
 
 
 def _was_never_saved(host: str, site: Site) -> bool:
@@ -222,31 +219,27 @@ def _was_never_saved(host: str, site: Site) -> bool:
     return cluster is not None and lacks_last_backup(cluster, site)
 
 
-def _warn_of_no_backups(goal: Goal, site: Site) -> str:
+def _warn_of_no_backups(goal: Goal, site: Site) -> Entry:
     """Return a warning if clients are redirected to a cluster whose backups will not reach the store."""
     cluster = site.cluster_on(goal.host)
     if goal.kind != "open" or (cluster and cluster.makes_backups):
         return ""
-    again = Remedy(RemedyAction.OPEN, goal.host).text
     is_preview_of_new_cluster = goal.only_checks and cluster is None
     if is_preview_of_new_cluster and not goal.accepted_by_person:
         return "Backups will be enabled only if an operator approves the restored cluster with dsm_accepted_by."
     if not goal.accepted_by_person:
-        return (
-            f"NO BACKUPS ARE MADE: the cluster on {goal.host} has not been approved as production. To approve it: "
-            f"{again}"
-        )
+        message = f"NO BACKUPS ARE MADE: the cluster on {goal.host} has not been approved as production."
+        return Problem("", message, remedies.open_service(goal.host, "approve it"))
     if store_takes_backups(site) or goes_without_backups(goal, site):
         return _warn_of_waived_backups(goal, site)
-    return (
-        f"NO BACKUP IS STORED: the store cannot save the first backup of {goal.host} or record this failover. When "
-        f"the store is available again, run: {again}"
-    )
+    message = f"NO BACKUP IS STORED: the store cannot save the first backup of {goal.host} or record this failover."
+    finish = remedies.open_service(goal.host, "when the store is available again, finish the failover")
+    return Problem("", message, finish)
 
 
-def _warn_of_waived_backups(goal: Goal, site: Site) -> str:
+def _warn_of_waived_backups(goal: Goal, site: Site) -> Entry:
     """Return a warning if the operator has overridden unusable backup settings for the restored cluster."""
     if goal.kind != "open" or not goes_without_backups(goal, site):
         return ""
-    remedy = describe_enabling_backups(goal.host, site)
-    return f"NO BACKUPS ARE MADE: client writes on {goal.host} will not be backed up. Fix: {remedy}"
+    message = f"NO BACKUPS ARE MADE: client writes on {goal.host} will not be backed up."
+    return Problem("", message, list_ways_to_enable_backups(goal.host, site))

@@ -6,9 +6,10 @@
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import format_back_out_command
+from ..._base.output.playbook_commands import build_back_out_command
 from ..._base.output.run_notes import PlanDigest
-from ..._base.output.summary_fields import SummaryFields
+from ..._base.output.summary_fields import Entry, SummaryFields
+from ..._base.problems import Way
 from ..._cluster.event_log import EventLog
 from ..execution.run_facts import ObservedRun
 from ..facts.back_out_facts import find_guest
@@ -54,7 +55,8 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         standing_meanwhile=_format_state_during_step(goal, planned, site),
         alarm=move_wording.warn_of_equal_sites(goal, site, planned)
         or plan_notes.warn_before_first_backup(goal, planned),
-        warning=planned.warning,
+        warning=planned.warning[0] if planned.warning else "",
+        choice_warnings=planned.warning[1:],
         data_loss=loss.describe_in_full(),
         unneeded=_list_unneeded_acceptances(goal, planned, site),
         accepted_loss=loss.describe_acceptance(),
@@ -75,11 +77,11 @@ def _is_in_production(host: str, site: Site) -> bool:
     return bool(find_guest(host, site)) or (host in site.nodes and site.nodes[host].join_is_running)
 
 
-def _offer_back_out(goal: Goal) -> list[str]:
+def _offer_back_out(goal: Goal) -> list[Way]:
     """Return the alternative to finishing a preparation."""
     if goal.kind != "prepare":
         return []
-    return [f"To abandon the preparation instead, remove and wipe {goal.host}: {format_back_out_command(goal.host)}"]
+    return [Way(f"to abandon the preparation instead, remove and wipe {goal.host}", build_back_out_command(goal.host))]
 
 
 def _build_outcome_fields(run: ObservedRun, planned: Plan) -> SummaryFields:
@@ -205,8 +207,8 @@ class _FailoverLoss:
             return []
         return [describe_existing_restore(self._goal.host, self._recovery, self._site)]
 
-    def list_restore_notes(self) -> list[str]:
-        """Return the notes on the selected backup, omitting any that already appear in a warning, refusal or field."""
+    def list_restore_notes(self) -> list[Entry]:
+        """Return the notes on the selected backup, omitting those that repeat a refusal or a field."""
         planned = self._planned
         notes = planned.restore_notes
         if self._recovery and self._run.given.check_mode and not planned.refusals:
@@ -214,8 +216,9 @@ class _FailoverLoss:
             # The first note only identifies the backup, unless it warns that decryption may fail.
             if should_decrypt(origin, self._site.nodes[self._goal.host]):
                 notes = notes[1:]
-        reported = " ".join([planned.warning, *(refusal.why for refusal in planned.refusals)])
-        return [note for note in notes if note.rstrip(".") not in reported]
+        # The client gate's refusal gives the same facts about the backup and the newer data.
+        is_loss_refused = any(refusal.code == "NEWER_BACKUP" for refusal in planned.refusals)
+        return [note for note in notes if isinstance(note, Way) or not is_loss_refused]
 
     def _has_meaningful_age(self, recovery: Cluster) -> bool:
         """Return whether the backup's age indicates the data loss.

@@ -15,7 +15,7 @@ from ..._base.manual_steps import Action, ManualStep, When
 from ..._base.problems import Problem, Way
 from ..._cluster.parsers import versions
 from ..facts.host_states import predict_power_loss
-from ..messages.remedies import RemedyAction
+from ..messages import remedies
 from ..plan_types import Goal, Refusal
 from ..planner import build_plan
 from ..site import NONE, Site
@@ -29,10 +29,6 @@ NEED_CURRENT_INVENTORY = frozenset({"configure_backup", "prepare_dr_node", "rehe
 _JOINING_PLAYBOOKS = frozenset({"expand_cluster", "fail_back", "move_production", "prepare_dr_node", "replace_node"})
 #: The state of a host is unknown until it responds, so nothing can be planned after these actions.
 _UNPREDICTABLE = frozenset({Action.START, Action.START_APART, Action.ADD_HOST, Action.REPAIR, Action.WAIT})
-#: The fixes that are not printed in advance, because they override a refusal or power off hosts
-_ONLY_FOR_THE_RUN = frozenset(
-    {RemedyAction.KEEP_RESTORED_BY_HAND, RemedyAction.OTHER_HOST_OR_SWITCH_OFF, RemedyAction.SWITCH_OFF_BEHIND}
-)
 
 
 def plan_way(way: Way, situation: Situation) -> Way:
@@ -130,8 +126,7 @@ def _list_hard_refusals(way: Way, situation: Situation) -> list[Refusal]:
 
 
 def _list_installations(refusals: list[Refusal]) -> list[ManualStep]:
-    remedies = [refusal.remedy for refusal in refusals if refusal.remedy.action is RemedyAction.INSTALL]
-    return [ManualStep(Action.INSTALL, (remedy.hosts,), remedy.detail) for remedy in remedies]
+    return [step for refusal in refusals for step in remedies.list_steps(refusal.ways, Action.INSTALL)]
 
 
 def _predict_site(step: ManualStep, site: Site, situation: Situation) -> Site:
@@ -170,6 +165,12 @@ def _apply_goal_settings(goal: Goal, site: Site) -> Site:
 
 
 def _build_blocker(refusal: Refusal) -> Problem:
-    remedy = refusal.remedy
-    is_printable = not remedy.offers and remedy.action not in _ONLY_FOR_THE_RUN
-    return Problem(refusal.code, refusal.why, remedy.text if is_printable else "")
+    is_printable = not any(map(_is_only_for_the_run, refusal.ways))
+    return Problem(refusal.code, refusal.message, refusal.ways if is_printable else ())
+
+
+def _is_only_for_the_run(way: Way) -> bool:
+    """Return whether a fix reruns, overrides a refusal or powers off hosts. It is not printed in advance."""
+    if way.command and (way.command.is_rerun or "dsm_accept" in way.command.variables):
+        return True
+    return bool(remedies.list_steps([way], Action.POWER_OFF))

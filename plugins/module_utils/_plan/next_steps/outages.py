@@ -17,7 +17,7 @@ from ..._base.problems import Way
 from ..._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
 from ..facts.cluster_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, ClusterOverview
-from ..messages.remedies import Remedy, RemedyAction
+from ..messages import remedies
 from ..plan_types import Goal
 from ..planner import build_plan
 from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
@@ -90,7 +90,7 @@ def _list_unrecorded_members(situation: Situation) -> tuple[str, ...]:
 def build_untrusted_api_work(situation: Situation, problem: str) -> Work:
     """Return the work item for a production cluster whose state is unknown because its certificate is not trusted."""
     finding = f"Cannot tell whether production is operational, because its certificate is not trusted: {problem}."
-    trust = ManualStep(Action.REPAIR, detail=Remedy(RemedyAction.TRUST_CERTIFICATE).text)
+    trust = ManualStep(Action.REPAIR, detail=remedies.TRUST_CERTIFICATE.text)
     return build_work(Kind.OUTAGE, Harm.NO_SERVICE, situation.production_hosts, finding, Way(first=(trust,)))
 
 
@@ -205,7 +205,7 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
     refusals = [refusal for refusal in build_plan(Goal("status"), site).refusals if refusal.code == "CLIENTS_ELSEWHERE"]
     if not refusals:
         return None
-    remedy = refusals[0].remedy
+    ways = refusals[0].ways
     hosts = situation.production_hosts
     work = build_work(
         Kind.CLIENTS_ELSEWHERE, Harm.NO_SERVICE, hosts, f"Clients are not using {situation.production_name}."
@@ -213,8 +213,8 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
     production = site.production_with_quorum()
     running = situation.name_hosts(production.up - production.guests) if production else hosts
     redirect = Way(first=(build_dns_step(running, situation),))
-    if remedy.action is RemedyAction.DECLARE:
-        used = tuple(site.hosts_with(site.nodes[remedy.hosts].cluster))
+    if serving := next((host for host in site.nodes if ways == remedies.declare(host)), ""):
+        used = tuple(site.hosts_with(site.nodes[serving].cluster))
         loss = f"You will lose everything that exists only on {join_hosts(hosts)}."
         keep_used = build_going_back_way(Condition(When.KEEP_CLUSTER, used), situation, loss)
         keep_production = redirect._replace(condition=Condition(When.KEEP_CLUSTER, hosts))
@@ -226,7 +226,7 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
         return replace(work, cautions=(CLIENTS_UNKNOWN,))
     if situation.production.works:
         return replace(work, ways=(redirect,))
-    if remedy.action is RemedyAction.FIND_CLIENTS:
+    if remedies.FIND_CLIENTS in ways:
         return replace(work, cautions=("Before you start any node, find out which cluster clients are using.",))
     return None
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ..._base import names
-from ..._base.output.playbook_commands import format_prepare_command
-from ..._base.problems import Problem
+from ..._base.output.playbook_commands import build_prepare_command
+from ..._base.problems import Problem, Way
 from ..._base.settings.appliance import format_appliance_keys
 from ..._lifecycle.guards import virtual_address
 from ..._lifecycle.survey import config_outline
@@ -47,13 +47,14 @@ def check_creation_config(
     if not config:
         return ()
     if config["is_own"] and not config["readable"]:
-        remedy = (
+        remedy = Way(
             f"put the recovery config.yaml at that path, or correct {format_appliance_keys('recovery_config_path')}"
         )
         if read_recovery_address(reports[host.name]):
-            remedy = (
+            remedy = Way(
                 f"copy production's config.yaml to {host.config_path} on that host, so that the run can generate the "
-                f"file. If production is running: {format_prepare_command(host.name)}"
+                "file. If production is running, this playbook does so",
+                build_prepare_command(host.name),
             )
         return (Problem("CONFIG_MISSING", f"{config['path']} does not exist", remedy),)
     # A host without the file receives a copy from another host.

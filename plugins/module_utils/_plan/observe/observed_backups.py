@@ -13,8 +13,8 @@ import typing as t
 from bisect import bisect_left, bisect_right
 
 from ..._base.names import normalise_name
-from ..._base.output.playbook_commands import format_command
-from ..._base.problems import Problem
+from ..._base.output.playbook_commands import build_command
+from ..._base.problems import Problem, Way
 from ..._base.reasons import read_failure_reasons
 from ..._base.settings.variables import TARGET_WITHOUT_SCHEDULE, THREE_DAYS
 from ..._cluster.event_log import EventLog
@@ -168,7 +168,7 @@ def read_delivery_problems(result: Result) -> tuple[Problem, ...]:
     if not result.get("failed"):
         return ()
     reasons = read_failure_reasons(
-        result, "the store says", "STORE_NOT_READY", f"ship the backups: {format_command('ship_backups')}"
+        result, "the store says", "STORE_NOT_READY", Way("ship the backups", build_command("ship_backups"))
     )
     return tuple(reason for reason in reasons if reason.code not in _NO_PROBLEM)
 

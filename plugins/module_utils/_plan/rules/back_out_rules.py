@@ -8,10 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import format_command
-from ..._base.output.rerun_offers import build_offer
 from ..facts.back_out_facts import find_guest, is_store_unread
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step
 from ..site import Site
 
@@ -35,10 +33,10 @@ def backs_out_no_regular_member(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     if not production or site.nodes[goal.host].name not in production.permanent_members:
         return
     why = f"{goal.host} is a member of production, and nothing shows that it joined only to be prepared as a DR node"
-    remedy = build_remedy(f"check dsm_confirm against the list of members: {format_command('cluster_status')}")
+    remedy = remedies.check_status("check dsm_confirm against the list of members")
     if is_store_unread(site):
         why += f". The store, which records every preparation, {site.store_absence}"
-        remedy = Remedy(RemedyAction.REPAIR_STORE)
+        remedy = remedies.start_store(site)
     yield Refusal("NODE_IN_PRODUCTION", goal.host, why, remedy)
 
 
@@ -47,9 +45,7 @@ def no_join_is_running(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     for host, node in site.nodes.items():
         if not node.join_is_running:
             continue
-        remedy = build_remedy(
-            "wait until it ends. If it is waiting for approval or makes no progress, "
-            f"end it by restarting {host}. Then ",
-            build_offer("rerun the playbook"),
+        wait = f"wait until it ends. If it is waiting for approval or makes no progress, end it by restarting {host}"
+        yield Refusal(
+            "OPERATION_CONFLICT", host, f"sdkms-cluster join is still running on {host}", [wait, remedies.RERUN]
         )
-        yield Refusal("OPERATION_CONFLICT", host, f"sdkms-cluster join is still running on {host}", remedy)

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.rerun_offers import build_offer
+from ..._base.output.playbook_commands import build_rerun
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
+from ..._base.problems import Way
 from ..facts.backup_requests import TIME_FORM, asks_for_older_backup, check_backup_request
 from ..facts.goal_facts import is_said_to_be_restored
 from ..facts.inventory_choices import BACKUP
 from ..facts.site_facts import serves_clients
-from ..messages.remedies import build_remedy
 from ..plan_types import Goal, Refusal
 from ..site import Site
 
@@ -41,15 +41,15 @@ def command_chooses_the_backup(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     if clients_have_their_data:
         return
 
-    newest = build_offer("find out why that line was added. If the newest data is intact, add", dsm_backup_id="latest")
+    newest = Way("find out why that line was added. If the newest data is intact", build_rerun(dsm_backup_id="latest"))
     is_valid_request = asks_for_older_backup(ignored) and not check_backup_request(ignored)
     if is_valid_request:
         why = f"the inventory sets {BACKUP} to {ignored}, but only the command can choose a backup"
-        older = build_offer("To restore that backup and lose all later writes, add", dsm_backup_id=ignored)
-        remedy = build_remedy(newest, ". ", older)
+        older = Way("to restore that backup and lose all later writes", build_rerun(dsm_backup_id=ignored))
+        remedy = [newest, older]
     else:
         why = f"the inventory sets {BACKUP}, but only the command can choose a backup"
-        remedy = build_remedy(newest)
+        remedy = [newest]
     yield Refusal("CHOICE_IN_INVENTORY", BACKUP, why, remedy)
 
 
@@ -63,7 +63,9 @@ def restore_point_is_in_the_past(goal: Goal, site: Site) -> t.Iterator[Refusal]:
             f"before:{time} is in the future, so it would not exclude deleted or corrupted data. "
             f"The controller's time is {format_utc_time(site.now)}"
         )
-        remedy = build_remedy(f"specify the last good time in UTC, not in local time: -e {BACKUP}=before:{TIME_FORM}")
+        remedy = Way(
+            "specify the last good time in UTC, not in local time", build_rerun(dsm_backup_id=f"before:{TIME_FORM}")
+        )
         yield Refusal("BACKUP_TIME_INVALID", BACKUP, why, remedy)
 
 
@@ -76,5 +78,5 @@ def kept_cluster_has_the_chosen_backup(goal: Goal, site: Site) -> t.Iterator[Ref
     is_another_backup = origin in site.backups and not goal.choice.allows(origin)
     if is_said_to_be_restored(goal, cluster) and is_another_backup:
         why = f"HALF_DONE keeps the cluster on {goal.host}, but {BACKUP} excludes its backup, {origin.name}"
-        remedy = build_remedy(f"omit {BACKUP} to keep the cluster, or replace the override with -e dsm_start_over=true")
+        remedy = Way(f"omit {BACKUP} to keep the cluster, or omit the override and start over with dsm_start_over")
         yield Refusal("BACKUP_ID_INVALID", goal.host, why, remedy)

@@ -11,10 +11,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.names import may_be_same_node
-from ..._base.output.playbook_commands import format_command
-from ..._base.output.rerun_offers import build_offer
-from ..._base.problems import DELAY
+from ..._base.output.playbook_commands import YOUR_NAME, AnsibleCommand, build_command, build_rerun
+from ..._base.problems import DELAY, Fix, Way
 from ..._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, has_another_backup
 from ..facts.client_facts import is_seen_to_serve
@@ -27,7 +27,7 @@ from ..facts.site_facts import (
     serves_clients,
     was_taken_back,
 )
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, join_names
 from ..site import RECOVERING, Cluster, Site, Stage
 from ..steps.host_steps import RESET
@@ -73,37 +73,43 @@ def hosts_respond(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     silent = named - site.nodes.keys()
     for host in sorted(silent):
         remedy = (
-            Remedy(RemedyAction.START_OR_LOSE, join_names(silent))
+            [remedies.start(join_names(silent), site), remedies.RERUN, remedies.give_up_hosts(join_names(silent))]
             if goal.kind == "move"
             else _advise_on_silent_host(host, goal, site)
         )
         yield Refusal("NODE_UNREADABLE", host, site.describe_absence(host), remedy)
 
 
-def _advise_on_silent_host(host: str, goal: Goal, site: Site) -> Remedy:
+def _advise_on_silent_host(host: str, goal: Goal, site: Site) -> Fix:
     """Return the fix for an unreachable host. A restored cluster may still have a quorum on its other hosts."""
     recovery = find_current_recovery(site) if goal.kind == "open" else None
     if recovery and recovery.has_quorum and host in recovery.members:
-        return Remedy(RemedyAction.START_OR_OPEN, host, site.hosts_with(recovery.name)[0])
+        other = site.hosts_with(recovery.name)[0]
+        go_on = "alternatively, continue with the restored cluster's other nodes"
+        return [remedies.start(host, site), remedies.RERUN, remedies.open_service(other, go_on, dsm_dr_host=other)]
     if goal.traits.is_failover:
-        return _advise_on_silent_dr_node(host, goal, site)
-    if goal.kind == "expand" and host == goal.host:
-        return Remedy(RemedyAction.START_STANDBY, host)
-    return Remedy(RemedyAction.START, host)
+        return [remedies.start(host, site), remedies.RERUN, *_list_ways_without_dr_node(host, goal, site)]
+    return [remedies.start(host, site), remedies.RERUN]
 
 
-def _advise_on_silent_dr_node(host: str, goal: Goal, site: Site) -> Remedy:
-    """Return the fix for a failover whose DR node is unreachable. That node may have been production's only member."""
+def _list_ways_without_dr_node(host: str, goal: Goal, site: Site) -> list[Way]:
+    """Return the alternatives to an unreachable DR node, which may have been production's only member."""
     prepared = [
         name for name, node in site.nodes.items() if not node.cluster and choose_best_backup(site, node, goal.choice)
     ]
     if prepared:
-        return Remedy(RemedyAction.START_OR_FAIL_OVER, host, prepared[0])
+        preview = build_command("fail_over", dsm_confirm=prepared[0])._replace(check=True)
+        return [Way("alternatively, use another DR node", preview)]
     production = site.production()
     has_replaced_another = production.generation > 1 and host in production.members
     if has_replaced_another and not site.production_cluster():
-        return Remedy(RemedyAction.START_OR_GO_BACK, host)
-    return Remedy(RemedyAction.START_STANDBY, host)
+        go_back = (
+            f"if {host} is permanently lost, only the former production cluster remains, without any client writes "
+            "since the failover. Start that cluster's nodes, point the service name to them, and record it as "
+            "production"
+        )
+        return [Way(go_back, remedies.DECLARE_COMMAND)]
+    return []
 
 
 def clients_have_come(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -116,7 +122,7 @@ def clients_have_come(goal: Goal, site: Site) -> t.Iterator[Refusal]:
             f"cannot confirm that clients are using a cluster on {goal.host}, and client redirection has not been "
             "approved"
         )
-        yield Refusal("CLIENTS_ELSEWHERE", goal.host, why, build_remedy("read the report at the end of this workflow"))
+        yield Refusal("CLIENTS_ELSEWHERE", goal.host, why, "read the report at the end of this workflow")
 
 
 def nobody_has_ended_the_recovery(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -130,9 +136,7 @@ def nobody_has_ended_the_recovery(goal: Goal, site: Site) -> t.Iterator[Refusal]
     is_replaced = cluster is not None and cluster.is_of_another_run and cluster.name != goal.recovery
     if not cluster or cluster.is_called_off or is_replaced:
         why = f"someone else wiped {goal.host}, or began to wipe it, while this run was working on its cluster"
-        remedy = build_remedy(
-            f"find out who wiped it, and whether a recovery is still needed: {format_command('cluster_status')}"
-        )
+        remedy = remedies.check_status("find out who wiped it, and whether a recovery is still needed")
         yield Refusal("NODE_IN_USE", goal.host, why, remedy)
 
 
@@ -169,7 +173,7 @@ def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     recoveries = list_recovery_hosts(site, RECOVERING) or ([] if cluster else _list_taken_back_hosts(site))
     if recoveries and goal.host not in recoveries and not (cluster and cluster.stage is Stage.REHEARSAL):
         why = f"the recovery is on {', '.join(recoveries)}, not on {goal.host}"
-        yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, Remedy(RemedyAction.ABORT_ON_SPARE, recoveries[0]))
+        yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, remedies.abort(recoveries[0], dsm_dr_host=recoveries[0]))
     elif accepted:
         yield _refuse_cancelling_approved(goal.host, accepted, site)
 
@@ -198,17 +202,23 @@ def _can_give_way(goal: Goal, accepted: Cluster, site: Site) -> bool:
 def _refuse_cancelling_approved(host: str, accepted: Cluster, site: Site) -> Refusal:
     if not site.is_production(accepted):
         why = f"the cluster on {host} is a former production cluster, not a recovery in progress"
-        action = RemedyAction.RETIRE
+        command = build_command("prepare_dr_node", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
+        way = Way(f"to wipe {host} and make it a DR node again", command)
     elif find_replaced_production(accepted, site):
         why = f"the cluster on {host} is production, and the service name points to it"
-        action = RemedyAction.LEAD_AWAY
+        way = remedies.lead_away(host)
     elif serves_clients(accepted, site):
         why = f"the cluster on {host} is production and is serving clients"
-        action = RemedyAction.LEAVE_IT
+        way = Way(
+            "leave the cluster as it is. If it has the wrong data, see docs/failover.md. To preview moving it to the "
+            "home site",
+            AnsibleCommand("fail_back", check=True),
+        )
     else:
         why = f"the cluster on {host} is production, and the cluster that it replaced is not operational"
-        action = RemedyAction.RESTORE_ANOTHER
-    return Refusal("NOT_A_RECOVERY", host, why, Remedy(action, host))
+        command = build_command("fail_over", dsm_confirm=host, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
+        way = Way("start the former production cluster. To restore another backup instead", command)
+    return Refusal("NOT_A_RECOVERY", host, why, way)
 
 
 def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -225,7 +235,13 @@ def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     if recovery.stage is Stage.RESTORED and production.purpose and responding and is_abandoned(recovery, site):
         hosts = ", ".join(sorted(production.up))
         why = f"the failover is already complete: production is running on {hosts}"
-        yield Refusal("PRODUCTION_RESTORED", goal.host, why, Remedy(RemedyAction.ABORT_AS_TOO_LATE, goal.host, hosts))
+        abort = remedies.abort(goal.host, f"the restored cluster on {goal.host} is no longer needed. To wipe it")
+        # This way has no commands to paste, because it stops production.
+        members = tuple(sorted(production.up))
+        insist = Way(
+            "rerun instead", condition=Condition(When.UNUSABLE, members), first=(ManualStep(Action.POWER_OFF, members),)
+        )
+        yield Refusal("PRODUCTION_RESTORED", goal.host, why, [abort, insist])
 
 
 def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -249,9 +265,9 @@ def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     production = site.production_with_quorum()
     if not remedy and production and not serves_clients(production, site):
         if goal.kind == "move":
-            remedy = build_remedy(f"point the service name to {join_names(production.up)} only")
+            remedy = Way(f"point the service name to {join_names(production.up)} only")
         elif goal.kind == "replace" and _may_be_any_cluster(goal, production):
-            remedy = Remedy(RemedyAction.FIND_CLIENTS)
+            remedy = remedies.FIND_CLIENTS
     if remedy:
         why = "clients are not using the most recent production cluster"
         yield Refusal("CLIENTS_ELSEWHERE", "service", why, remedy)
@@ -266,21 +282,21 @@ def _may_be_any_cluster(goal: Goal, production: Cluster) -> bool:
     return not production.generation and not has_the_broken_node and not goal.done
 
 
-def _advise_on_clients_elsewhere(site: Site) -> Remedy | None:
+def _advise_on_clients_elsewhere(site: Site) -> Fix | None:
     """Return the fix if clients are, or may be, using a cluster other than production. Otherwise, return None."""
     production = site.production()
     if used := _find_serving_host(site):
-        return None if site.nodes[used].cluster == production.cluster else Remedy(RemedyAction.DECLARE, used)
+        return None if site.nodes[used].cluster == production.cluster else remedies.declare(used)
 
     # A failover may have been interrupted between approving the new production cluster and redirecting clients.
     hosts = site.hosts_with(production.cluster)
     if any(site.nodes[host].isolated for host in hosts):
-        return Remedy(RemedyAction.OPEN, hosts[0])
+        return remedies.open_service(hosts[0])
 
     # An operator may have manually pointed a load balancer to a restored cluster.
     a_recovery_runs = any(cluster.has_quorum and cluster.stage in _MAY_HAVE_DATA for cluster in site.clusters.values())
     if site.service_answers and a_recovery_runs and not site.production_with_quorum():
-        return Remedy(RemedyAction.FIND_CLIENTS)
+        return remedies.FIND_CLIENTS
 
     # DR nodes that are being prepared belong to production, but only a cluster with a quorum can list them.
     unlisted = set() if site.production_with_quorum() else {site.nodes[host].name for host in hosts}
@@ -289,11 +305,14 @@ def _advise_on_clients_elsewhere(site: Site) -> Remedy | None:
     working = site.production_with_quorum()
     empty = {node.name for node in site.nodes.values() if not node.cluster}
     if working and site.service <= empty:
-        return Remedy(RemedyAction.LEAD_TO_MEMBERS, join_names(working.up), join_names(site.service))
+        return (
+            f"point the service name to {join_names(working.up)}. It currently points to {join_names(site.service)}, "
+            "where no cluster is running"
+        )
     # If the service name points to a known cluster that is not operational, clients should return to production.
     if hosts and site.service <= _list_known_nodes(site):
-        return Remedy(RemedyAction.OPEN, hosts[0])
-    return Remedy(RemedyAction.FIND_CLIENTS, join_names(site.service))
+        return remedies.open_service(hosts[0])
+    return remedies.FIND_CLIENTS
 
 
 def _find_serving_host(site: Site) -> str:
@@ -323,10 +342,10 @@ def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
                 f"inventory host {host} has the node name of cluster member {node.confused_with}, but the address "
                 f"of {node.name}"
             )
-            yield Refusal("NAME_TAKEN", host, why, build_remedy(f"correct ansible_host or dsm_node_name for {host}"))
+            yield Refusal("NAME_TAKEN", host, why, f"correct ansible_host or dsm_node_name for {host}")
         elif production and node.name in production.up and node.cluster != production.name:
             why = f"{host} has the same name as a running production node ({node.name})"
-            yield Refusal("NAME_TAKEN", host, why, build_remedy(f"give {host} a different host name"))
+            yield Refusal("NAME_TAKEN", host, why, f"give {host} a different host name")
 
 
 def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -338,14 +357,14 @@ def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     if wiped := leaving - goal.dead_nodes:
         yield from _check_move_confirmation(goal, staying, wiped, site)
     if len(staying) < ENOUGH:
-        remedy = build_remedy(f"add hosts to {'dsm_move_to' if goal.move_to else 'dsm_home_nodes'}")
+        remedy = Way(f"add hosts to {'dsm_move_to' if goal.move_to else 'dsm_home_nodes'}")
         yield Refusal("BELOW_MINIMUM", site.production().cluster, _describe_too_few(staying), remedy, DELAY)
 
 
 def _check_move_confirmation(goal: Goal, staying: set[str], leaving: frozenset[str], site: Site) -> t.Iterator[Refusal]:
     wrongly_named = join_names(node for node in staying if goal.may_leave and may_leave(goal, node, site))
     not_named = join_names(node for node in leaving if not may_leave(goal, node, site))
-    confirm = build_remedy(build_offer("specify", dsm_confirm=join_names(leaving)))
+    confirm = Way("confirm the nodes that will be removed and wiped", build_rerun(dsm_confirm=join_names(leaving)))
     if wrongly_named:
         yield Refusal(
             "CONFIRM_OTHER_HOST",
@@ -369,7 +388,7 @@ def replacement_keeps_the_size(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     staying = production.permanent_members - {find_broken_member(goal, production, site)}
     if is_member and len(staying) < ENOUGH:
         why = f"{goal.host} is already a member, so {_describe_too_few(staying)}"
-        remedy = build_remedy("add the new machine to the nodes in the inventory, and specify it with dsm_new_node")
+        remedy = Way("add the new machine to the nodes in the inventory, and specify it with dsm_new_node")
         yield Refusal("BELOW_MINIMUM", production.name, why, remedy, DELAY)
 
 

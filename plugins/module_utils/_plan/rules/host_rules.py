@@ -10,15 +10,14 @@ import typing as t
 
 from ..._base.hostnames import check_hostname
 from ..._base.names import may_be_same_node, normalise_name
-from ..._base.output.playbook_commands import format_command
 from ..._base.problems import DELAY
 from ..facts.site_facts import production_works
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step
 from ..site import Site
 from .shared_refusals import build_module_refusals, check_cluster_was_asked, refuse_untrusted_certificate
 
-_FIND_OUT_WHY = build_remedy(f"find out why: {format_command('cluster_status')}")
+_FIND_OUT_WHY = remedies.check_status("find out why")
 
 
 def is_the_right_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -59,7 +58,7 @@ def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     path = site.nodes[step.host].inventory.config_path
     why = f"{path} is missing or unreadable on {step.host}. "
     why += f"The run can copy the file from {step.source}, but it may differ from production's"
-    yield Refusal("CONFIG_MISSING", step.host, why, Remedy(RemedyAction.PUT_CONFIG, step.host, path), DELAY)
+    yield Refusal("CONFIG_MISSING", step.host, why, remedies.put_config(step.host, path), DELAY)
 
 
 def can_be_spared_for_a_rehearsal(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -76,7 +75,7 @@ def can_be_spared_for_a_rehearsal(goal: Goal, step: Step, site: Site) -> t.Itera
         yield Refusal("PRODUCTION_SILENT", step.host, why, _FIND_OUT_WHY)
     else:
         why = f"production is not operational, so {step.host} may be needed for a failover"
-        yield Refusal("PRODUCTION_SILENT", step.host, why, Remedy(RemedyAction.FAIL_OVER, step.host))
+        yield Refusal("PRODUCTION_SILENT", step.host, why, remedies.fail_over(step.host))
 
 
 def can_be_spared_for_a_test(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

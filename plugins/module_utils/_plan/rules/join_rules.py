@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.problems import DELAY
+from ..._base.output.playbook_commands import HOST, build_command
+from ..._base.problems import DELAY, Fix, Way
 from ..._cluster import topology
 from ..._cluster.parsers import versions
 from ..._cluster.quorum import is_majority
 from ..._lifecycle.guards.membership_guards import NO_REMOVAL_WITHOUT_QUORUM
 from ..facts.goal_facts import find_move_sides
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NONE, REHEARSAL, Cluster, Node, Site
 from .shared_refusals import (
@@ -35,34 +36,35 @@ def cluster_has_quorum(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         return
     if not step.cluster and goal.kind == "expand":
         why = "no restored cluster with a quorum is responding, so there is no cluster to join"
-        yield Refusal("NO_HEALTHY_MEMBER", step.host, why, Remedy(RemedyAction.FAIL_OVER))
+        yield Refusal("NO_HEALTHY_MEMBER", step.host, why, remedies.fail_over(HOST, "restore a backup on a DR node"))
     elif not step.cluster:
         why = "cannot identify the cluster from the hosts that are responding"
-        yield Refusal("CLUSTER_UNKNOWN", step.host, why, Remedy(RemedyAction.WAIT))
+        yield Refusal("CLUSTER_UNKNOWN", step.host, why, remedies.WAIT)
     elif unasked := check_cluster_was_asked("NO_HEALTHY_MEMBER", step.cluster, site):
         yield unasked
     elif goal.traits.exchanges_members and not (cluster and cluster.has_quorum):
         why = "production has no quorum among the nodes that are responding"
-        yield Refusal("QUORUM_LOST", step.cluster, why, build_remedy(NO_REMOVAL_WITHOUT_QUORUM))
+        yield Refusal("QUORUM_LOST", step.cluster, why, NO_REMOVAL_WITHOUT_QUORUM)
     elif cluster and cluster.certificate_problem:
         yield refuse_untrusted_certificate(cluster)
     elif step.cluster == site.production().cluster:
         yield _refuse_production_without_quorum(cluster, site)
     else:
-        yield _refuse_other_without_quorum(step.cluster, cluster)
+        yield _refuse_other_without_quorum(step.cluster, cluster, site)
 
 
-def _refuse_other_without_quorum(name: str, cluster: Cluster | None) -> Refusal:
+def _refuse_other_without_quorum(name: str, cluster: Cluster | None, site: Site) -> Refusal:
     """Return the refusal for a non-production cluster without a quorum.
 
     Once started, that cluster could serve clients alongside production.
     """
+    remedy: Fix
     if not cluster:
-        remedy = Remedy(RemedyAction.ABORT)
+        remedy = remedies.abort()
     elif cluster.missing:
-        remedy = Remedy(RemedyAction.START_APART, join_names(cluster.missing))
+        remedy = remedies.start_apart(join_names(cluster.missing))
     else:
-        remedy = advise_regaining_quorum(cluster)
+        remedy = advise_regaining_quorum(cluster, site)
     members = join_names(cluster.members) if cluster else ""
     return Refusal("NO_HEALTHY_MEMBER", name, _describe_lost_majority("the cluster", members, cluster), remedy)
 
@@ -72,20 +74,24 @@ def _refuse_production_without_quorum(cluster: Cluster | None, site: Site) -> Re
     production = site.production()
     members = join_names(production.members)
     responding = join_names(site.api_responds & production.members)
+    remedy: Fix
     if members and production.members <= site.nodes_without(production.cluster):
         why = f"production ({members}) has been wiped"
-        remedy = Remedy(RemedyAction.FIND_CLIENTS)
+        remedy = remedies.FIND_CLIENTS
     elif responding:
         why = f"an unidentified cluster is answering API requests on {responding}"
-        remedy = Remedy(RemedyAction.FIND_CLIENTS, responding)
+        remedy = remedies.FIND_CLIENTS
     elif site.service_answers and not cluster:
         why = (
             f"no production node ({members or 'unknown'}) is responding, but something is answering at the service name"
         )
-        remedy = Remedy(RemedyAction.FIND_CLIENTS_OR_START, members)
+        remedy = (
+            "find out which cluster clients are using. Only if they are not using another cluster, "
+            f"start {members or 'its nodes'} or repair the network connection"
+        )
     else:
         why = _describe_lost_majority("production", members, cluster)
-        remedy = advise_regaining_quorum(cluster) if cluster else Remedy(RemedyAction.START, members)
+        remedy = advise_regaining_quorum(cluster, site) if cluster else remedies.start(members, site)
     return Refusal("NO_HEALTHY_MEMBER", production.cluster, why, remedy)
 
 
@@ -101,15 +107,18 @@ def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield Refusal("OTHER_NODE_DOWN", step.cluster, why, _advise_on_down_members(down, goal, site))
 
 
-def _advise_on_down_members(down: frozenset[str], goal: Goal, site: Site) -> Remedy:
+def _advise_on_down_members(down: frozenset[str], goal: Goal, site: Site) -> Fix:
     """Return the fix for members that are down. Only unreachable members need to be started."""
     responding = {host: node for host, node in site.nodes.items() if node.name in down}
     empty = [host for host, node in responding.items() if not node.cluster and not node.is_joining]
     if empty and goal.kind != "replace":
-        return Remedy(RemedyAction.REJOIN, empty[0])
+        rejoin = f"{empty[0]} is empty, so starting it will not help. Remove it from the cluster and rejoin it"
+        return Way(rejoin, build_command("replace_node", dsm_broken_node=empty[0]))
+    hosts = join_names(down)
+    repair = remedies.start(hosts, site)
     if len(responding) >= len(down) and not empty:
-        return Remedy(RemedyAction.REPAIR_OR_LOSE, join_names(down))
-    return Remedy(RemedyAction.START_OR_LOSE, join_names(down))
+        repair = Way(f"on {hosts}, see why the database is down (kubectl get pods)")
+    return [repair, remedies.RERUN, remedies.give_up_hosts(hosts)]
 
 
 def _list_awaited_members(goal: Goal, step: Step, site: Site) -> frozenset[str]:
@@ -141,7 +150,8 @@ def majority_needs_no_guest(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     guest = {site.nodes[step.host].name}
     if dead and not is_majority(len(cluster.up - guest), len(cluster.members | guest)):
         why = f"with {dead} down, production would depend on {step.host} for its quorum and could not remove it again"
-        yield Refusal("OTHER_NODE_DOWN", step.cluster, why, Remedy(RemedyAction.REPLACE, dead))
+        command = build_command("replace_node", dsm_broken_node=dead, dsm_new_node=HOST)
+        yield Refusal("OTHER_NODE_DOWN", step.cluster, why, Way(f"replace {dead} first", command))
 
 
 def one_change_at_a_time(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -152,7 +162,8 @@ def one_change_at_a_time(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
         why = (
             f"{changing} is joining or leaving the cluster: either another run is in progress, or a run was interrupted"
         )
-        yield Refusal("MEMBERSHIP_CHANGING", step.cluster, why, Remedy(RemedyAction.FINISH_OTHER_RUN, changing), DELAY)
+        remedy = f"wait for that run to finish, or run the same playbook for {changing}"
+        yield Refusal("MEMBERSHIP_CHANGING", step.cluster, why, remedy, DELAY)
 
 
 def can_leave_again(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -166,7 +177,7 @@ def can_leave_again(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             f"production has only {size} of the required {goal.minimum_size} nodes, so {step.host} would not be "
             "able to leave it again"
         )
-        yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(RemedyAction.EXPAND), DELAY)
+        yield Refusal("BELOW_MINIMUM", step.cluster, why, remedies.EXPAND, DELAY)
 
 
 def host_can_join(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -184,10 +195,10 @@ def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     if release and node.reports_release:
         why = f"{step.host} runs DSM {release}, but the cluster runs {cluster.release}"
-        yield Refusal("VERSION", step.host, why, Remedy(RemedyAction.INSTALL, step.host, cluster.release))
+        yield Refusal("VERSION", step.host, why, remedies.install(step.host, cluster.release))
     elif _stays_in_production(goal, step, cluster, site) and not _was_seen_before_its_wipe(node, cluster, site):
         why = f"cannot determine the DSM version of {step.host}. The cluster runs {cluster.release}"
-        yield Refusal("VERSION_UNKNOWN", step.host, why, Remedy(RemedyAction.SET, step.host, "dsm_version_argv"), DELAY)
+        yield Refusal("VERSION_UNKNOWN", step.host, why, remedies.set_variable("dsm_version_argv"), DELAY)
 
 
 def guest_has_same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -229,7 +240,7 @@ def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         )
     else:
         why = f"the other nodes have data centre labels, but dsm_datacenter is not set for {step.host}"
-        yield Refusal("DATACENTER_MISSING", step.host, why, Remedy(RemedyAction.SET, step.host, "dsm_datacenter"))
+        yield Refusal("DATACENTER_MISSING", step.host, why, remedies.set_variable("dsm_datacenter"))
 
 
 def peer_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -239,10 +250,10 @@ def peer_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     if cluster.purpose == REHEARSAL:
         why = f"the cluster on {goal.peer} is a rehearsal cluster"
-        yield Refusal("NOT_RESTORED", goal.peer, why, Remedy(RemedyAction.FAIL_OVER, goal.peer))
+        yield Refusal("NOT_RESTORED", goal.peer, why, remedies.fail_over(goal.peer))
     elif site.nodes[goal.peer].name in cluster.guests:
         why = f"{goal.peer} is only a temporary member of production while it is being prepared as a DR node"
-        yield Refusal("NODE_IN_PRODUCTION", goal.peer, why, Remedy(RemedyAction.PREPARE, goal.peer))
+        yield Refusal("NODE_IN_PRODUCTION", goal.peer, why, remedies.prepare(goal.peer))
 
 
 def move_has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -258,4 +269,4 @@ def move_has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
         if backup.cluster == step.cluster and backup.verified and not backup.is_old and not backup.suspect:
             return
     why = "the store has no verified production backup that is recent enough to meet dsm_target_data_loss"
-    yield Refusal("BACKUP_TOO_OLD", step.cluster, why, Remedy(RemedyAction.BACK_UP))
+    yield Refusal("BACKUP_TOO_OLD", step.cluster, why, remedies.BACK_UP)

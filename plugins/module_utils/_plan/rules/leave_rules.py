@@ -11,7 +11,7 @@ import typing as t
 from ..._base.problems import DATA_LOSS, DELAY
 from ..._cluster.quorum import ENOUGH, is_majority, survives_removal
 from ..facts.new_members import is_half_joined
-from ..messages.remedies import Remedy, RemedyAction
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import Cluster, Site
 
@@ -20,7 +20,7 @@ def clients_keep_a_node(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusa
     """The departing node must not be the only node that the service name points to."""
     if site.service == {step.node}:
         why = f"the service name points only to {step.node}"
-        yield Refusal("SERVICE_LEADS_HERE", step.node, why, Remedy(RemedyAction.LEAD_TO_ANOTHER, step.node))
+        yield Refusal("SERVICE_LEADS_HERE", step.node, why, remedies.lead_to_another(step.node))
 
 
 def majority_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -35,7 +35,7 @@ def majority_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         why = f"only {len(up)} of {size} members are up, but removing {step.node} requires a majority"
     else:
         why = f"without {step.node}, {len(up)} of {len(remaining)} members would be up, and there would be no quorum"
-    yield Refusal("QUORUM_LOST", step.cluster, why, Remedy(RemedyAction.START, join_names(remaining - up)))
+    yield Refusal("QUORUM_LOST", step.cluster, why, remedies.start(join_names(remaining - up), site))
 
 
 def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -47,7 +47,7 @@ def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     remaining = cluster.permanent_members - {step.node}
     if step.node in cluster.up and not _is_temporary(step.node, cluster, site) and len(remaining) < ENOUGH:
         why = f"{step.node} is up, and removing it would reduce the number of members to {len(remaining)}"
-        yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(RemedyAction.EXPAND), DELAY)
+        yield Refusal("BELOW_MINIMUM", step.cluster, why, remedies.EXPAND, DELAY)
 
 
 def _is_temporary(name: str, cluster: Cluster, site: Site) -> bool:
@@ -66,7 +66,7 @@ def replacement_is_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
     has_joined = replacement.cluster == cluster.name and not cluster.is_joined_by(replacement)
     if has_joined and replacement.name in cluster.members - cluster.up:
         why = f"{goal.host} cannot replace {step.node}, because DSM is down on {goal.host}"
-        yield Refusal("NOT_SERVING", goal.host, why, Remedy(RemedyAction.CHECK_PODS, goal.host))
+        yield Refusal("NOT_SERVING", goal.host, why, remedies.check_pods(goal.host))
 
 
 def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -76,7 +76,8 @@ def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not copies:
         if step.node in cluster.up and not _is_temporary(step.node, cluster, site):
             why = "cannot determine which nodes hold replicas of the data"
-            yield Refusal("COPIES_UNKNOWN", cluster.name, why, Remedy(RemedyAction.ASK_DATABASE_AGAIN), DATA_LOSS)
+            wait = "wait until nodetool responds in every database pod. Cassandra before 4.0 never reports replicas"
+            yield Refusal("COPIES_UNKNOWN", cluster.name, why, [wait, remedies.RERUN], DATA_LOSS)
         return
     remaining = cluster.up - {step.node}
     # A single node depends on a temporary member only if DSM adjusts the replica count automatically. DSM will then
@@ -91,4 +92,4 @@ def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
                 f"without {step.node}, keyspace {keyspace.name} would have only {living} of the {keyspace.needed} "
                 "replicas that clients need"
             )
-            yield Refusal("TOO_FEW_COPIES", step.node, why, Remedy(RemedyAction.CHANGE_COPIES), DATA_LOSS)
+            yield Refusal("TOO_FEW_COPIES", step.node, why, remedies.CHANGE_COPIES, DATA_LOSS)

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.rerun_offers import build_offer
-from ..._base.problems import DELAY, Risk
+from ..._base.output.playbook_commands import build_rerun
+from ..._base.problems import DELAY, Risk, Way
 from ..facts.goal_facts import find_move_sides
 from ..facts.new_members import is_half_joined, list_new_members, list_starting_members
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import Cluster, Site
 
@@ -27,10 +27,10 @@ def failed_join_may_be_undone(goal: Goal, step: Step, site: Site) -> t.Iterator[
     if not is_wanted or not is_half_joined(site.nodes[host], cluster):
         return
     why = f"DSM is not working on {host}, whose join failed: {site.nodes[host].join_failure}"
-    remedy = build_remedy(f"override this error to remove {host} from the cluster, wipe it and join it again")
+    remedy = [Way(f"override this error to remove {host} from the cluster, wipe it and join it again")]
     if find_move_sides(goal, site).are_equal:
-        go_on = build_offer(f"To continue the move without DSM on {host}, add", dsm_accept=f"NOT_SERVING:{step.node}")
-        remedy = build_remedy(remedy.text, ". ", go_on)
+        go_on = build_rerun(dsm_accept=f"NOT_SERVING:{step.node}")
+        remedy.append(Way(f"to continue the move without DSM on {host}", go_on, is_override=True))
     yield Refusal("JOIN_HALF_DONE", step.node, why, remedy, DELAY)
 
 
@@ -60,7 +60,7 @@ def _check_new_members(goal: Goal, cluster: Cluster, site: Site) -> t.Iterator[R
     have_all_joined = goal.kind == "move" and len(new) == len(goal.hosts)
     if unready and have_all_joined and new.isdisjoint(cluster.working):
         why = f"no DSM pod is ready on the nodes that production is moving to ({join_names(unready)})"
-        remedy = Remedy(RemedyAction.CHECK_PODS, site.find_host_name(min(unready)))
+        remedy = remedies.check_pods(site.find_host_name(min(unready)))
         yield Refusal("NOT_SERVING", cluster.name, why, remedy)
         return
     # A DR node is prepared only by a backup that is taken while DSM works on it.
@@ -68,4 +68,4 @@ def _check_new_members(goal: Goal, cluster: Cluster, site: Site) -> t.Iterator[R
     for node in sorted(unready):
         host = site.find_host_name(node)
         why = f"{host} has joined the cluster, but its own DSM pods are not ready"
-        yield Refusal("NOT_SERVING", node, why, Remedy(RemedyAction.CHECK_PODS, host), risk)
+        yield Refusal("NOT_SERVING", node, why, remedies.check_pods(host), risk)

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import format_command
+from ..._base.problems import Way
 from ..facts.new_members import list_joined_members
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NONE, Site
 
-_FIND_OUT_MORE = build_remedy(f"find out what the host holds: {format_command('cluster_status')}")
+_FIND_OUT_MORE = remedies.check_status("find out what the host holds")
 
 
 def spares_are_still_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -38,7 +38,7 @@ def rehearsal_cluster_is_healthy(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     failing = [host for host in (goal.host, *joined) if site.nodes[host].name not in working]
     if failing:
         why = f"the rehearsal's cluster is not healthy after the join: DSM is not working on {join_names(failing)}"
-        remedy = build_remedy("check the hosts and the network between them, then rehearse again")
+        remedy = Way("check the hosts and the network between them, then rehearse again")
         yield Refusal("NOT_SERVING", cluster.name, why, remedy)
 
 
@@ -49,10 +49,10 @@ def spare_is_isolated(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
     node = site.nodes[step.host]
     if node.name in site.service:
         why = f"the service name points to {step.host}, so it cannot take part in a rehearsal"
-        yield Refusal("SERVICE_LEADS_HERE", step.host, why, Remedy(RemedyAction.LEAD_TO_ANOTHER, step.host))
+        yield Refusal("SERVICE_LEADS_HERE", step.host, why, remedies.lead_to_another(step.host))
     if not node.is_cut_off:
         why = f"{step.host} is not isolated from production, so it must not receive production's keys"
-        remedy = build_remedy(f"correct dsm_isolation or dsm_isolate_argv for {step.host}, then rehearse again")
+        remedy = Way(f"correct dsm_isolation or dsm_isolate_argv for {step.host}, then rehearse again")
         yield Refusal("NOT_ISOLATED", step.host, why, remedy)
 
 
@@ -62,7 +62,7 @@ def spares_are_seen_empty(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         node = site.nodes.get(host)
         if not node:
             why = f"{site.describe_absence(host)}, so it may still hold the rehearsal's copy of production's keys"
-            remedy = build_remedy(f"start {host}, then rehearse again, which cleans up first")
+            remedy = Way(f"start {host}, then rehearse again, which cleans up first")
             yield Refusal("NODE_UNREADABLE", host, why, remedy)
         elif node.cluster or node.is_joining:
             why = f"{host} was not cleaned up, because it holds another cluster or is still running a join"

@@ -11,13 +11,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import format_command
-from ..._base.output.rerun_offers import build_offer
-from ..._base.problems import DELAY
+from ..._base.problems import DELAY, Fix, Way
 from ..facts.back_out_facts import is_absent_guest, is_store_unread
 from ..facts.new_members import list_joined_members
 from ..facts.site_facts import find_current_recovery, serves_clients
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal
 from ..site import Site
 from ..steps.service_steps import ACCEPT
@@ -70,7 +68,9 @@ def declared_is_reached(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """The load balancer must not report that it has no node, because clients then reach no cluster at all."""
     if goal.kind == "declare" and site.is_balanced and site.balancer_has_no_node:
         why = f"the cluster on {goal.host} is recorded as production, but the service name reports that it is down"
-        yield Refusal("CLIENTS_ELSEWHERE", "service", why, _then_again("add its working nodes to the load balancer"))
+        yield Refusal(
+            "CLIENTS_ELSEWHERE", "service", why, ["add its working nodes to the load balancer", remedies.RERUN]
+        )
 
 
 def new_members_are_up(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -81,7 +81,7 @@ def new_members_are_up(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     for host in goal.hosts or [goal.host]:
         if site.nodes[host].name in production.members - production.up:
             why = f"{host} is a member of production, but the cluster reports it as down"
-            yield Refusal("NOT_SERVING", host, why, Remedy(RemedyAction.CHECK_PODS, host))
+            yield Refusal("NOT_SERVING", host, why, remedies.check_pods(host))
 
 
 def check_expanded_size(goal: Goal, site: Site) -> list[Refusal]:
@@ -98,28 +98,20 @@ def check_expanded_size(goal: Goal, site: Site) -> list[Refusal]:
     if goal.only_if_served and not serves_clients(cluster, site):
         return []
     why = f"the restored cluster has {size} of {goal.wanted_size} nodes, and this run has no more nodes to add"
-    remedy = build_remedy(
-        "list enough empty nodes in dsm_spare_nodes, then run this command without --limit: "
-        f"{format_command('expand_cluster')}"
-    )
+    remedy = remedies.EXPAND._replace(text="list enough empty nodes in dsm_spare_nodes, then expand without --limit")
     refusal = Refusal("TOO_FEW_NODES", cluster.name, why, remedy, DELAY)
     return [] if refusal.is_accepted(goal.accept) else [refusal]
 
 
 def _refuse_for_the_store(lack: str, site: Site) -> Refusal:
-    def refuse(code: str, problem: str, remedy: Remedy) -> Refusal:
+    def refuse(code: str, problem: str, remedy: Fix) -> Refusal:
         return Refusal(code, "store", f"{lack}, because the store {problem}", remedy, DELAY)
 
     if site.store is None:
-        start = Remedy(RemedyAction.REPAIR_STORE).adapt_to_access(site)
-        return refuse("STORE_UNREADABLE", site.store_absence, _then_again(start.text))
+        return refuse("STORE_UNREADABLE", site.store_absence, [remedies.start_store(site), remedies.RERUN])
     if site.store.log_is_damaged:
-        return refuse("LEDGER_BROKEN", "has a damaged event log", Remedy(RemedyAction.REPAIR_EVENT_LOG))
+        return refuse("LEDGER_BROKEN", "has a damaged event log", remedies.REPAIR_EVENT_LOG)
     if site.store.problem:
-        repair = _then_again("repair the store's disk, or free some space on it")
+        repair = [Way("repair the store's disk, or free some space on it"), remedies.RERUN]
         return refuse("STORE_NOT_WRITABLE", f"is not writable ({site.store.problem})", repair)
-    return refuse("OTHER_STORE", "has no record of the production cluster", _then_again("mount the store's disk"))
-
-
-def _then_again(repair: str) -> Remedy:
-    return build_remedy(f"{repair}. Then ", build_offer("rerun the playbook"))
+    return refuse("OTHER_STORE", "has no record of the production cluster", ["mount the store's disk", remedies.RERUN])

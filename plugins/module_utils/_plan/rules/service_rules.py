@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import format_command
-from ..._base.problems import DATA_LOSS, OLDER_DATA, Risk
+from ..._base.manual_steps import Action, Condition, ManualStep, When
+from ..._base.problems import DATA_LOSS, OLDER_DATA, Way
 from ..facts.backup_choice import is_newer_backup
 from ..facts.client_facts import ClientUse, judge_client_use
 from ..facts.newer_data import check_data_loss
 from ..facts.site_facts import any_cluster_serves_clients, serves_clients
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names, name_origin
 from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, RECOVERING, Cluster, Site, Stage
 from .host_rules import commands_are_for_the_host
@@ -35,20 +35,19 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     responding = join_names(site.api_responds & rivals)
     if responding:
         why = f"another production cluster (on {responding}) is responding to the controller or the backup store"
-        first = (
-            "if that cluster's other nodes will be back in time, wait for them: they rejoin automatically. Otherwise: "
-        )
+        checks = [Way("if that cluster's other nodes will be back in time, wait for them: they rejoin automatically")]
+        condition: Condition | None = remedies.OTHERWISE
         if _may_work(site.api_responds & rivals, site):
-            first = _advise_before_switching_off(goal, step.host, site)
+            checks, condition = _advise_before_switching_off(goal, step.host, responding, site)
         elif site.is_production(cluster) or cluster.backup_was_chosen:
-            first = ""
-        yield Refusal(
-            _choose_rival_code(cluster, site), step.host, why, Remedy(RemedyAction.SWITCH_OFF, responding, first=first)
-        )
+            checks, condition = [], None
+        ways = [*checks, remedies.power_off(responding, condition), remedies.RERUN]
+        yield Refusal(_choose_rival_code(cluster, site), step.host, why, ways)
     elif site.served_elsewhere:
         why = "another cluster with production's keys is serving clients through the service name"
-        first = _advise_before_switching_off(goal, step.host, site)
-        yield Refusal("NOT_FENCED", "service", why, Remedy(RemedyAction.SWITCH_OFF_BEHIND, first=first))
+        checks, condition = _advise_before_switching_off(goal, step.host, "that cluster", site)
+        behind = ManualStep(Action.POWER_OFF, ("the nodes behind the service name",))
+        yield Refusal("NOT_FENCED", "service", why, [*checks, Way(condition=condition, first=(behind,))])
     # An operator who declares production has already stated which cluster clients use.
     if goal.kind != "declare":
         yield _ask_if_production_is_off(cluster, rivals, site)
@@ -60,24 +59,20 @@ def _may_work(nodes: frozenset[str], site: Site) -> bool:
     return bool(nodes & site.api_writes) or bool(nodes.difference(*without_majority))
 
 
-def _advise_before_switching_off(goal: Goal, host: str, site: Site) -> str:
-    """Return what to check before powering off an operational cluster, because this run may itself be the mistake."""
+def _advise_before_switching_off(goal: Goal, host: str, rivals: str, site: Site) -> tuple[list[Way], Condition | None]:
+    """Return the checks and the condition for powering off an operational cluster. This run may be the mistake."""
     if not goal.traits.is_failover:
-        return (
-            f"check which cluster clients are using: {format_command('cluster_status')}. Only if they are not "
-            "using that cluster: "
-        )
-    only_if = "Only if clients cannot use that cluster or its data is corrupt: "
+        check = remedies.check_status("check which cluster clients are using")
+        return [check, Way("if they are using that cluster, stop here")], remedies.OTHERWISE
+    only_if = Condition(When.UNUSABLE, tuple(rivals.split(",")))
     cluster = site.cluster_on(host)
     is_only_planned = cluster is not None and cluster.name == PLANNED_CLUSTER
     if cluster and cluster.backup_was_chosen and not cluster.is_old and not is_only_planned:
         # The operator is deliberately restoring older data, and knows that production is running.
-        return "to go back to the chosen backup, power off the old production cluster: "
+        return [], Condition(When.WANTS_EARLIER_DATA, (host,))
     if is_only_planned and not goal.start_over:
-        return f"if that cluster is serving clients, stop here: no failover is needed. {only_if}"
-    return (
-        f"if that cluster is serving clients, abort this recovery: {Remedy(RemedyAction.ABORT, host).text}. {only_if}"
-    )
+        return [Way("if that cluster is serving clients, stop here: no failover is needed")], only_if
+    return [remedies.abort(host, "if that cluster is serving clients, abort this recovery")], only_if
 
 
 def _list_rival_nodes(cluster: Cluster, site: Site) -> frozenset[str]:
@@ -114,15 +109,16 @@ def _ask_if_production_is_off(cluster: Cluster, rivals: frozenset[str], site: Si
     """Return the refusal that asks an operator to confirm that production is off. A lack of response is no proof."""
     strangers = join_names(site.service - rivals - cluster.members)
     if strangers:
-        about = "unknown"
+        subject = "unknown"
         why = f"the service name points to an unidentified cluster on {strangers}"
     else:
         others = [other for other in site.accepted() if other.cluster != cluster.name]
         # Operators may have redirected clients back to an earlier production cluster.
         led_to = [other for other in others if site.service & (other.members - cluster.members)]
-        about = next((other.cluster for other in (*led_to, *others)), "unknown")
+        subject = next((other.cluster for other in (*led_to, *others)), "unknown")
         why = "production cannot be reached from here, but it may still be serving clients elsewhere"
-    return Refusal("IS_IT_OFF", about, why, Remedy(RemedyAction.FIND_CLIENTS), OLDER_DATA)
+    confirm = remedies.override_by_name("to confirm that production is powered off and stays off", "dsm_accepted_by")
+    return Refusal("IS_IT_OFF", subject, why, [remedies.FIND_CLIENTS, confirm], OLDER_DATA)
 
 
 def service_name_is_free(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -133,7 +129,8 @@ def service_name_is_free(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
     is_known = site.served_elsewhere or bool(site.service & cluster.members)
     if not is_known:
         why = "an unidentified cluster is serving clients through the service name"
-        yield Refusal("SERVICE_ANSWERS", "service", why, Remedy(RemedyAction.FIND_NODES_BEHIND), OLDER_DATA)
+        remedy = "find out which nodes are behind the service name. Power off any old production nodes"
+        yield Refusal("SERVICE_ANSWERS", "service", why, remedy, OLDER_DATA)
 
 
 def service_name_is_free_while_isolated(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -153,8 +150,12 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     only_a_person_knows = cluster is not None and cluster.has_quorum and _may_be_used(cluster, site)
     why = f"cannot confirm that clients are using the cluster on {step.host}"
-    risk: Risk | None = OLDER_DATA if only_a_person_knows else None
-    yield Refusal("CLIENTS_ELSEWHERE", step.host, why, Remedy(RemedyAction.OPEN, step.host), risk)
+    redirect = remedies.open_service(step.host)
+    if only_a_person_knows:
+        attest = remedies.override_by_name("if you know that clients are using that cluster", "dsm_attested_by")
+        yield Refusal("CLIENTS_ELSEWHERE", step.host, why, [redirect, attest], OLDER_DATA)
+    else:
+        yield Refusal("CLIENTS_ELSEWHERE", step.host, why, redirect)
 
 
 def _may_be_used(cluster: Cluster, site: Site) -> bool:
@@ -178,9 +179,10 @@ def has_any_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if goal.kind != "open" or not cluster or cluster.stage not in NOT_RESTORED or site.took_canary & cluster.members:
         return
     why = f"cannot confirm that {step.host} holds production's data"
-    remedy = Remedy(
-        RemedyAction.VOUCH_FOR_KEYS, step.host, "check that dsm_api_key is correct and that the restore is complete"
-    )
+    remedy = [
+        Way("check that dsm_api_key is correct and that the restore is complete"),
+        remedies.vouch_for_keys(step.host),
+    ]
     yield Refusal("CANARY_NOT_PROVED", step.host, why, remedy, DATA_LOSS, seen=(cluster.name,))
 
 
@@ -200,7 +202,7 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         f"{step.host} holds data from a former production cluster, so anything written to the later production "
         "cluster is missing"
     )
-    remedy = Remedy(RemedyAction.OTHER_HOST, step.host)
+    remedy = remedies.choose_other_host(step.host)
     yield Refusal("REPLACED_DATA", backup.cluster, why, remedy, OLDER_DATA, seen=(production,))
 
 
@@ -245,7 +247,7 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
 
         own_backup = site.find_backup_with(cluster.restored)
         is_unknown = bool(cluster.restored) and not (own_backup and backup)
-        remedy = Remedy(RemedyAction.OPEN, host)
+        remedy = remedies.open_service(host)
         if is_unknown or is_newer_backup(content, cluster.restored, site):
             is_certain = other.stage is Stage.RESTORED and not is_unknown
             why = f"the restored cluster on {host} {'has' if is_certain else 'may have'} newer data"
@@ -254,7 +256,7 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
                 f"the clusters on {step.host} and {host} were restored from backups of different production clusters, "
                 "so each may hold data that is missing from the other"
             )
-            remedy = remedy._replace(first=f"decide which data clients need. To use the data on {host} instead: ")
+            remedy = remedy._replace(text=f"decide which data clients need. To use the data on {host} instead")
         else:
             continue
         yield Refusal("NEWER_RECOVERY", host, why, remedy, OLDER_DATA, seen=(other.name,))
@@ -279,7 +281,7 @@ def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
         is_seen_isolated = site.nodes[host].name in site.seen_isolated - site.reached_by_store
         if other.was_opened or not is_seen_isolated:
             why = f"{host} has another restored cluster, which clients may have written to"
-            yield Refusal("NEWER_RECOVERY", host, why, Remedy(RemedyAction.OPEN, host), OLDER_DATA, seen=(other.name,))
+            yield Refusal("NEWER_RECOVERY", host, why, remedies.open_service(host), OLDER_DATA, seen=(other.name,))
 
 
 def _list_other_running_recoveries(cluster: Cluster, site: Site) -> t.Iterator[tuple[str, Cluster]]:
@@ -323,12 +325,12 @@ def new_site_has_the_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     empty = join_names(filter(cluster.copies.is_empty, step.nodes))
     if empty:
         why = f"the cluster has no replica of the data on {empty}"
-        yield Refusal("TOO_FEW_COPIES", step.host, why, Remedy(RemedyAction.CHANGE_COPIES))
+        yield Refusal("TOO_FEW_COPIES", step.host, why, remedies.CHANGE_COPIES)
 
 
 def quorum_is_what_lacks(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The cluster must lack a quorum. If it has one and clients cannot reach it, waiting will not help."""
     cluster = site.clusters.get(step.cluster)
     if cluster and cluster.has_quorum:
-        remedy = build_remedy(f"point the service name or its load balancer to {join_names(cluster.up)}")
+        remedy = Way(f"point the service name or its load balancer to {join_names(cluster.up)}")
         yield Refusal("CLIENTS_ELSEWHERE", "service", "the service name does not point to any production node", remedy)

@@ -12,10 +12,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.rerun_offers import build_offer
-from ..._base.problems import Problem
-from ..._base.settings import unreadable_variables, variables
-from ..messages.remedies import build_remedy
+from ..._base.output.playbook_commands import build_rerun
+from ..._base.problems import Problem, Way
+from ..._base.settings import variables
+from ..._base.settings.unreadable_variables import OPEN_THE_VAULT
 from ..plan_types import Goal, Refusal, Step
 from ..site import Site
 
@@ -43,11 +43,12 @@ def step_can_read_settings(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
 def _refuse_setting(name: str, reason: Problem) -> Refusal:
     """Return a refusal that ``-e`` can resolve. Never offer a command that disables a check or makes a decision."""
     variable = variables.BY_NAME[name]
-    if unreadable_variables.has_vault_remedy(reason.remedy):
-        remedy = build_remedy(reason.remedy)
-    elif variable.default is None or variable.repeated is variables.DECISION:
-        remedy = build_remedy(f"{reason.remedy}, or specify the value with -e {name}=VALUE")
+    ways = list(reason.ways)
+    if OPEN_THE_VAULT in ways:
+        return Refusal(reason.code, name, reason.message, ways)
+    if variable.default is None or variable.repeated is variables.DECISION:
+        ways.append(Way(f"or specify the value of {name} on the command line"))
     else:
         default = {name: str(variables.find_variable_default(name))}
-        remedy = build_remedy(f"{reason.remedy}. ", build_offer("To continue with the default, add", **default))
-    return Refusal(reason.code, name, reason.message, remedy)
+        ways.append(Way("to continue with the default", build_rerun(**default)))
+    return Refusal(reason.code, name, reason.message, ways)

@@ -11,13 +11,14 @@ so that the operator can fix everything at once.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
-from ..._base.output.rerun_offers import build_offer
+from ..._base.output.playbook_commands import build_rerun
 from ..._base.parsers.json_documents import format_utc_time
-from ..._base.problems import DELAY, OLDER_DATA, UNCHECKED, Problem, Risk
-from ..._base.settings import unreadable_variables
+from ..._base.problems import DELAY, OLDER_DATA, UNCHECKED, Fix, Risk, Way
+from ..._base.settings.unreadable_variables import OPEN_THE_VAULT
 from ..facts import recovery_config
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
 from .shared_refusals import build_module_refusals
@@ -45,17 +46,17 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             why = (
                 f"{name} is not set, so {host} will stay isolated from clients until an operator removes the isolation"
             )
-            yield Refusal("ISOLATION_STAYS", host, why, Remedy(RemedyAction.SET, host, name), DELAY)
+            yield Refusal("ISOLATION_STAYS", host, why, remedies.set_variable(name), DELAY)
         elif name == CONFIG:
             path = site.nodes[host].inventory.config_path
             why = f"{path} is required on {host}, but is missing or unreadable"
-            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(RemedyAction.PUT_CONFIG, host, path))
+            yield Refusal("TEMPLATE_MISSING", name, why, remedies.put_config(host, path))
         elif name == "dsm_replication_steps":
             why = f"the keyspaces need {step.copies} replicas in data centre {step.datacenter}, but {name} is not set"
-            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(RemedyAction.CHANGE_COPIES))
+            yield Refusal("TEMPLATE_MISSING", name, why, remedies.CHANGE_COPIES)
         else:
             why = f"{name} is required but missing"
-            yield Refusal("TEMPLATE_MISSING", name, why, _advise_on_missing_variable(name, host, site))
+            yield Refusal("TEMPLATE_MISSING", name, why, _advise_on_missing_variable(name, site))
 
 
 def check_command_hosts(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusal]:
@@ -68,26 +69,26 @@ def check_command_hosts(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusa
         absence = "could not be queried" if access else "is not responding"
         why = f"{runner.host} {absence}, but is configured to {work} ({runner.variable})"
         repair = access.remedy if access else f"start {runner.host}"
-        words = (
-            f"{repair}. Or use another host that has the same commands and is allowed through the isolation to port "
-            "443 on the nodes: "
+        other = Way(
+            "or use another host that has the same commands and is allowed through the isolation to port 443 on the "
+            "nodes",
+            build_rerun(**{runner.variable: runner.substitute or "OTHER-HOST"}),
         )
-        other = build_offer("add", **{runner.variable: runner.substitute or "OTHER-HOST"})
-        yield Refusal("HOST_UNREACHABLE", runner.variable, why, build_remedy(words, other))
+        yield Refusal("HOST_UNREACHABLE", runner.variable, why, [repair, other])
 
 
 def _check_closed_vault(name: str, site: Site) -> Refusal | None:
     """Return a hard refusal if a variable is unreadable only because its vault password is missing."""
     reason = dict(site.unreadable).get(name)
-    if not reason or not unreadable_variables.has_vault_remedy(reason.remedy):
+    if not reason or OPEN_THE_VAULT not in reason.ways:
         return None
-    return Refusal(reason.code, name, reason.message, build_remedy(reason.remedy))
+    return Refusal(reason.code, name, reason.message, reason.ways)
 
 
-def _advise_on_missing_variable(name: str, host: str, site: Site) -> Remedy:
+def _advise_on_missing_variable(name: str, site: Site) -> Fix:
     """Return the fix for a missing variable. The variable may be set, but refer to an undefined variable."""
     reason = dict(site.unreadable).get(name)
-    return build_remedy(f"{reason.remedy}: {reason.message}") if reason else Remedy(RemedyAction.SET, host, name)
+    return [reason.message, *reason.ways] if reason else remedies.set_variable(name)
 
 
 def config_fits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -106,7 +107,7 @@ def address_can_be_replaced(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     reason = recovery_config.check_config_derivation(step.host, step.source, site)
     if reason and goal.traits.is_failover:
         message = f"{reason.message}. If you override this refusal, the cluster will be created from the unchanged file"
-        reason = Problem(reason.code, message, reason.remedy, risk=UNCHECKED)
+        reason = replace(reason, message=message, risk=UNCHECKED)
     yield from build_module_refusals(step.host, [reason] if reason else [])
 
 
@@ -114,7 +115,7 @@ def members_agree_on_the_config(goal: Goal, step: Step, site: Site) -> t.Iterato
     """All members that have a config.yaml must have the same one, or an outdated file could replace a current one."""
     if step.source != step.host and (reason := recovery_config.check_members_agree(site)):
         why = f"{reason.message}. The run can use the file from {step.source}"
-        yield Refusal(reason.code, step.host, why, build_remedy(reason.remedy), DELAY)
+        yield Refusal(reason.code, step.host, why, reason.ways, DELAY)
 
 
 # -- the backups of a restored cluster ---------------------------------------------------------------------------------
@@ -122,13 +123,13 @@ def members_agree_on_the_config(goal: Goal, step: Step, site: Site) -> t.Iterato
 
 def backups_can_be_enabled(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The restored cluster's backup settings must be complete, or the run would fail after redirecting clients."""
-    yield from check_recovery_backups(step.host, site)
+    yield from check_recovery_backups(site)
     yield from build_module_refusals(
         _BACKUP, [reason for reason in site.recovery_backup_problems if not reason.is_hard]
     )
 
 
-def check_recovery_backups(host: str, site: Site) -> list[Refusal]:
+def check_recovery_backups(site: Site) -> list[Refusal]:
     """Return the reasons why a restored cluster could not take backups.
 
     Clients need not wait for backups, so the operator can override any of these reasons except a locked vault.
@@ -140,31 +141,29 @@ def check_recovery_backups(host: str, site: Site) -> list[Refusal]:
             "TEMPLATE_MISSING",
             name,
             f"{name} is missing, {result}",
-            _advise_on_missing_variable(name, host, site),
+            _advise_on_missing_variable(name, site),
             DELAY,
         )
         for name in BACKUP_VARIABLES
         if name in site.unset
     ]
     for reason in site.recovery_backup_problems:
-        if unreadable_variables.has_vault_remedy(reason.remedy):
-            found.append(Refusal(reason.code, _BACKUP, reason.message, build_remedy(reason.remedy)))
+        if OPEN_THE_VAULT in reason.ways:
+            found.append(Refusal(reason.code, _BACKUP, reason.message, reason.ways))
         elif reason.is_hard:
-            found.append(
-                Refusal(reason.code, _BACKUP, f"{reason.message}, {result}", build_remedy(reason.remedy), DELAY)
-            )
+            found.append(Refusal(reason.code, _BACKUP, f"{reason.message}, {result}", reason.ways, DELAY))
     return found
 
 
-def describe_enabling_backups(host: str, site: Site) -> str:
-    """Return the instructions for enabling a restored cluster's backups later, or "" if its settings are complete."""
-    remedies = dict.fromkeys(refusal.remedy.text.rstrip(".") for refusal in check_recovery_backups(host, site))
-    return f"{'; '.join(remedies)}. Then: {Remedy(RemedyAction.OPEN, host).text}" if remedies else ""
+def list_ways_to_enable_backups(host: str, site: Site) -> list[Way]:
+    """Return the ways that enable a restored cluster's backups later, or nothing if its settings are complete."""
+    ways = dict.fromkeys(way for refusal in check_recovery_backups(site) for way in refusal.ways)
+    return [*ways, remedies.open_service(host, "then finish the failover")] if ways else []
 
 
 def goes_without_backups(goal: Goal, site: Site) -> bool:
     """Return whether the restored cluster's backups cannot be enabled, and the operator has overridden that refusal."""
-    refusals = check_recovery_backups(goal.host, site)
+    refusals = check_recovery_backups(site)
     return bool(refusals) and all(refusal.is_accepted(goal.accept) for refusal in refusals)
 
 
@@ -191,7 +190,7 @@ def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
         return
     made = "were never written" if site.canary_since == NEVER else f"were created at {site.canary_since}"
     why = f"the backup was taken at {backup.taken.text}, but the canary keys {made}"
-    yield Refusal("CANARY_NOT_IN_BACKUP", step.host, why, Remedy(RemedyAction.BACK_UP), DELAY)
+    yield Refusal("CANARY_NOT_IN_BACKUP", step.host, why, remedies.BACK_UP, DELAY)
 
 
 def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -222,12 +221,12 @@ def refuse_unproved_keys(goal: Goal, host: str, site: Site) -> Refusal:
         why = f"without {CANARY}, the run cannot check that keys decrypt or which cluster clients are reaching"
         # A rehearsal without a key check proves nothing, so it cannot override this refusal.
         risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
-        remedy = _advise_on_missing_variable(CANARY, host, site)
+        remedy = _advise_on_missing_variable(CANARY, site)
         return Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, risk, seen=("unset",))
     failures = [f"{reason.code}: {_strip_subject(reason.message)}" for reason in site.canary_problems]
     why = f"the canary check could not confirm that keys decrypt on {host}. {'; '.join(failures)}"
-    advice = next((reason.remedy for reason in site.canary_problems), "")
-    remedy = Remedy(RemedyAction.VOUCH_FOR_KEYS, host, advice)
+    advice = next((reason.ways for reason in site.canary_problems), ())
+    remedy = [*advice, remedies.vouch_for_keys(host)]
     return Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, OLDER_DATA, seen=(site.nodes[host].cluster,))
 
 
@@ -260,7 +259,7 @@ def own_cluster_will_be_understood(goal: Goal, step: Step, site: Site) -> t.Iter
 def _refuse_mismatches(cluster: Cluster | None, risk: Risk | None) -> t.Iterator[Refusal]:
     if cluster:
         for reason in cluster.misfits:
-            yield Refusal(reason.code, cluster.name, reason.message, build_remedy(reason.remedy), risk)
+            yield Refusal(reason.code, cluster.name, reason.message, reason.ways, risk)
 
 
 SETUP_RULES = frozenset(

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.problems import DELAY, Problem, Risk
-from ..._base.reasons import TYPED_LENGTH
+from ..._base.output.playbook_commands import build_rerun
+from ..._base.problems import DELAY, Fix, Problem, Risk, Way, list_ways
 from ..facts.site_facts import can_serve_again, is_production_inaccessible, list_known_members
-from ..messages.remedies import Remedy, RemedyAction, build_module_remedy, build_remedy
+from ..messages import remedies
 from ..plan_types import Refusal, join_names
 from ..site import Cluster, Site
 
@@ -20,12 +20,12 @@ def build_module_refusals(subject: str, reasons: t.Iterable[Problem]) -> t.Itera
     """Convert the problems that a module reported about a host, or another subject, into refusals."""
     for reason in reasons:
         risk: Risk | None = None if reason.is_hard else DELAY
-        yield Refusal(reason.code, subject, f"{subject}: {reason.message}", build_module_remedy(reason), risk)
+        yield Refusal(reason.code, subject, f"{subject}: {reason.message}", reason.ways, risk)
 
 
 def refuse_untrusted_certificate(cluster: Cluster) -> Refusal:
     why = f"the cluster's nodes are responding, but their API certificate is not trusted: {cluster.certificate_problem}"
-    return Refusal("API_CERTIFICATE", cluster.name, why, Remedy(RemedyAction.TRUST_CERTIFICATE))
+    return Refusal("API_CERTIFICATE", cluster.name, why, remedies.TRUST_CERTIFICATE)
 
 
 def check_cluster_was_asked(code: str, name: str, site: Site) -> Refusal | None:
@@ -33,55 +33,55 @@ def check_cluster_was_asked(code: str, name: str, site: Site) -> Refusal | None:
     cluster = site.clusters.get(name)
     if cluster and cluster.kubectl_problem and not cluster.has_quorum:
         problem = cluster.kubectl_problem
-        return Refusal(code, name, f"DSM is operational, but {problem.message}", build_module_remedy(problem))
+        return Refusal(code, name, f"DSM is operational, but {problem.message}", problem.ways)
     if name == site.production().cluster and is_production_inaccessible(site):
         member = min(site.production().members.intersection(site.inaccessible))
         access = site.inaccessible[member]
-        return Refusal(code, name, access.describe(member), build_remedy(access.remedy))
+        return Refusal(code, name, access.describe(member), access.remedy)
     return None
 
 
-def advise_keeping_manual_restore(host: str, cluster: Cluster) -> Remedy:
-    return Remedy(RemedyAction.KEEP_RESTORED_BY_HAND, host, cluster.name[:TYPED_LENGTH])
-
-
-def advise_regaining_quorum(cluster: Cluster) -> Remedy:
+def advise_regaining_quorum(cluster: Cluster, site: Site) -> Fix:
     """Return the fix that restores a cluster's quorum."""
     if cluster.certificate_problem:
-        return Remedy(RemedyAction.TRUST_CERTIFICATE)
+        return remedies.TRUST_CERTIFICATE
     if cluster.missing:
-        return Remedy(RemedyAction.START, join_names(cluster.missing))
-    return Remedy(RemedyAction.CHECK_PODS, min(cluster.members, default=""))
+        return remedies.start(join_names(cluster.missing), site)
+    return remedies.check_pods(min(cluster.members, default=""))
 
 
-def advise_starting_former_production(former: Cluster, site: Site) -> Remedy:
-    """Return the fix that restores a former production cluster's quorum, if enough nodes still hold its data."""
+def advise_starting_former_production(former: Cluster, site: Site, then: Fix = remedies.RERUN) -> Fix:
+    """Return the fix that restores a former production cluster's quorum, if enough nodes still hold its data.
+
+    :param then: what to do once the nodes are running
+    """
     members = list_known_members(former, site)
     wiped = members & site.nodes_without(former.name)
     if not can_serve_again(former, site):
-        return build_remedy(
+        return Way(
             f"the cluster's data is gone from {join_names(wiped)}, so only the vendor might still be able to recover it"
         )
     if former.certificate_problem:
-        return Remedy(RemedyAction.TRUST_CERTIFICATE)
-    return Remedy(RemedyAction.START_FORMER, join_names(members - wiped - former.up) or "its other nodes")
+        return remedies.TRUST_CERTIFICATE
+    return [remedies.start_apart(join_names(members - wiped - former.up) or "its other nodes"), *list_ways(then)]
 
 
-def advise_on_unusable_store(site: Site) -> Remedy:
+def advise_on_unusable_store(site: Site) -> Fix:
     """Return the fix for a store that cannot be used."""
     if site.store and site.store.log_is_damaged:
-        return Remedy(RemedyAction.REPAIR_EVENT_LOG)
+        return remedies.REPAIR_EVENT_LOG
     if site.second_store:
-        return Remedy(RemedyAction.OTHER_STORE, detail=site.second_store)
-    return Remedy(RemedyAction.REPAIR_STORE)
+        other = Way("alternatively, use the second store", build_rerun(dsm_store_group=site.second_store))
+        return [remedies.start_store(site), remedies.RERUN, other]
+    return remedies.start_store(site)
 
 
-def advise_enabling_last_backup(site: Site) -> Remedy:
+def advise_enabling_last_backup(site: Site) -> Fix:
     """Return the fix for a former production cluster that has a quorum but cannot take its final backup."""
     if site.store is None:
         return advise_on_unusable_store(site)
     if site.store.problem:
-        return Remedy(RemedyAction.FREE_SPACE, "store")
+        return remedies.free_space("store")
     if "dsm_backup_now_argv" in site.unset:
-        return Remedy(RemedyAction.SET, detail="dsm_backup_now_argv")
-    return build_remedy("check that the store can read dsm_former_sources, where that cluster delivers its backups")
+        return remedies.set_variable("dsm_backup_now_argv")
+    return "check that the store can read dsm_former_sources, where that cluster delivers its backups"

@@ -11,9 +11,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.problems import OLDER_DATA
+from ..._base.output.playbook_commands import build_command
+from ..._base.problems import OLDER_DATA, Way
 from ..facts.goal_facts import has_tried_last_backup
-from ..messages.remedies import Remedy, RemedyAction
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step
 from ..site import Site
 from .join_rules import cluster_has_quorum
@@ -38,7 +39,7 @@ def store_is_writable(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
     """The store must be writable. Otherwise, a failure to store backups would look like a lack of new backups."""
     if site.store and site.store.problem:
         why = f"the store is not writable because {site.store.problem}"
-        yield Refusal("STORE_NOT_WRITABLE", "store", why, Remedy(RemedyAction.FREE_SPACE, "store"))
+        yield Refusal("STORE_NOT_WRITABLE", "store", why, remedies.free_space("store"))
 
 
 def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -49,9 +50,7 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not name:
         why = "cannot identify the production cluster from the hosts that are responding"
         is_lost = site.silent and not site.backups
-        yield Refusal(
-            "CLUSTER_UNKNOWN", "store", why, Remedy(RemedyAction.NO_STORE_LEFT if is_lost else RemedyAction.WAIT)
-        )
+        yield Refusal("CLUSTER_UNKNOWN", "store", why, remedies.NO_STORE_LEFT if is_lost else remedies.WAIT)
         return
     # During initial setup, production has no generation number yet, and an empty store is expected.
     is_first_day = name in site.clusters and not site.clusters[name].generation
@@ -70,8 +69,11 @@ def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[R
     production = site.production_cluster()
     if production and site.store and site.store.has_missed(production.name):
         why = "the store has not recorded that another cluster became production"
-        host = site.hosts_with(production.name)[0]
-        yield Refusal("OTHER_STORE", production.name, why, Remedy(RemedyAction.DECLARE_TO_STORE, host))
+        remedy = (
+            "use the store that has a record of this cluster, or repeat the command that redirected clients, which "
+            "will record it. If dsm_nodes already lists the new production nodes, record them"
+        )
+        yield Refusal("OTHER_STORE", production.name, why, Way(remedy, remedies.DECLARE_COMMAND))
     else:
         yield from store_is_current(goal, step, site)
 
@@ -100,7 +102,7 @@ def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
         yield from build_module_refusals("the store", problems)
     elif site.unshipped is None:
         why = "the delivery host is not responding"
-        yield Refusal("SOURCE_UNREACHABLE", "store", why, Remedy(RemedyAction.WAIT))
+        yield Refusal("SOURCE_UNREACHABLE", "store", why, remedies.WAIT)
 
 
 def cluster_has_a_destination(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -109,7 +111,12 @@ def cluster_has_a_destination(goal: Goal, step: Step, site: Site) -> t.Iterator[
     code = cluster.backup_config_problem if cluster else ""
     if code:
         fault = "was never applied" if code == "BACKUP_NOT_APPLIED" else "has no backup destination"
-        yield Refusal(code, step.cluster, f"production's config.yaml {fault}", Remedy(RemedyAction.CONFIGURE_BACKUP))
+        yield Refusal(
+            code,
+            step.cluster,
+            f"production's config.yaml {fault}",
+            Way("configure production's backups", build_command("configure_backup")),
+        )
 
 
 def former_production_can_be_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -117,7 +124,7 @@ def former_production_can_be_saved(goal: Goal, step: Step, site: Site) -> t.Iter
     former = site.clusters.get(step.cluster)
     if not former:
         why = "no host of a former production cluster is responding"
-        yield Refusal("NO_FORMER_PRODUCTION", "", why, Remedy(RemedyAction.START_FORMER, "its nodes"))
+        yield Refusal("NO_FORMER_PRODUCTION", "", why, [remedies.start_apart("its nodes"), remedies.RERUN])
     elif not former.has_quorum:
         why = f"the former production cluster has no quorum, so it cannot take a final backup: {former.why}"
         yield Refusal("NO_HEALTHY_MEMBER", former.name, why, advise_starting_former_production(former, site))

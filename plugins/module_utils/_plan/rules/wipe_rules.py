@@ -8,10 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.output.playbook_commands import YOUR_NAME, format_command
-from ..._base.output.rerun_offers import build_offer
-from ..._base.problems import DATA_LOSS, DELAY, Risk
-from ..._base.reasons import TYPED_LENGTH
+from ..._base.output.playbook_commands import build_command, build_rerun
+from ..._base.problems import DATA_LOSS, DELAY, Fix, Risk, Way, list_ways
 from ..._cluster.quorum import is_majority
 from ..facts.backup_choice import can_be_restored_again, decrypts_no_backup, has_another_backup
 from ..facts.client_facts import ClientUse, judge_client_use
@@ -27,12 +25,11 @@ from ..facts.goal_facts import (
     may_be_restored_by_hand,
 )
 from ..facts.site_facts import has_last_backup, list_nodes_clients_reach, list_writers_without_login, production_works
-from ..messages.remedies import Remedy, RemedyAction, build_remedy
+from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Backup, Cluster, Node, Site, Stage
 from .shared_refusals import (
     advise_enabling_last_backup,
-    advise_keeping_manual_restore,
     advise_on_unusable_store,
     advise_regaining_quorum,
     advise_starting_former_production,
@@ -50,7 +47,7 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield from _check_service_name_points_elsewhere(goal, goal.host or step.host, code, cluster, site)
     elif _is_in_use(cluster, site):
         why = f"clients are using the cluster on {step.host}"
-        yield Refusal(code, step.host, why, Remedy(RemedyAction.OTHER_HOST, step.host))
+        yield Refusal(code, step.host, why, remedies.choose_other_host(step.host))
 
 
 def _is_in_use(cluster: Cluster, site: Site) -> bool:
@@ -73,28 +70,32 @@ def _check_service_name_points_elsewhere(
     if _is_unchecked(goal.host, cluster, site):
         why = f"DSM is not running on {goal.host}, so this host cannot check whether clients still use its cluster"
         other = min(cluster.up)
-        remedy = build_remedy(
-            "wait until DSM has started, ",
-            build_offer("or check from another node by adding", dsm_dr_host=other, dsm_confirm=other),
-        )
+        remedy = [
+            Way("wait until DSM has started"),
+            Way("or check from another node", build_rerun(dsm_dr_host=other, dsm_confirm=other)),
+        ]
         yield Refusal(code, cluster.name, why, remedy)
     elif not _clients_may_have_left(cluster, site):
         why = f"the service name points to the cluster on {host}"
         yield Refusal(code, cluster.name, why, _advise_on_used_cluster(goal, host, cluster, site))
 
 
-def _advise_on_used_cluster(goal: Goal, host: str, cluster: Cluster, site: Site) -> Remedy:
+def _advise_on_used_cluster(goal: Goal, host: str, cluster: Cluster, site: Site) -> Fix:
     """Return the fix for a cluster that cannot be wiped because the service name points to it."""
     if may_be_restored_by_hand(goal, cluster):
-        return advise_keeping_manual_restore(host, cluster)
+        return remedies.keep_manual_restore(host, cluster)
     is_rehearsal_with_data = cluster.stage is Stage.REHEARSAL and cluster.restored
     is_still_isolated = cluster.members <= site.seen_isolated
     if is_rehearsal_with_data and not is_still_isolated:
         # An operator may have put the rehearsal cluster into service manually.
-        return Remedy(RemedyAction.DECLARE, host)
+        return remedies.declare(host)
     if goal.start_over:
-        return Remedy(RemedyAction.GO_ON_OR_LEAD_AWAY, host)
-    return Remedy(RemedyAction.LEAD_AWAY, host)
+        go_on = (
+            "to continue with that cluster, omit dsm_start_over. Starting over will lose everything that clients have "
+            "written to it. Take the next step only if you still want to start over"
+        )
+        return [go_on, remedies.lead_away(host)]
+    return remedies.lead_away(host)
 
 
 def _is_unchecked(host: str, cluster: Cluster, site: Site) -> bool:
@@ -131,13 +132,16 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         yield _refuse_member_wipe(step.host, cluster, site)
     elif cluster.generation:
         why = f"{step.host} holds data from a former production cluster, some of which may exist nowhere else"
-        remedy = build_remedy(build_offer("to wipe the host anyway, add", dsm_attested_by=YOUR_NAME))
+        remedy = [
+            Way("make sure that its data is no longer needed"),
+            remedies.override_by_name("to wipe the host anyway", "dsm_attested_by"),
+        ]
         yield Refusal("RETIRED_MEMBER", step.host, why, remedy, DATA_LOSS)
     else:
         why = f"{step.host} has an unidentified cluster: neither the backup store nor its own nodes have a record of it"
         if node.state_files:
             why += f" (found: {', '.join(node.state_files)})"
-        yield Refusal("NODE_UNKNOWN", step.host, why, Remedy(RemedyAction.FIND_CLIENTS, step.host), DATA_LOSS)
+        yield Refusal("NODE_UNKNOWN", step.host, why, remedies.FIND_CLIENTS, DATA_LOSS)
 
 
 def _is_disposable(goal: Goal, cluster: Cluster, node: Node, site: Site) -> bool:
@@ -178,9 +182,8 @@ def _check_backup_is_intact(host: str, cluster: Cluster, site: Site) -> t.Iterat
         return
     state = "is damaged" if backup.is_damaged else "has not been verified"
     why = f"the cluster on {host} may hold the only copy of its data, because backup {backup.name} {state}"
-    remedy = build_remedy(
-        "keep this cluster until the store has an intact backup. To check the backups, run: "
-        f"{format_command('verify_backups')}"
+    remedy = Way(
+        "keep this cluster until the store has an intact backup. To check the backups", build_command("verify_backups")
     )
     yield Refusal("ONLY_COPY", host, why, remedy, DATA_LOSS)
 
@@ -192,15 +195,15 @@ def _refuse_member_wipe(host: str, production: Cluster, site: Site) -> Refusal:
     """
     if not production.has_quorum:
         why = f"{host} is a member of production and may hold the last copy of its data: {production.why}"
-        return Refusal("STRANDED_MEMBER", host, why, advise_regaining_quorum(production), DATA_LOSS)
+        return Refusal("STRANDED_MEMBER", host, why, advise_regaining_quorum(production, site), DATA_LOSS)
     why = f"{host} is a member of production"
     if site.nodes[host].name in production.guests:
         why += ", because its preparation as a DR node was interrupted"
-        remedy = Remedy(RemedyAction.PREPARE, host)
+        remedy = remedies.prepare(host)
     elif production.purpose:
-        remedy = build_remedy(f"choose a host other than {host}, or undo the failover (see docs/failover.md)")
+        remedy = Way(f"choose a host other than {host}, or undo the failover (see docs/failover.md)")
     else:
-        remedy = Remedy(RemedyAction.OTHER_HOST, host)
+        remedy = remedies.choose_other_host(host)
     return Refusal("NODE_IN_PRODUCTION", host, why, remedy)
 
 
@@ -226,17 +229,21 @@ def _check_recovery_wipe(goal: Goal, host: str, recovery: Cluster, site: Site) -
             # No client can have written to a host that is still isolated.
             return
     why = f"clients may have written to the restored cluster on {host}, and you have not confirmed that it is unused"
-    yield Refusal("NOT_ATTESTED", host, why, Remedy(RemedyAction.ATTEST, host), DATA_LOSS)
+    attest = remedies.override_by_name("if you know that no client wrote to that cluster", "dsm_attested_by")
+    yield Refusal("NOT_ATTESTED", host, why, [_advise_finding_writes(host), attest], DATA_LOSS)
+
+
+def _advise_finding_writes(host: str) -> str:
+    return f"find out whether clients are using the cluster on {host} or have written to it. If so, keep it"
 
 
 def _refuse_wipe_by_other_goal(goal: Goal, host: str, recovery: Cluster, site: Site) -> Refusal:
     """Return the refusal for a goal that needs the host but is not allowed to end the recovery on it."""
-    cancel = RemedyAction.ABORT_ON_SPARE if goal.kind == "expand" else RemedyAction.ABORT
-    remedy = Remedy(cancel, host)
+    remedy = remedies.abort(host, dsm_dr_host=host if goal.kind == "expand" else "")
     # An operator who chose a backup may know that production's data is corrupt.
     may_be_needed = recovery.backup_was_chosen or not site.production_with_quorum()
     if may_be_needed:
-        remedy = remedy._replace(first="let the failover finish. Only if it is no longer needed, abort it: ")
+        remedy = remedy._replace(text="let the failover finish. Only if it is no longer needed, abort it")
     return Refusal("NODE_HOLDS_RECOVERY", host, f"a recovery is in progress on {host}", remedy)
 
 
@@ -249,8 +256,13 @@ def _check_restored_data_is_spare(goal: Goal, host: str, recovery: Cluster, site
     is_last_usable_cluster = recovery.state != NO_MAJORITY and not is_backed_by_production
     if goal.kind == "abort" and is_last_usable_cluster:
         why = f"cannot confirm that production is operational, and {host} holds a restored copy of its data"
-        remedy = Remedy(RemedyAction.FAIL_OVER_OR_CONNECT, choose_host_to_name(goal, host, site))
-        yield Refusal("PRODUCTION_SILENT", host, why, remedy)
+        ways = [
+            Way(
+                "if production is unreachable only from this controller, repair the connection and rerun", build_rerun()
+            ),
+            remedies.fail_over(choose_host_to_name(goal, host, site), "if production is lost, continue the failover"),
+        ]
+        yield Refusal("PRODUCTION_SILENT", host, why, ways)
         return
     if production and _has_all_data_of(recovery, production, site):
         return
@@ -259,11 +271,11 @@ def _check_restored_data_is_spare(goal: Goal, host: str, recovery: Cluster, site
     if can_be_rebuilt:
         return
     why = f"the restored cluster on {host} may hold data that exists nowhere else"
-    remedy = Remedy(RemedyAction.SHIP)
+    remedy = remedies.SHIP
     no_backup_decrypts = all(decrypts_no_backup(node, site) for node in nodes)
     if no_backup_decrypts and not production:
         why += ". No backup is expected to decrypt on its remaining hosts, so wiping it may lose all keys"
-        remedy = build_remedy("keep this cluster until you have restored a backup on a prepared DR node")
+        remedy = Way("keep this cluster until you have restored a backup on a prepared DR node")
     yield Refusal("ONLY_COPY", host, why, remedy, DATA_LOSS)
 
 
@@ -286,7 +298,7 @@ def _refuse_other_backup(goal: Goal, host: str, recovery: Cluster, site: Site) -
     )
     # Client redirection must never replace a restored cluster as a side effect.
     risk: Risk | None = DATA_LOSS if goal.kind == "fail_over" else None
-    return Refusal("OTHER_BACKUP_RESTORED", goal.host, why, Remedy(RemedyAction.START_OVER, host), risk)
+    return Refusal("OTHER_BACKUP_RESTORED", goal.host, why, remedies.START_OVER, risk)
 
 
 def failed_restore_was_not_finished(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -301,7 +313,10 @@ def failed_restore_was_not_finished(goal: Goal, step: Step, site: Site) -> t.Ite
         f"the restore on {step.host} failed in an earlier run, but DSM is running there, so the restore may have been "
         "completed manually. Nothing was wiped"
     )
-    remedy = Remedy(RemedyAction.KEEP_OR_RESTORE_AGAIN, step.host, cluster.name[:TYPED_LENGTH])
+    remedy = [
+        remedies.keep_manual_restore(step.host, cluster),
+        remedies.start_over("otherwise, to wipe the cluster and restore again"),
+    ]
     yield Refusal("HALF_DONE", cluster.name, why, remedy, DATA_LOSS)
 
 
@@ -319,7 +334,7 @@ def a_token_names_the_recovery(goal: Goal, step: Step, site: Site) -> t.Iterator
     )
     if can_take_last_backup(cluster, site):
         why += ". The run will take a final backup first"
-    yield Refusal("WAS_OPENED", cluster.name, why, Remedy(RemedyAction.FIND_WRITES, host), DATA_LOSS)
+    yield Refusal("WAS_OPENED", cluster.name, why, _advise_finding_writes(host), DATA_LOSS)
 
 
 def recovery_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -338,19 +353,22 @@ def recovery_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[
     yield Refusal("WRITES_MISSING", cluster.name, why, remedy, DATA_LOSS)
 
 
-def _explain_missing_last_backup(goal: Goal, host: str, recovery: Cluster, site: Site) -> tuple[str, Remedy]:
+def _explain_missing_last_backup(goal: Goal, host: str, recovery: Cluster, site: Site) -> tuple[str, Fix]:
     """Return what has happened to a restored cluster's final backup, together with the fix."""
     if has_tried_last_backup(goal, recovery):
-        return "failed", Remedy(RemedyAction.REPAIR_LAST_BACKUP, host)
+        check = (
+            f"check that {host} can deliver to dsm_recovery_backup, and that the store can read dsm_recovery_sources"
+        )
+        return "failed", [check, remedies.RERUN]
     if recovery.stage not in (Stage.RESTORED, Stage.ACCEPTED):
         problem = "cannot be taken, because the cluster is a rehearsal, was cancelled or was not fully restored"
-        return problem, build_remedy(f"if clients have created keys on {host}, copy them out of that cluster first")
+        return problem, f"if clients have created keys on {host}, copy them out of that cluster first"
     if not recovery.has_quorum:
-        return f"cannot be taken, because {recovery.why}", advise_regaining_quorum(recovery)
+        return f"cannot be taken, because {recovery.why}", advise_regaining_quorum(recovery, site)
     if not site.can_record:
-        remedy = Remedy(RemedyAction.FREE_SPACE, "store") if site.store and site.store.problem else None
+        remedy = remedies.free_space("store") if site.store and site.store.problem else None
         return "cannot be stored", remedy or advise_on_unusable_store(site)
-    return "cannot be taken", Remedy(RemedyAction.SET, detail="dsm_backup_now_argv")
+    return "cannot be taken", remedies.set_variable("dsm_backup_now_argv")
 
 
 def is_no_work_of_another_run(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -366,7 +384,7 @@ def is_no_work_of_another_run(goal: Goal, step: Step, site: Site) -> t.Iterator[
     if failover_ends_rehearsal:
         return
     why = f"another run created the cluster on {step.host} after this run started"
-    yield Refusal("NODE_IN_USE", step.host, why, build_remedy("find out who started the other run, and let it finish"))
+    yield Refusal("NODE_IN_USE", step.host, why, "find out who started the other run, and let it finish")
 
 
 def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -395,21 +413,19 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     yield Refusal("WRITES_MISSING", former.name, why, remedy, DATA_LOSS)
 
 
-def _advise_saving_former(goal: Goal, former: Cluster, site: Site) -> Remedy:
+def _advise_saving_former(goal: Goal, former: Cluster, site: Site) -> Fix:
     """Return the fix that takes a final backup of a former production cluster.
 
     A failover cannot take this backup itself, because it requires that cluster's other nodes to be powered off.
     """
-    remedy = advise_starting_former_production(former, site)
-    needs_separate_run = goal.traits.is_failover and remedy.action is RemedyAction.START_FORMER
-    if not needs_separate_run:
-        return remedy
-    remedy = remedy._replace(action=RemedyAction.SAVE_FORMER_APART)
-    if has_last_backup(former, site):
-        return remedy._replace(
-            first="if no client has used that cluster since its final backup, override this refusal. Otherwise, "
-        )
-    return remedy
+    if not goal.traits.is_failover:
+        return advise_starting_former_production(former, site)
+    save = [remedies.SAVE_FORMER, Way("power those hosts off again before you rerun")]
+    ways = list_ways(advise_starting_former_production(former, site, then=save))
+    if remedies.SAVE_FORMER in ways and has_last_backup(former, site):
+        override = "if no client has used that cluster since its final backup, override this refusal"
+        return [override, ways[0]._replace(condition=remedies.OTHERWISE), *ways[1:]]
+    return ways
 
 
 def _describe_last_saved_time(former: Cluster, site: Site) -> str:
@@ -446,4 +462,4 @@ def leaves_nothing_behind(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     silent = join_names(cluster.members - responding)
     if silent:
         why = f"the restored data would remain on {silent}, which cannot be reached"
-        yield Refusal("MEMBER_SILENT", cluster.name, why, Remedy(RemedyAction.START, silent), DELAY)
+        yield Refusal("MEMBER_SILENT", cluster.name, why, remedies.start(silent, site), DELAY)

@@ -11,7 +11,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..messages.remedies import build_remedy
+from ..._base.output.playbook_commands import AnsibleCommand
+from ..._base.problems import Way
 from ..plan_types import Refusal, Step
 from ..site import Backup, Cluster, Node, ProductionGeneration, Site
 
@@ -21,12 +22,14 @@ CHECK_STORE = "check the backup store's disk and event log"
 CHECK_DELIVERY = "check that DSM is delivering its backups to the location that the store pulls from"
 
 
-def build_no_progress_refusal(expected: str, but: str, remedy: str) -> t.Callable[[Step, Site], Refusal]:
+def build_no_progress_refusal(
+    expected: str, but: str, remedy: str, command: AnsibleCommand | None = None
+) -> t.Callable[[Step, Site], Refusal]:
     """Build a step's ``no_progress`` function. In the texts, ``{subject}`` stands for the step's host or node."""
 
     def no_progress(step: Step, site: Site) -> Refusal:
         why = f"after the step '{step.summary(site)}', {expected.format(subject=step.subject)}, but {but}"
-        return Refusal("NO_PROGRESS", step.subject, why, build_remedy(remedy.format(subject=step.subject)), step=step)
+        return Refusal("NO_PROGRESS", step.subject, why, Way(remedy.format(subject=step.subject), command), step=step)
 
     return no_progress
 

@@ -6,7 +6,9 @@
 
 from __future__ import annotations
 
-from ..messages.remedies import Remedy, RemedyAction
+from ..._base.output.playbook_commands import build_rerun
+from ..._base.problems import Way
+from ..messages import remedies
 from ..plan_types import ObservationScope, Refusal, Step, StepKind
 from ..rules import host_rules, recovery_rules, setup_rules, store_rules
 from ..site import CONFIG, NONE, PLANNED_CLUSTER, SERVING, Cluster, Site
@@ -53,7 +55,8 @@ def _predict_start(step: Step, site: Site) -> Site:
 def _refuse_failed_start(step: Step, site: Site) -> Refusal:
     seen = site.clusters[step.cluster].why
     why = f"DSM on {step.host} should have started within dsm_start_timeout, but {seen}. Nothing was wiped"
-    return Refusal("NOT_SERVING", step.host, why, Remedy(RemedyAction.CHECK_PODS_OR_GIVE_UP, step.host), step=step)
+    again = Way("once DSM has started, rerun the playbook", build_rerun())
+    return Refusal("NOT_SERVING", step.host, why, [remedies.check_pods(step.host), again, remedies.GIVE_UP], step=step)
 
 
 AWAIT_START = StepKind(

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import format_command
+from ..._base.output.playbook_commands import build_command
 from ..facts.backup_choice import predict_stored_backups
 from ..plan_types import ObservationScope, Step, StepKind
 from ..rules import join_rules, setup_rules, store_rules
@@ -211,7 +211,8 @@ SHIP = StepKind(
     no_progress=build_no_progress_refusal(
         "the store should have every delivered backup",
         but="a backup is still waiting to be shipped",
-        remedy=f"find the cause: {format_command('ship_backups')}",
+        remedy="find the cause",
+        command=build_command("ship_backups"),
     ),
 )
 
