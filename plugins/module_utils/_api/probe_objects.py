@@ -176,7 +176,7 @@ def delete_probe_objects(access: ProbeSessions, found: list[LeftoverObject]) -> 
             path = KINDS[leftover.kind].by_id.replace("{id}", leftover.id)
             access.sessions[leftover.who].call("DELETE", path, allow=(404,))
         except ApiError as error:
-            reasons.append(Problem("LEFT_BEHIND", f"{leftover.kind} {leftover.name}: {error.message}", error.remedy))
+            reasons.append(Problem("LEFT_BEHIND", f"{leftover.kind} {leftover.name}: {error.message}", error.ways))
     return reasons
 
 
@@ -189,5 +189,5 @@ def delete_probe_settings(access: ProbeSessions, found: Mapping[str, Mapping[str
             access.sessions[who].call("PATCH", f"/sys/v1/accounts/{account}", body)
         except ApiError as error:
             message = f"{PREFIX} in the settings of account {account}: {error.message}"
-            reasons.append(Problem("LEFT_BEHIND", message, error.remedy))
+            reasons.append(Problem("LEFT_BEHIND", message, error.ways))
     return reasons

@@ -10,7 +10,8 @@ import socket
 from typing import Any, Iterator, Mapping
 
 from .._base.errors import DsmError, Refused, list_error_reasons
-from .._base.problems import Problem
+from .._base.output.playbook_commands import build_command
+from .._base.problems import Problem, Way
 from . import health, probe_rules
 from .client import ApiClient, ApiEndpoint, ApiError, ApiResponse
 from .probe_operations import APP, SYSTEM, SYSTEM_ACCOUNT, USER, ProbeRequest
@@ -97,7 +98,7 @@ class ProbeSessions:
             return list(found.reasons)
         if found.status >= 500:
             problem = f"{self.label} is not serving requests: its health check returned {found.status}"
-            return [Problem("SERVICE_DOWN", problem, "Check the nodes with the cluster_status playbook first.")]
+            return [Problem("SERVICE_DOWN", problem, Way("Check the nodes first", build_command("cluster_status")))]
         problem = f"the health check on {self.label} returned {found.status}, which is neither 204 nor a DSM error"
         remedy = "Connect directly to a node: another service may be responding at this address."
         return [Problem("HEALTH_UNKNOWN", problem, remedy)]
@@ -113,7 +114,7 @@ class ProbeSessions:
                 self._log_in(who, probing)
             except DsmError as error:
                 reasons.extend(
-                    Problem(reason.code, f"{CREDENTIALS[who]}: {reason.message}", reason.remedy)
+                    Problem(reason.code, f"{CREDENTIALS[who]}: {reason.message}", reason.ways)
                     for reason in list_error_reasons(error)
                 )
         if reasons:

@@ -10,8 +10,8 @@ start.
 
 from __future__ import annotations
 
-from .._base.output.playbook_commands import format_command
-from .._base.problems import Problem
+from .._base.output.playbook_commands import build_command
+from .._base.problems import Problem, Way
 from .._base.settings.appliance import Appliance, format_appliance_keys
 from . import quorum
 from .cluster_model import BACKEND, DATABASE, ClusterReading, Member
@@ -20,9 +20,9 @@ from .parsers import pod_roles
 _NODETOOL_KEYS = ("database_container", "nodetool", "nodetool_login")
 
 
-def describe_appliance_remedy(*keys: str) -> str:
-    """Return the suggested fix for ``dsm_appliance`` keys that may be wrong."""
-    return f"set {format_appliance_keys(*keys)}. To find the correct value, run: {format_command('check_appliance')}"
+def _build_fix(*keys: str) -> Way:
+    """Return the fix for ``dsm_appliance`` keys that may be wrong."""
+    return Way(f"set {format_appliance_keys(*keys)}. To find the correct value", build_command("check_appliance"))
 
 
 def check_pod_settings(cluster: ClusterReading, settings: Appliance) -> list[Problem]:
@@ -33,7 +33,7 @@ def check_pod_settings(cluster: ClusterReading, settings: Appliance) -> list[Pro
             f"no pod{_describe_namespace(settings)} has the label {settings.backend_label}, "
             "so no node counts as healthy"
         )
-        found.append(Problem("BACKEND_PODS_UNKNOWN", message, _describe_pod_remedy("backend_label", settings)))
+        found.append(Problem("BACKEND_PODS_UNKNOWN", message, _build_pod_fix("backend_label", settings)))
     return found
 
 
@@ -46,19 +46,15 @@ def _check_database_pods(cluster: ClusterReading, settings: Appliance) -> list[P
         which = "most nodes have no pod" if pods else "there is no pod"
         where = _describe_namespace(settings)
         message = f"{which}{where} named {settings.database_pods}, so the database cannot be read"
-        return [Problem("DATABASE_PODS_UNKNOWN", message, _describe_pod_remedy("database_pods", settings))]
+        return [Problem("DATABASE_PODS_UNKNOWN", message, _build_pod_fix("database_pods", settings))]
     namespaces = sorted({pod.namespace for pod in pods})
     if len(namespaces) > 1:
         message = f"the namespaces {' and '.join(namespaces)} each contain what appear to be database pods"
-        return [Problem("NAMESPACE_AMBIGUOUS", message, describe_appliance_remedy("namespace"))]
+        return [Problem("NAMESPACE_AMBIGUOUS", message, _build_fix("namespace"))]
     if not cluster.ring_known and any(pod.ready for pod in pods):
         problem = cluster.ring_problem or "no response"
         keys = pod_roles.find_keys_causing_error(problem) or _NODETOOL_KEYS
-        return [
-            Problem(
-                "NODETOOL_FAILS", f"nodetool fails in every database pod: {problem}", describe_appliance_remedy(*keys)
-            )
-        ]
+        return [Problem("NODETOOL_FAILS", f"nodetool fails in every database pod: {problem}", _build_fix(*keys))]
     return []
 
 
@@ -67,9 +63,9 @@ def _describe_namespace(settings: Appliance) -> str:
     return f" in namespace {settings.namespace}" if settings.namespace else ""
 
 
-def _describe_pod_remedy(key: str, settings: Appliance) -> str:
+def _build_pod_fix(key: str, settings: Appliance) -> Way:
     """Return the suggested fix for a key that matches no pod. The namespace, if set, may also be wrong."""
-    return describe_appliance_remedy(key, "namespace") if settings.namespace else describe_appliance_remedy(key)
+    return _build_fix(key, "namespace") if settings.namespace else _build_fix(key)
 
 
 def check_api_port(member: Member | None, port: int, is_connected: bool) -> list[Problem]:
@@ -81,6 +77,6 @@ def check_api_port(member: Member | None, port: int, is_connected: bool) -> list
         Problem(
             "API_PORT_CLOSED",
             f"its back end is ready, but port {port} is closed",
-            describe_appliance_remedy("api_port"),
+            _build_fix("api_port"),
         )
     ]

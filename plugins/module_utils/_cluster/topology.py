@@ -11,8 +11,8 @@ import typing as t
 from dataclasses import dataclass
 
 from .._base import names
-from .._base.output.playbook_commands import format_command, format_prepare_command
-from .._base.problems import UNCHECKED, Problem, Problems
+from .._base.output.playbook_commands import build_command, build_prepare_command
+from .._base.problems import UNCHECKED, Problem, Problems, Way
 from . import quorum
 from .cluster_model import MEMBER_APPS, ClusterReading, Member
 from .database import replication
@@ -20,21 +20,20 @@ from .database import replication
 _LABEL = re.compile(r"^[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?\Z")
 
 
-_WHERE = f"find out where an extra node would help most: {format_command('simulate_quorum')}"
+_WHERE = Way("find out where an extra node would help most", build_command("simulate_quorum"))
+_LABEL_NODES = build_command("label_datacenters")
 #: What to do about a weak spot, by code. For all other codes, it is :data:`LOOK`.
 REMEDIES = {
     "FEWER_THAN_THREE_NODES": _WHERE,
     "EVEN_COUNT": _WHERE,
     "FEWER_THAN_THREE_DATACENTERS": _WHERE,
     "ONE_SITE_DECIDES": _WHERE,
-    "UNLABELLED": (
-        f"set dsm_datacenter for each host in dsm_nodes, then label the nodes: {format_command('label_datacenters')}"
-    ),
-    "LABELLED_LATE": f"set dsm_relabel_steps, then move the databases: {format_command('label_datacenters')}",
-    **replication.REMEDIES,
-    "MIXED_VERSIONS": f"finish the upgrade, then prepare the DR node: {format_prepare_command()}",
+    "UNLABELLED": Way("set dsm_datacenter for each host in dsm_nodes, then label the nodes", _LABEL_NODES),
+    "LABELLED_LATE": Way("set dsm_relabel_steps, then move the databases", _LABEL_NODES),
+    **{code: Way(text) for code, text in replication.REMEDIES.items()},
+    "MIXED_VERSIONS": Way("finish the upgrade, then prepare the DR node", build_prepare_command()),
 }
-LOOK = f"check the cluster status for next steps: {format_command('cluster_status')}"
+LOOK = Way("check the cluster status for next steps", build_command("cluster_status"))
 
 
 @dataclass(frozen=True)

@@ -16,9 +16,9 @@ from .._base.errors import CommandFailed, Refused, TimedOut, Unreadable, list_er
 from .._base.filesystem import text_encoding
 from .._base.filesystem.atomic_write import write_atomic
 from .._base.module import ModuleContext, ModuleOutcome, read_prefix_length
-from .._base.output.playbook_commands import format_prepare_command
+from .._base.output.playbook_commands import build_prepare_command
 from .._base.parsers.json_documents import format_utc_time
-from .._base.problems import Problem, Problems, list_ways
+from .._base.problems import Problem, Problems, Way, list_ways
 from .._base.settings.appliance import format_appliance_keys
 from .._cluster import appliance_mismatch, local_node, topology
 from .._cluster.cluster_model import Member, NodeIdentity
@@ -46,6 +46,14 @@ _RUN_ID = re.compile(r"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}\Z")
 _POLL = 2.0
 #: Seconds to wait for the cluster to become complete after the command fails. A kubelet reports every ten seconds.
 _LAST_CHANCE = 15.0
+_CREATE_AGAIN = (
+    "Rerun the task with the same run_id. If the error persists, reset the node with 'because: own_trial', then "
+    "recreate the cluster."
+)
+_IF_BACKEND_IS_DOWN = (
+    f"If the DSM back end cannot start without data, set {format_appliance_keys('backend_starts_empty')} to false. "
+    f"If pods cannot read their files, set {format_appliance_keys('umask')}."
+)
 _IF_ISOLATED = (
     "This node is isolated. If DSM uses online attestation, add the attestation service to dsm_isolation_allow, or "
     "allow it through your site's firewall."
@@ -71,7 +79,7 @@ class ClusterCreation:
         self._derived: derived_config.DerivedConfig | None = None
         self._accepted: list[Problem] = []
         #: advice on the settings that could explain why the cluster was incomplete at the last check
-        self._hint = ""
+        self._hints: list[Way] = []
         if not _RUN_ID.match(self._params["run_id"]):
             raise Refused(
                 f"run_id {self._params['run_id']!r} cannot be used as a file name.",
@@ -107,7 +115,7 @@ class ClusterCreation:
             self._start_and_wait()
         except (CommandFailed, TimedOut) as error:
             if local_node.select_paths_with_files([local_node.ISOLATED_MARKER]):
-                error.ways = list_ways(f"{_IF_ISOLATED} {error.remedy or error.default_remedy}")
+                error.ways = (Way(_IF_ISOLATED), *(error.ways or list_ways(error.default_remedy)))
             raise
         self._command_seconds = time.monotonic() - started
         return self._settle(marker or {}, before, None)
@@ -159,7 +167,7 @@ class ClusterCreation:
             self._derived = derived_config.derive_config(text, params["drop_directory"])
         except (Refused, Unreadable) as error:
             if error.code == "CONFIG_MISSING" and self._context.appliance.derives_config:
-                error.ways = list_ways(f"Prepare the DR node to generate it: {format_prepare_command(self._host.name)}")
+                error.ways = (Way("Prepare the DR node to generate it", build_prepare_command(self._host.name)),)
             elif error.code == "CONFIG_MISSING" and path != params["config"]:
                 error.ways = list_ways(
                     "Copy the restored cluster's config.yaml to that path, or correct "
@@ -235,15 +243,15 @@ class ClusterCreation:
             patience = self._params["timeout"] if ended.rc == 0 else _LAST_CHANCE
             poll_until_met(self._look, patience, _POLL, "the new cluster is complete")
         except TimedOut as error:
-            hint = self._hint if ended.rc == 0 and self._hint else vendor_command.format_settings_hint("create_args")
+            has_hints = ended.rc == 0 and self._hints
+            hints = self._hints if has_hints else [Way(vendor_command.format_settings_hint("create_args"))]
             raise vendor_command.build_command_error(
                 self._context,
                 OPERATION,
                 ended,
                 "but the cluster is not complete",
                 "CREATE_INCOMPLETE",
-                f"{hint} Rerun the task with the same run_id. If the error persists, reset the node with "
-                "'because: own_trial', then recreate the cluster.",
+                [*hints, _CREATE_AGAIN],
                 last_state=error.details.get("last_state"),
             ) from None
         vendor_command.warn_of_exit_code(self._context, OPERATION, ended, "the cluster is complete")
@@ -252,13 +260,11 @@ class ClusterCreation:
         cluster = self._reader.read(prefer_node=self._host.name)
         member = cluster.member(*self._me.names)
         found = appliance_mismatch.check_pod_settings(cluster, self._context.appliance)
-        self._hint = " ".join(f"{reason.code}: {reason.message}; {reason.remedy}." for reason in found)
+        self._hints = [
+            way._replace(text=f"{reason.code}: {reason.message}; {way.text}") for reason in found for way in reason.ways
+        ]
         if not found and member is not None and member.up(True):
-            self._hint = (
-                f"If the DSM back end cannot start without data, set {format_appliance_keys('backend_starts_empty')} "
-                "to false."
-            )
-            self._hint += f" If pods cannot read their files, set {format_appliance_keys('umask')}."
+            self._hints = [Way(_IF_BACKEND_IS_DOWN)]
         return self._is_complete(member), member.as_dict() if member else None
 
     def _is_complete(self, member: Member | None) -> bool:

@@ -14,9 +14,9 @@ import typing as t
 from .._base import names
 from .._base.errors import Refused, TimedOut, refuse_unless_accepted
 from .._base.module import ModuleContext, ModuleOutcome
-from .._base.output.rerun_offers import build_offer
+from .._base.output.playbook_commands import build_rerun
 from .._base.parsers.json_documents import parse_utc_time
-from .._base.problems import Problem, Problems, list_ways
+from .._base.problems import Problem, Problems, Way, list_ways
 from .._base.process.runner import OperationResult
 from .._base.process.site_commands import check_argv_characters
 from .._cluster import topology
@@ -31,6 +31,10 @@ from . import vendor_command
 from .guards import membership_guards
 
 OPERATION = "join"
+_START_AGAIN = (
+    "Remove this node by running cluster_remove on another member, wipe it (cluster_reset with 'because: removed'), "
+    "then join it again."
+)
 _POLL = 1.0
 #: How many seconds a listed node has to become a full member after the vendor's command fails.
 HALF_DONE_AFTER = 120.0
@@ -280,24 +284,19 @@ class NodeJoin:
         if now - self._half_done_since < HALF_DONE_AFTER:
             return
         self._context.operations.acknowledge(OPERATION)
-        remedy = (
-            "Remove this node by running cluster_remove on another member, wipe it (cluster_reset with "
-            "'because: removed'), then join it again."
-        )
-        token = f"JOIN_HALF_DONE:{member.name}"
-        by_playbook = build_offer("To let the playbook perform these steps, add", dsm_accept=token)
-        offers = [] if self._is_joining_trial() else [by_playbook]
-        error = vendor_command.build_command_error(
+        ways = [Way(_START_AGAIN)]
+        if not self._is_joining_trial():
+            rerun = build_rerun(dsm_accept=f"JOIN_HALF_DONE:{member.name}")
+            ways.append(Way("To let the playbook perform these steps", rerun))
+        raise vendor_command.build_command_error(
             self._context,
             OPERATION,
             status,
             f"and {member.name} is in the cluster but DSM was still not working there after {HALF_DONE_AFTER:g} s",
             "JOIN_HALF_DONE",
-            " ".join([remedy, *(offer.text for offer in offers)]),
+            ways,
             node=member.as_dict(),
         )
-        error.ways += tuple(offers)  # LEGACY
-        raise error
 
     def _is_joining_trial(self) -> bool:
         """Return whether the cluster has never had clients. Playbooks do not wipe single nodes of such a cluster."""

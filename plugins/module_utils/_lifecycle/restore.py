@@ -17,9 +17,9 @@ from .._api.client import ApiClient
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, list_error_reasons
 from .._base.filesystem.atomic_write import read_json, write_json
 from .._base.filesystem.disk import read_in_chunks
-from .._base.output.rerun_offers import Offer, build_offer
+from .._base.output.playbook_commands import build_rerun
 from .._base.parsers.json_documents import format_utc_time
-from .._base.problems import Problem, Problems
+from .._base.problems import Problem, Problems, Way
 from .._base.process.runner import DetachedOperations, fill_argv_template
 from .._base.reasons import TYPED_LENGTH, split_by_acceptance
 from .._base.settings import appliance
@@ -320,18 +320,21 @@ def _build_not_serving_error(api: ApiClient, answer: health.HealthAnswer, timeou
             answer.reasons,
             last_state=answer.as_dict(),
         )
-    again = Offer("Rerun to keep waiting (completed steps will not be repeated)")
-    give_up = build_offer("try another backup: add", dsm_accept=f"KEY_DID_NOT_OPEN:{fingerprint[:TYPED_LENGTH]}")
-    error = TimedOut(
-        f"NOT_SERVING: the restore commands succeeded, but the service on {api.endpoint.label} is not up after "
+    give_up = build_rerun(dsm_accept=f"KEY_DID_NOT_OPEN:{fingerprint[:TYPED_LENGTH]}")
+    return TimedOut(
+        f"The restore commands succeeded, but the service on {api.endpoint.label} is not up after "
         f"{timeout:.0f} s ({answer.status or answer.failure}). It may still be starting.",
         "NOT_SERVING",
-        f"{again.text}. Meanwhile, check the DSM service log. Only if the log shows that the master key cannot be "
-        f"decrypted, let fail_over wipe this restore and {give_up.text}.",
+        [
+            Way("Rerun to keep waiting (completed steps will not be repeated)", build_rerun()),
+            Way(
+                "Meanwhile, check the DSM service log. Only if the log shows that the master key cannot be decrypted, "
+                "let fail_over wipe this restore and try another backup",
+                give_up,
+            ),
+        ],
         last_state=answer.as_dict(),
     )
-    error.ways += (again, give_up)  # LEGACY
-    return error
 
 
 def _build_operation_name(number: int, name: str) -> str:

@@ -12,9 +12,8 @@ from typing import Any, Mapping, Sequence
 
 from .._base import names
 from .._base.filesystem import text_encoding
-from .._base.output.playbook_commands import YOUR_NAME
-from .._base.output.rerun_offers import build_offer
-from .._base.problems import UNCHECKED, Problem, Problems
+from .._base.output.playbook_commands import YOUR_NAME, build_rerun
+from .._base.problems import DATA_LOSS, UNCHECKED, Problem, Problems, Way
 from .._base.process.site_commands import PLACEHOLDER
 from .._cluster.log_records import (
     BackupRecord,
@@ -32,12 +31,15 @@ ARTICLE = (
     "Fortanix DSM Backup and Restore (SGX: Using SCP, AWS S3 or Azure Blob; Non-SGX), or"
     " Fortanix DSM Restoration Using Script - Automated"
 )
-_START_OVER = build_offer(
-    "To wipe this cluster and restore again, rerun fail_over with", dsm_start_over="true", dsm_attested_by=YOUR_NAME
-)
 _AGAIN = (
-    f"{_START_OVER.text}. If you use your own playbook, reset this host (cluster_reset with 'because: own_trial') "
-    "and recreate the cluster."
+    Way(
+        "To let fail_over wipe this cluster and restore again",
+        build_rerun(dsm_start_over="true", dsm_attested_by=YOUR_NAME),
+    ),
+    Way(
+        "If you use your own playbook, reset this host (cluster_reset with 'because: own_trial') and recreate the "
+        "cluster."
+    ),
 )
 NO_CANDIDATE = Problem("NO_CANDIDATE", "no backup was specified", "Copy a backup from the backup store first.")
 #: Matches a Kubernetes Secret or SecretList in YAML or JSON
@@ -169,7 +171,7 @@ def check_restore_target(host: RestoreTarget, observations: PeerResults | None) 
             "production's fingerprint was not read from the event log in this play",
             "First run the 'ledger' module with 'state: read' on the backup store. If the store is lost, override "
             "this check.",
-            risk=UNCHECKED,
+            risk=DATA_LOSS,
         )
     return reasons
 
@@ -241,7 +243,7 @@ def check_restore_journal(journal: Mapping[str, Any] | None, ids: Sequence[str],
         ]
     if state != RESTORED and list(journal.get("steps") or ()) != list(steps):
         message = f"a restore of {done} that used different steps was interrupted"
-        return [Problem("HALF_DONE", message, [_AGAIN, *(_START_OVER,)])]
+        return [Problem("HALF_DONE", message, _AGAIN)]
     return []
 
 

@@ -14,7 +14,7 @@ import typing as t
 
 from .._base.errors import CommandFailed, DsmError
 from .._base.module import ModuleContext, read_prefix_length
-from .._base.problems import UNCHECKED, Problem
+from .._base.problems import DELAY, Fix, Problem
 from .._base.process.runner import OperationResult
 from .._base.process.site_commands import SiteCommand
 from .._base.settings import appliance
@@ -94,7 +94,7 @@ def check_required_arguments(context: ModuleContext, given: t.Mapping[str, t.Seq
             message = f"according to its help text, sdkms-cluster {name} needs {', '.join(map(str, lacking))}."
             to_add = " ".join(option.word or str(option) for option in lacking)
             remedy = f"Add {to_add} to {appliance.format_appliance_keys(f'{name}_args')}."
-            reasons.append(Problem("ARGUMENT_MISSING", message, remedy, risk=UNCHECKED))
+            reasons.append(Problem("ARGUMENT_MISSING", message, remedy, risk=DELAY))
     return reasons
 
 
@@ -126,7 +126,7 @@ def check_conflicting_operations(context: ModuleContext, name: str) -> list[Prob
 
 
 def build_command_error(
-    context: ModuleContext, name: str, ended: OperationResult, found: str, code: str, remedy: str, **details: t.Any
+    context: ModuleContext, name: str, ended: OperationResult, found: str, code: str, remedy: Fix, **details: t.Any
 ) -> CommandFailed:
     """Build the error for a command that did not produce the desired state. ``found`` describes the actual state."""
     output = context.quote_output(ended.output_tail.strip()[-300:]) or "no output"

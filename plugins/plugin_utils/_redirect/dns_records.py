@@ -11,7 +11,7 @@ import typing as t
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.settings import site_task_files
-from ...module_utils._base.settings.site_task_files import RedirectFindings
+from ...module_utils._base.settings.site_task_files import RedirectFindings, build_finding
 from .._output.failed_commands import quote_output, quote_task_error
 
 Data = t.Mapping[str, t.Any]
@@ -21,6 +21,7 @@ _TTL = 60
 _LONG_TTL = 300
 #: Values that Ansible treats as true
 _TRUE = ("true", "yes", "on", "y", "t", "1")
+_ADD_ZONES = "add a step with the hosted_zone_id of each zone that clients use"
 #: Fixes for DNS server responses and for errors from the ``nsupdate`` module
 _REMEDIES = {
     "REFUSED": "allow this key to update the name's A and AAAA records, and thaw the zone if it is frozen",
@@ -151,8 +152,8 @@ def _check_target_addresses(targets: t.Mapping[str, str], are_given: bool) -> st
     )
 
 
-def check_nsupdate_results(results: t.Sequence[Data], step: Data) -> str:
-    """Return the reason why the name cannot be redirected, or "".
+def check_nsupdate_results(results: t.Sequence[Data], step: Data) -> list[Data]:
+    """Return the reasons why the name cannot be redirected.
 
     ``results`` come from running ``nsupdate`` in check mode to remove each record type. The module returns no response
     code for an existing record, and does not fail if the server refuses the request.
@@ -162,16 +163,15 @@ def check_nsupdate_results(results: t.Sequence[Data], step: Data) -> str:
     return _check_record_types(_list_existing_types(results), step)
 
 
-def describe_nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
+def describe_nsupdate_failure(results: t.Sequence[Data], step: Data, consequence: str = "") -> list[Data]:
     """Describe the failure of an ``nsupdate`` loop, and suggest a fix."""
     refusal = next((code for code in map(_read_response_code, results) if code not in ("NOERROR", "NXRRSET")), "")
     failed: Data = next((result for result in results if result.get("failed")), {})
     said = f"the server returned {refusal}" if refusal else site_task_files.read_task_error_line(failed)
-    remedy = next((f" Fix: {remedy}." for sign, remedy in _REMEDIES.items() if sign in said), "")
+    remedy = next((remedy for sign, remedy in _REMEDIES.items() if sign in said), "")
     shown = said if refusal else quote_output(said)
-    return (
-        f"{_read_record_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {shown}.{remedy}"
-    )
+    cause = f"{_read_record_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {shown}."
+    return [build_finding(f"{cause} {consequence}".strip(), remedy)]
 
 
 def build_nsupdate_findings(trial: Data, step: Data) -> RedirectFindings:
@@ -188,52 +188,52 @@ def build_nsupdate_findings(trial: Data, step: Data) -> RedirectFindings:
     return RedirectFindings(warnings=_warn_of_ttl(ttl, step), untried=untried, ttl=ttl)
 
 
-def _warn_of_ttl(ttl: int, step: Data) -> list[str]:
+def _warn_of_ttl(ttl: int, step: Data) -> list[Data]:
+    if ttl <= _LONG_TTL:
+        return []
+    name = _read_record_name(step)
     if step["trial"]:
-        warning = (
-            f"{_read_record_name(step)} has a TTL of {ttl} seconds, so clients may take that long to follow a "
-            f"failover. This adds to the recovery time. Fix: lower the TTL to {_TTL}."
+        message = (
+            f"{name} has a TTL of {ttl} seconds, so clients may take that long to follow a failover. This adds to the "
+            "recovery time."
         )
-    else:
-        warning = (
-            f"The old record for {_read_record_name(step)} has a TTL of {ttl} seconds, so clients may cache it for "
-            "that long. Fix: flush their resolvers' caches."
-        )
-    return [warning] if ttl > _LONG_TTL else []
+        return [build_finding(message, f"lower the TTL to {_TTL}")]
+    message = f"The old record for {name} has a TTL of {ttl} seconds, so clients may cache it for that long."
+    return [build_finding(message, "flush their resolvers' caches")]
 
 
 def _read_response_code(result: Data) -> str:
     return str(result.get("dns_rc_str", "NOERROR"))
 
 
-def check_route53_results(results: t.Sequence[Data], step: Data, listing: Data) -> str:
-    """Return the reason why the name cannot be redirected, or "".
+def check_route53_results(results: t.Sequence[Data], step: Data, listing: Data) -> list[Data]:
+    """Return the reasons why the name cannot be redirected.
 
     :param results: the results of querying each record type with the ``route53`` module
     :param listing: the zones from ``route53_info``, which runs only in a trial
     """
-    if step["trial"] and (problem := _check_hosted_zones(listing["hosted_zones"], step["settings"])):
-        return problem
+    if step["trial"] and (problems := _check_hosted_zones(listing["hosted_zones"], step["settings"])):
+        return problems
     for result in results:
         if result["set"] and (result["set"].get("alias") or result["set"].get("identifier")):
             kind = "is an alias" if result["set"].get("alias") else "has a routing policy, such as weights"
-            return (
-                f"{_read_record_name(step)} {kind}, but this step can only change simple records. Fix: redirect it "
-                "manually or with your own task file."
-            )
+            message = f"{_read_record_name(step)} {kind}, but this step can only change simple records."
+            return [build_finding(message, "redirect the name manually or with your own task file")]
     return _check_record_types(_list_existing_types(results), step)
 
 
-def _check_hosted_zones(zones: t.Sequence[Data], settings: Data) -> str:
+def _check_hosted_zones(zones: t.Sequence[Data], settings: Data) -> list[Data]:
     meant = _select_zones(zones, settings)
     if not meant:
-        return f"hosted_zone_id does not refer to a zone named {settings['zone']}. Fix: correct one of these settings."
+        message = f"hosted_zone_id does not refer to a zone named {settings['zone']}."
+        return [build_finding(message, "correct hosted_zone_id or zone in the step's settings")]
     if len(meant) > 1:
-        return (
+        message = (
             f"Route 53 has {len(meant)} zones named {settings['zone']} ({', '.join(meant)}), but a failover would "
-            "change only the first. Fix: add a step with the hosted_zone_id of each zone that clients use."
+            "change only the first."
         )
-    return ""
+        return [build_finding(message, _ADD_ZONES)]
+    return []
 
 
 def _select_zones(zones: t.Sequence[Data], settings: Data) -> list[str]:
@@ -268,7 +268,7 @@ def build_route53_findings(results: t.Sequence[Data], step: Data, listing: Data,
     return RedirectFindings(warnings=warnings, untried=[untried], ttl=ttl)
 
 
-def _warn_of_other_zones(zones: t.Sequence[Data], step: Data, steps: t.Any) -> list[str]:
+def _warn_of_other_zones(zones: t.Sequence[Data], step: Data, steps: t.Any) -> list[Data]:
     """Warn about unchanged zones that may take precedence: private zones of the same name, and subzones."""
     name, own = _read_record_name(step), names.normalise_name(str(step["settings"]["zone"]))
     of_steps = [
@@ -283,29 +283,24 @@ def _warn_of_other_zones(zones: t.Sequence[Data], step: Data, steps: t.Any) -> l
         for zone_id, zone in by_id.items()
         if zone_id not in changed and _is_in_zone(name, zone) and _is_in_zone(zone, own)
     ]
-    warning = (
-        f"Route 53 has other zones that may answer for {name} but are not changed by any step: {', '.join(others)}. "
-        "Fix: add a step with the hosted_zone_id of each zone that clients use."
-    )
-    return [warning] if others else []
+    message = f"Route 53 has other zones that may answer for {name} but are not changed by any step"
+    return [build_finding(f"{message}: {', '.join(others)}.", _ADD_ZONES)] if others else []
 
 
-def describe_route53_failure(results: t.Sequence[Data], step: Data) -> str:
+def describe_route53_failure(results: t.Sequence[Data], step: Data, consequence: str = "") -> list[Data]:
     """Describe the failure of a ``route53`` loop. The module does not handle a rejected key itself."""
     failed: Data = next((result for result in results if result.get("failed")), {})
-    return (
-        f"{_read_record_name(step)} cannot be updated in Route 53: {quote_task_error(failed)}. Fix: check the key, "
-        "its permissions, and the zone, private_zone and hosted_zone_id settings."
-    )
+    cause = f"{_read_record_name(step)} cannot be updated in Route 53: {quote_task_error(failed)}."
+    remedy = "check the key, its permissions, and the zone, private_zone and hosted_zone_id settings"
+    return [build_finding(f"{cause} {consequence}".strip(), remedy)]
 
 
-def _check_record_types(existing: t.Collection[str], step: Data) -> str:
+def _check_record_types(existing: t.Collection[str], step: Data) -> list[Data]:
     """Reject a CNAME. A trial also rejects a missing record as a likely typo, whereas a failover creates it."""
+    name = _read_record_name(step)
     if "CNAME" in existing:
-        return f"{_read_record_name(step)} is a CNAME. Fix: set record to the name that it points to."
+        return [build_finding(f"{name} is a CNAME.", "set record to the name that the CNAME points to")]
     if step["trial"] and not existing:
-        return (
-            f"{_read_record_name(step)} has no A or AAAA record. Fix: check that this is the name and zone that "
-            "clients use."
-        )
-    return ""
+        remedy = "check that this is the name and zone that clients use"
+        return [build_finding(f"{name} has no A or AAAA record.", remedy)]
+    return []

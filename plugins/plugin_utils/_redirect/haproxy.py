@@ -10,11 +10,13 @@ import collections
 import contextlib
 import csv
 import math
+import shlex
 import typing as t
 
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
-from ...module_utils._base.settings.site_task_files import RedirectFindings
+from ...module_utils._base.problems import Way
+from ...module_utils._base.settings.site_task_files import RedirectFindings, build_finding
 from .._output.failed_commands import quote_task_error
 
 Data = t.Mapping[str, t.Any]
@@ -460,12 +462,13 @@ def describe_withdrawal(withdrawn: Data) -> str:
 # -- what the switch leaves open ---------------------------------------------------------------------------------------
 
 
-def _warn_of_other_backends(balancers: t.Iterable[_Balancer], step: Data) -> list[str]:
+def _warn_of_other_backends(balancers: t.Iterable[_Balancer], step: Data) -> list[Data]:
     return [
-        (
+        build_finding(
             f"HAProxy on {hosts} also lists the nodes in {backends}, which this step does not switch, so clients on "
-            "other ports, such as KMIP, will not be redirected. Fix: list every DSM backend in the backend "
-            f"setting{'' if step['trial'] else ', and switch those servers manually now'}."
+            "other ports, such as KMIP, will not be redirected.",
+            "list every DSM backend in the backend "
+            f"setting{'' if step['trial'] else ', and switch those servers manually now'}",
         )
         for backends, hosts in _group_balancers(balancers, lambda balancer: _list_unswitched_backends(balancer, step))
     ]
@@ -486,46 +489,48 @@ def _list_unswitched_backends(balancer: _Balancer, step: Data) -> list[str]:
     return [row.backend for row in (*old, *new)]
 
 
-def _warn_of_templates(balancers: t.Iterable[_Balancer]) -> list[str]:
+def _warn_of_templates(balancers: t.Iterable[_Balancer]) -> list[Data]:
     def sharing_a_name(balancer: _Balancer) -> list[str]:
         disabled = {(row.backend, row.fqdn) for row in balancer.disable if row.fqdn}
         return [row.backend for row in balancer.enable if (row.backend, row.fqdn) in disabled]
 
     return [
-        (
+        build_finding(
             f"HAProxy on {hosts} populates the servers in {backends} from one DNS name, so an enabled server may be "
-            "given another node's address. Fix: replace the server-template with a server line for each node."
+            "given another node's address.",
+            "replace the server-template with a server line for each node",
         )
         for backends, hosts in _group_balancers(balancers, sharing_a_name)
     ]
 
 
-def _warn_of_unreachable(lost: list[str], step: Data) -> list[str]:
-    warning = (
-        f"HAProxy on {', '.join(lost)} is unreachable and was not switched, so it may send clients to other nodes. "
-        f"Fix: before it receives clients again, leave only {', '.join(node['name'] for node in step['nodes'])} "
-        f"enabled in {', '.join(_list_backends(step))}."
+def _warn_of_unreachable(lost: list[str], step: Data) -> list[Data]:
+    warning = build_finding(
+        f"HAProxy on {', '.join(lost)} is unreachable and was not switched, so it may send clients to other nodes.",
+        f"before it receives clients again, leave only {', '.join(node['name'] for node in step['nodes'])} "
+        f"enabled in {', '.join(_list_backends(step))}",
     )
     return [warning] if lost else []
 
 
-def _warn_of_reload(balancers: t.Iterable[_Balancer]) -> list[str]:
+def _warn_of_reload(balancers: t.Iterable[_Balancer]) -> list[Data]:
     def kept_if_the_file_differs(balancer: _Balancer) -> list[str]:
         loses_new = any(row.state & _DISABLED_IN_FILE for row in balancer.enable)
         gets_old = any(not row.state & _DISABLED_IN_FILE for row in balancer.disable)
         return [row.path for row in balancer.enable] if loses_new or gets_old else []
 
     return [
-        (
+        build_finding(
             f"Reloading or restarting HAProxy on {hosts} will undo the switch unless it saves and loads a "
-            f"server-state-file. Fix: in its configuration, remove 'disabled' from {servers} and add it to the other "
-            "servers in the same backend."
+            "server-state-file.",
+            f"in its configuration, remove 'disabled' from {servers} and add it to the other servers in the same "
+            "backend",
         )
         for servers, hosts in _group_balancers(balancers, kept_if_the_file_differs)
     ]
 
 
-def _warn_of_old_processes(balancers: t.Iterable[_Balancer], step: Data) -> list[str]:
+def _warn_of_old_processes(balancers: t.Iterable[_Balancer], step: Data) -> list[Data]:
     """Warn about old HAProxy processes. The socket reaches only the newest process, which cannot see the others."""
 
     def destinations(balancer: _Balancer) -> list[str]:
@@ -533,10 +538,13 @@ def _warn_of_old_processes(balancers: t.Iterable[_Balancer], step: Data) -> list
         return [f"dst [{address}]" if ":" in address else f"dst {address}" for address in addresses]
 
     return [
-        (
+        build_finding(
             f"HAProxy processes on {hosts} that predate a reload will keep their clients on the old nodes until "
-            "hard-stop-after expires. Fix: on that host, stop each haproxy process that this command lists, except the "
-            f"newest: sudo ss -tnp '{condition}'"
+            "hard-stop-after expires.",
+            Way(
+                "on that host, stop each haproxy process that this command lists, except the newest",
+                shell=(f"sudo ss -tnp {shlex.quote(condition)}",),
+            ),
         )
         for condition, hosts in _group_balancers(balancers, destinations, " or ")
     ]

@@ -10,9 +10,11 @@
     id: "{{ carry_out_reported.drill.id }}"
     state: redirected
     problem: "{{ __carry_out_trial_record | default('the run ended during the test, perhaps because a host was unreachable.') }}"
-    findings: >-
-      {{ __carry_out_findings | default({}) | kmsops.fortanix_dsm._merge_findings
-         | combine({'checksums': carry_out_plan.around.facts.redirections | default([])}) }}
+    findings:
+      warnings: "{{ __carry_out_all_findings.warnings | kmsops.fortanix_dsm._format_reasons }}"
+      untried: "{{ __carry_out_all_findings.untried }}"
+      ttl: "{{ __carry_out_all_findings.ttl }}"
+      checksums: "{{ carry_out_plan.around.facts.redirections | default([]) }}"
   delegate_to: "{{ __carry_out_store_host }}"
 
 - name: Test the redirection without moving any clients

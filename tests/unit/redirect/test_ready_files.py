@@ -137,13 +137,13 @@ def test_only_a_backend_whose_new_server_works_loses_its_old_ones(at_first, stat
 def test_another_backend_that_has_the_nodes_is_named(other: str, is_named: bool) -> None:
     answer = balancer(server(OLD["name"], "203.0.113.1"), server("dr1", DR1["address"]), other)
     warnings = haproxy.plan_server_switch([answer], step(backend="dsm", trial=True))["findings"]["warnings"]
-    assert ["also lists the nodes in kmip" in warning for warning in warnings] == [True] * is_named
+    assert ["also lists the nodes in kmip" in warning["message"] for warning in warnings] == [True] * is_named
 
 
 def test_servers_that_dns_fills_get_a_warning() -> None:
     slots = [server(f"dsm{at}", one["address"], fqdn="all.example.com") for at, one in enumerate((OLD, DR1))]
     (warning,) = haproxy.plan_server_switch([balancer(*slots)], step(backend="dsm", trial=True))["findings"]["warnings"]
-    assert "replace the server-template" in warning
+    assert "replace the server-template" in warning["remedy"]
 
 
 @pytest.mark.parametrize(("ttl", "said"), [(60, "did not return the test update"), (None, "no such record")])
@@ -162,15 +162,13 @@ def test_zones_that_hide_the_changed_one_are_named_unless_a_step_has_them() -> N
     steps = [{"tasks": "route53", "settings": {"zone": "example.com", "private_zone": one}} for one in ("no", "yes")]
     records = [{"set": {"ttl": "3600"}}, {"set": []}]
     alone = dns_records.build_route53_findings(records, tried, listing, steps[:1])
-    assert alone["ttl"] == 3600 and "a TTL of 3600 seconds" in alone["warnings"][0]
-    assert "step: example.com (INNER), dsm.example.com (BELOW)." in alone["warnings"][1]
-    assert (
-        "step: dsm.example.com (BELOW)." in dns_records.build_route53_findings([], tried, listing, steps)["warnings"][0]
-    )
+    assert alone["ttl"] == 3600 and "a TTL of 3600 seconds" in alone["warnings"][0]["message"]
+    assert "step: example.com (INNER), dsm.example.com (BELOW)." in alone["warnings"][1]["message"]
+    (warning,) = dns_records.build_route53_findings([], tried, listing, steps)["warnings"]
+    assert "step: dsm.example.com (BELOW)." in warning["message"]
     mistyped = step(trial=True, zone="example.com", hosted_zone_id="ABOVE")
-    assert "hosted_zone_id does not refer to a zone named example.com" in dns_records.check_route53_results(
-        [], mistyped, listing
-    )
+    (problem,) = dns_records.check_route53_results([], mistyped, listing)
+    assert "hosted_zone_id does not refer to a zone named example.com" in problem["message"]
 
 
 @pytest.mark.parametrize(

@@ -58,9 +58,10 @@ def test_no_message_quotes_foreign_output_under_no_log(monkeypatch, no_log):
         raised.value.message,
         build_command_error(context, "reset", ended, "and left data", "RESET_INCOMPLETE", "Repeat it.").message,
         failed_commands.describe_failed_commands(failed, [{"name": "isolate", "argv": ["firewall"]}]),
-        failed_commands.describe_step_failure(failed, {"name": "Copy", "no_log": no_log}),
-        dns_records.describe_nsupdate_failure([failed], step),
-        dns_records.describe_route53_failure([failed], step),
+        str(failed_commands.read_step_failure(failed, {"name": "Copy", "no_log": no_log})),
+        str(failed_commands.read_step_failure({"results": [failed]}, {"name": "Copy", "no_log": no_log})),
+        str(dns_records.describe_nsupdate_failure([failed], step)),
+        str(dns_records.describe_route53_failure([failed], step)),
         haproxy.plan_server_switch([{**failed, "__carry_out_balancer": "lb1"}], step)["problem"],
     ]
     assert [message for message in messages if ("planted" in message) == no_log] == []

@@ -11,6 +11,7 @@ import json
 import typing as t
 
 from .. import names
+from ..problems import Fix, Problem
 
 ISOLATION = "dsm_isolation"
 ISOLATE_ARGV, UNISOLATE_ARGV = "dsm_isolate_argv", "dsm_unisolate_argv"
@@ -36,8 +37,8 @@ class ReadyStep(t.NamedTuple):
 class RedirectFindings(t.TypedDict):
     """Warnings and untested claims from a successful step. They are recorded, so they must not contain secrets."""
 
-    #: sentences, each including a fix
-    warnings: list[str]
+    #: results of :func:`build_finding`
+    warnings: list[t.Mapping[str, t.Any]]
     #: untested claims, each beginning with "that"
     untried: list[str]
     #: how long clients may cache the old address, in seconds
@@ -150,10 +151,16 @@ def _format_nodes(nodes: t.Iterable[Given]) -> str:
     return ", ".join(f"{node['address']} ({node['name']})" if node["address"] else node["name"] for node in nodes)
 
 
+def build_finding(message: str, fix: Fix) -> Given:
+    """Return a step's warning or error as plain data. It has no code, because the role reports it under its own."""
+    return Problem("", message, fix).as_dict()
+
+
 def merge_findings(by_step: t.Mapping[str, RedirectFindings]) -> RedirectFindings:
     """Combine the findings of several steps."""
+    warnings = dict.fromkeys(Problem.from_dict(one) for found in by_step.values() for one in found["warnings"])
     return RedirectFindings(
-        warnings=list(dict.fromkeys(warning for found in by_step.values() for warning in found["warnings"])),
+        warnings=[warning.as_dict() for warning in warnings],
         untried=list(dict.fromkeys(claim for found in by_step.values() for claim in found["untried"])),
         ttl=max((found["ttl"] for found in by_step.values()), default=0),
     )

@@ -17,7 +17,7 @@ from ..._base.errors import DsmError, Refused
 from ..._base.filesystem.disk import FULL
 from ..._base.module import ModuleContext
 from ..._base.parsers.json_documents import format_utc_time
-from ..._base.problems import UNCHECKED, Problem
+from ..._base.problems import DATA_LOSS, Problem
 from ..._base.settings.appliance import format_appliance_keys
 from ..._cluster import local_node, peer_results
 from ..._cluster.cluster_model import DATABASE, Pod
@@ -290,11 +290,11 @@ class DatabaseKeeper:
                 "reset. A copy made before a wipe needs little space if it is on the same mount as "
                 f"{self._source}.{kept_copies.describe_copies_taking_space(self._place)}"
             )
-            return Problem("NO_SPACE", message, remedy, risk=UNCHECKED, scope=about)
+            return Problem("NO_SPACE", message, remedy, risk=DATA_LOSS, scope=about)
         remedy = (
             f"Check these directories on the node, and correct {format_appliance_keys('database_path', 'kept_path')}."
         )
-        return Problem("NOT_KEPT", message, remedy, risk=UNCHECKED, scope=about)
+        return Problem("NOT_KEPT", message, remedy, risk=DATA_LOSS, scope=about)
 
 
 def _find_sufficient_copy(earlier: t.Iterable[KeptCopy], files: t.Collection[str]) -> KeptCopy | None:

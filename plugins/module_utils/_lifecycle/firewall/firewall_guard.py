@@ -239,7 +239,7 @@ def remove_isolation(tables: t.Iterable[RuleTable], run: Run) -> str:
         except OSError as error:
             warnings.append(
                 f"{path} contains the isolation rules and cannot be changed ({error.strerror}). These rules will "
-                "block all clients after the next reboot. Fix: Save the current firewall rules to that file."
+                "block all clients after the next reboot, unless you save the current firewall rules to that file."
             )
     if os.path.exists(DIRECTORY):
         shutil.rmtree(DIRECTORY)

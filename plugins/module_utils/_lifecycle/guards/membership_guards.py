@@ -15,8 +15,8 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._base.names import may_be_same_node
-from ..._base.output.rerun_offers import build_offer
-from ..._base.problems import UNCHECKED, Problem, Problems
+from ..._base.output.playbook_commands import build_rerun
+from ..._base.problems import DELAY, UNCHECKED, Problem, Problems, Way
 from ..._base.settings.appliance import format_appliance_keys
 from ..._cluster import quorum
 from ..._cluster.cluster_model import ClusterReading, Member, NodeIdentity
@@ -107,11 +107,12 @@ def _check_dead_nodes(others: t.Sequence[Member], also_dead: t.Sequence[str], ri
     down = [member.name for member in others if not member.up(ring_known) and member not in declared_dead]
     if down:
         all_dead = ",".join([member.name for member in declared_dead] + down)
-        give_up = build_offer("If it is permanently lost (module option also_dead), add", dsm_also_dead=all_dead)
-        remedy = f"Repair the unhealthy node first; it will rejoin when it boots. {give_up.text}."
-        reasons.append(
-            Problem("OTHER_NODE_DOWN", f"other nodes are unhealthy: {', '.join(down)}.", [remedy, *(give_up,)])
-        )
+        give_up = build_rerun(dsm_also_dead=all_dead)
+        ways = [
+            Way("Repair the unhealthy node first; it will rejoin when it boots."),
+            Way("If it is permanently lost, say so (module option also_dead)", give_up, is_override=True),
+        ]
+        reasons.add("OTHER_NODE_DOWN", f"other nodes are unhealthy: {', '.join(down)}.", ways)
     alive = [member.name for member in declared_dead if member.up(ring_known)]
     if alive:
         reasons.add(
@@ -173,7 +174,7 @@ def check_join_arguments(
             "PEER_NOT_MEMBER",
             f"{peer!a} is not one of the cluster's nodes ({', '.join(members)}).",
             "Set the 'peer' option to one of these nodes. If the nodes share the current address, override this check.",
-            risk=UNCHECKED,
+            risk=DELAY,
         )
     return reasons
 
@@ -191,7 +192,7 @@ def check_token_expiry(expires: float | None, now: float) -> list[Problem]:
         "TOKEN_EXPIRED",
         f"the token expired {now - expires:.0f} s ago, according to this host's clock.",
         "Create a new token with join_token and try again. This attempt made no changes.",
-        risk=UNCHECKED,
+        risk=DELAY,
     )
 
 

@@ -47,17 +47,14 @@
           register: __carry_out_found
       rescue:
         - name: Report the dynamic DNS failure
-          ansible.builtin.fail:
-            msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
+          kmsops.fortanix_dsm.refuse:
+            reasons: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
           no_log: false
 
     - name: Check that dynamic DNS can redirect the name
-      ansible.builtin.fail:
-        msg: "{{ __carry_out_dns_problem }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_nsupdate_results(dsm_step) }}"
       no_log: false
-      when: __carry_out_dns_problem | length > 0
-      vars:
-        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_nsupdate_results(dsm_step) }}"
 
     - name: Test that the DNS server stores a change
       when: dsm_step.trial
@@ -79,8 +76,8 @@
           register: __carry_out_dns_trial
 
         - name: Check that the DNS server accepted the change
-          ansible.builtin.fail:
-            msg: "{{ [__carry_out_dns_trial | combine({'failed': true})] | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
+          kmsops.fortanix_dsm.refuse:
+            reasons: "{{ [__carry_out_dns_trial | combine({'failed': true})] | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}"
           no_log: false
           when: __carry_out_dns_trial.rc | default(1) != 0
 
@@ -120,8 +117,8 @@
           loop_control: *each_type
       rescue:
         - name: Report the dynamic DNS failure
-          ansible.builtin.fail:
-            msg: >-
-              {{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step) }}
-              {{ __carry_out_changes.if_failed }}
+          kmsops.fortanix_dsm.refuse:
+            reasons: >-
+              {{ ansible_failed_result.results | default([ansible_failed_result])
+                 | kmsops.fortanix_dsm._describe_nsupdate_failure(dsm_step, __carry_out_changes.if_failed) }}
           no_log: false

@@ -12,5 +12,3 @@
     warning: "{{ __carry_out_all_findings.warnings }}"
     note: "{{ __carry_out_all_findings.untried | map('regex_replace', '^(.+)$', 'Not tested: \\1.') | list }}"
   no_log: false
-  vars:
-    __carry_out_all_findings: "{{ __carry_out_findings | kmsops.fortanix_dsm._merge_findings }}"

@@ -45,17 +45,14 @@
           register: __carry_out_found
       rescue:
         - name: Report the Route 53 failure
-          ansible.builtin.fail:
-            msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}"
+          kmsops.fortanix_dsm.refuse:
+            reasons: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}"
           no_log: false
 
     - name: Check that Route 53 can redirect the name
-      ansible.builtin.fail:
-        msg: "{{ __carry_out_dns_problem }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_route53_results(dsm_step, __carry_out_zones) }}"
       no_log: false
-      when: __carry_out_dns_problem | length > 0
-      vars:
-        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._check_route53_results(dsm_step, __carry_out_zones) }}"
 
     - name: Report the Route 53 findings
       ansible.builtin.include_tasks: redirect_findings.yml
@@ -96,8 +93,8 @@
           loop_control: *each_type
       rescue:
         - name: Report the Route 53 failure
-          ansible.builtin.fail:
-            msg: >-
-              {{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._describe_route53_failure(dsm_step) }}
-              {{ __carry_out_changes.if_failed }}
+          kmsops.fortanix_dsm.refuse:
+            reasons: >-
+              {{ ansible_failed_result.results | default([ansible_failed_result])
+                 | kmsops.fortanix_dsm._describe_route53_failure(dsm_step, __carry_out_changes.if_failed) }}
           no_log: false

@@ -122,7 +122,7 @@ def test_a_reason_is_one_line_and_a_soft_one_says_how_to_accept_it():
     hard = {"code": "A", "message": "It is gone.", "remedy": "Bring it back."}
     soft = dict(hard, hard=False)
     assert reason_wording.format_reasons([hard]) == ["A: It is gone. Fix: Bring it back."]
-    assert reason_wording.format_reasons([soft])[0].endswith("""To override it: -e dsm_accept=A.""")
+    assert reason_wording.format_reasons([soft])[1] == "To override A: rerun with -e dsm_accept=A."
 
 
 @pytest.mark.parametrize(
