@@ -15,8 +15,8 @@ import yaml
 ROOT = Path(__file__).resolve().parents[3]
 #: A fix's label, one of our command lines, or an option for the operator to add
 FLATTENED = re.compile(r"\bFix:|\bansible(-playbook)? -i\b|(?<![\w-])-e \W?dsm_\w+=")
-#: These texts are not printed in a summary: the descriptions of AWX objects, and the options for the molecule command.
-EXEMPT = ("playbooks/vars/awx_kit.yml", "playbooks/private/begin_molecule.yml")
+#: Its option is for the molecule command, which a summary does not adapt.
+EXEMPT = ("playbooks/private/begin_molecule.yml",)
 
 
 def list_texts(value: Any) -> Iterator[str]:
@@ -38,7 +38,7 @@ def test_no_task_writes_a_fix_or_a_command_into_a_text() -> None:
         for text in list_texts(yaml.load((ROOT / path).read_bytes(), yaml.CSafeLoader))
         if (found := FLATTENED.search(text))
     ]
-    assert flattened == []
+    assert not flattened, "\n".join(flattened)
 
 
 @pytest.mark.parametrize(
