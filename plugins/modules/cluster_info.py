@@ -86,6 +86,8 @@ membership:
   description:
     - V(none) if the node has no cluster state. V(member) if its control plane lists it or its service is healthy.
       V(leftover) if it has cluster state but is not a member. V(unknown) if membership cannot be determined.
+    - A member also reports V(leftover) if DSM is down on it and its control plane refuses connections, as it does
+      without a quorum. Do not wipe a node because of this value alone.
   returned: success
   type: str
   sample: member

@@ -56,13 +56,13 @@ options:
   api_key:
     description:
       - API key of an app. If set, the read request is a login. Otherwise, it is a version query.
+      - Only a login proves that clients can read, because a version query needs no database.
       - The key is used only for an endpoint that appears to be V(read_only).
     type: str
   kubeconfig:
     description:
       - Path of the administrator's kubeconfig, if this host is a cluster member. If set, the module also reads the
-        nodes and the database ring. It uses the control plane's cache, so this works even if the control plane has lost
-        its quorum.
+        nodes and the database ring. The nodes and their labels are unknown while the control plane has no quorum.
     type: path
   nodetool_argv:
     description:
@@ -136,7 +136,7 @@ endpoints:
       type: str
       sample: full
     reason:
-      description: Problem for the state, in one sentence.
+      description: Reason for the state, in one sentence.
       type: str
       sample: all replicas respond
     answers:

@@ -110,7 +110,8 @@ def classify_endpoint(answers: Mapping[str, HealthAnswer], second_reading: bool 
     """Return the state of one endpoint from the results of ``plain``, ``quorum`` and ``all``.
 
     ``second_reading`` indicates whether a later read request (login or version) succeeded while the quorum check was
-    still failing. It is ``None`` if no such request was made. Only ``True`` proves read-only mode.
+    still failing. It is ``None`` if no such request was made. Only ``True`` results in ``read_only``. A version
+    request needs no database, so only a login proves that clients can read.
     """
     doubt = _check_responder(answers)
     if doubt:
@@ -137,7 +138,7 @@ def classify_endpoint(answers: Mapping[str, HealthAnswer], second_reading: bool 
     if everyone == _YES:
         return EndpointVerdict("unknown", "the responses contradict each other")
     if second_reading:
-        return EndpointVerdict("read_only", "the global quorum is lost; read requests still work")
+        return EndpointVerdict("read_only", "the global quorum is lost, but the service still responds")
     if second_reading is None:
         return EndpointVerdict("unknown", "the global quorum is lost, and no read request was tried")
     return EndpointVerdict("unknown", "one check found no global quorum, but a second one did not confirm it")

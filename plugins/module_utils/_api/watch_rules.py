@@ -24,8 +24,8 @@ NEXT_STEPS = {
     "full": "Nothing to do.",
     "degraded": "Writes still work. Find the unresponsive node and bring it back before another node fails.",
     "read_only": (
-        "Reads still work, but writes are failing. Do not remove any nodes: they will rejoin automatically when "
-        "they start."
+        "Writes are failing, and reads may be failing too. Do not remove any nodes: they will rejoin automatically "
+        "when they start."
     ),
     "down": "No node is serving requests. Run cluster_status, and restore power and network connectivity first.",
     "split_brain": (

@@ -2,11 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads a cluster's nodes and database ring quickly, even if its control plane has lost quorum.
+"""Reads a cluster's nodes from the API server's cache, which is quick, and the ring from this node's database.
 
-Without etcd quorum, ``kubectl get`` fails after about ten seconds, but the API server still responds from its cache.
-The cache provides the nodes and their labels. Their cached Ready state is ignored because it may be outdated. The
-database ring is the current view from this node's database.
+The API server stops answering within 30 seconds after etcd has lost its quorum. The nodes and their labels are then
+unknown, and the ring can be read only with a ``nodetool`` command that does not need Kubernetes.
 """
 
 from __future__ import annotations

@@ -29,17 +29,19 @@ def classify_own_membership(state_present: bool, answer: str, api_status: int | 
     """
     if answer == "listed":
         return MEMBER, "its own control plane lists it"
+    # The API server also refuses connections while etcd has no quorum.
+    doubt = ". Its cluster may only have lost its quorum" if answer == "refused" else ""
     if api_status == 204:
         if answer in OUT:  # a load balancer may have forwarded the health check to a member
             return MEMBER, (
-                "DSM is responding at its address. If the node was removed, other nodes may be responding in its "
-                "place: block its connections to them, then rerun"
+                f"DSM is responding at its address{doubt}. If the node was removed, other nodes may be responding in "
+                "its place: block its connections to them, then rerun"
             )
         return MEMBER, "its DSM service reports that it is healthy"
     if not state_present:
         return NONE, "it holds no cluster data"
     if answer in OUT:
-        return LEFTOVER, f"it holds cluster data but is no longer a member ({answer})"
+        return LEFTOVER, f"it holds cluster data, but no control plane lists it ({answer}){doubt}"
     return UNKNOWN, f"it holds cluster data, but its control plane is not responding ({answer})"
 
 
