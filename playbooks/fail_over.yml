@@ -48,10 +48,3 @@
       always:
         - name: Sign this run's events and report, even after a failure
           ansible.builtin.import_tasks: private/tasks/sign_recovery.yml
-
-    - name: Show the inventory changes required after client redirection
-      ansible.builtin.import_tasks: private/tasks/show_groups_after_failover.yml
-      when:
-        - __dsm_opens
-        - not ansible_check_mode
-        - __dsm_awaits_approval is not defined
