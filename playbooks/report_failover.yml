@@ -25,14 +25,11 @@
         note: "{{ __dsm_steps + __dsm_unread }}"
         is_lasting: true
       no_log: false
-      vars: &unknown
+      vars:
         # The step that has redirected the clients passes it on.
         __dsm_time: "{{ [__dsm_time_to_serve | default('')] | select | list }}"
         __dsm_steps: "{{ __dsm_awx_nodes.json.results | default([]) | kmsops.fortanix_dsm._format_workflow_steps(__dsm_awx_approvals.results | default([])) }}"
         __dsm_unread: "{{ __dsm_awx_nodes | kmsops.fortanix_dsm._explain_unread_steps if __dsm_workflow_job else [] }}"
-        __dsm_no_step: >-
-          STEP_MISSING: This playbook reports the outcome of an AWX workflow, but it did not receive an outcome from AWX.
-          Fix: To see the current state of the clusters, run: ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
 
 - name: Show the state of all clusters
   ansible.builtin.import_playbook: cluster_status.yml
@@ -53,17 +50,30 @@
             next: "{{ __dsm_advice.next | default([]) | kmsops.fortanix_dsm._from_host }}"
       no_log: false
 
+    - name: Fail if AWX passed no outcome
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: STEP_MISSING
+            message: This playbook reports the outcome of an AWX workflow, but it did not receive an outcome from AWX.
+            ways: [{text: to see the current state of the clusters, command: {playbook: cluster_status}}]
+        is_refusal: false
+      no_log: false
+      when:
+        - not ('dsm_failover_complete' | kmsops.fortanix_dsm._setting)
+        - not ('dsm_failover_ended' | kmsops.fortanix_dsm._setting)
+
     - name: Fail unless clients were redirected
       ansible.builtin.fail:
-        msg: "{{ 'dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true) }}"
+        msg: "{{ 'dsm_failover_ended' | kmsops.fortanix_dsm._setting }}"
       no_log: false
       when: not ('dsm_failover_complete' | kmsops.fortanix_dsm._setting)
-      vars: *unknown
 
     - name: Fail if the recovered cluster was not accepted
-      ansible.builtin.fail:
-        msg: >-
-          NOT_ACCEPTED: Clients are using the restored cluster, but it is not making backups, because no operator has approved it.
-          Fix: Launch the workflow again, and enter the approver's name.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: NOT_ACCEPTED
+            message: Clients are using the restored cluster, but it is not making backups, because no operator has approved it.
+            remedy: Launch the workflow again, and enter the approver's name.
+        is_refusal: false
       no_log: false
       when: "'dsm_accepted_by' | kmsops.fortanix_dsm._setting | default('dsm_attested_by' | kmsops.fortanix_dsm._setting, true) | string | trim | length == 0"

@@ -12,16 +12,24 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.harm import Harm
-from ...module_utils._base.manual_steps import Action, ManualStep
 from ...module_utils._base.output.entry_wording import format_entry
-from ...module_utils._base.output.playbook_commands import format_command
+from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, Entry, SummaryFields
-from ...module_utils._base.problems import Way
-from ...module_utils._plan.next_steps.work import Kind, Work, list_next_ways, select_next_work, sort_by_harm
-from ...module_utils._plan.next_steps.work_results import parse_work
+from ...module_utils._base.problems import Problem, Way
+from ...module_utils._plan.next_steps.work import (
+    Kind,
+    Work,
+    build_work,
+    has_command,
+    is_emergency,
+    list_cautions,
+    list_next_ways,
+    select_next_work,
+    sort_by_harm,
+)
 from . import status, status_report
-from .merged_work import Fact, list_readiness_work, merge_node_work
-from .node_work import list_node_work
+from .merged_work import Fact, list_readiness_work
+from .node_work import add_node_problems, list_node_problems
 from .site_summary import build_work_fields
 from .status import ClusterStatus, Result
 
@@ -37,7 +45,7 @@ _STATE_WORDS = {
     status.DOWN: "DOWN",
     status.UNKNOWN: "UNKNOWN",
 }
-_EMERGENCIES = {
+_EMERGENCIES: dict[Harm | None, str] = {
     Harm.TWO_CLUSTERS: "Hosts of another cluster are running alongside production.",
     Harm.NO_SERVICE: "Clients may be without service.",
 }
@@ -53,8 +61,8 @@ def build_cluster_status(
     """
     declared = _declare_nodes(hosts, hostvars)
     found = status.derive_cluster_status(declared, asked)
-    items = _add_urgent_step(list_node_work(found), urgent)
-    with_steps = [work for work in items if work.kind is Kind.URGENT] if urgent and alone else items
+    items = _add_urgent_step(list_node_problems(found), urgent)
+    with_steps = [work for work in items if work.code == Kind.URGENT] if urgent and alone else items
     return _describe_cluster(found, declared, items, with_steps)
 
 
@@ -69,17 +77,16 @@ def build_status_summary(
     """Return the cluster's state (``found``) and the summary ``fields``. Both include the site's outstanding work."""
     declared = _declare_nodes(hosts, hostvars)
     found = status.derive_cluster_status(declared, asked)
-    of_nodes = list_node_work(found)
-    items = _add_urgent_step(merge_node_work(parse_work(site_work), of_nodes, found.is_writable), urgent)
+    of_nodes = list_node_problems(found)
+    items = _add_urgent_step(add_node_problems([Work.from_dict(work) for work in site_work], found), urgent)
     selected = select_next_work(items) if site_work else items
     described = _describe_cluster(found, declared, of_nodes, selected)
 
     of_readiness = [work for work in list_readiness_work(readiness_facts, items) if work.ways]
-    has_command = any(work.has_command for work in selected)
-    worst_finding = [] if has_command or not found.is_writable else of_readiness[:1]
+    worst_finding = [] if any(map(has_command, selected)) or not found.is_writable else of_readiness[:1]
     fields = build_work_fields([*items, *worst_finding], [*selected, *worst_finding])
     if worst_finding and len(of_readiness) > 1:
-        more = f"Review the other readiness findings: {format_command('report_readiness')}"
+        more = Way("review the other readiness findings", build_command("report_readiness"))
         fields = fields.extended(SummaryFields(next=[more]))
     fields = fields._replace(
         result=_describe_result(found, items),
@@ -101,19 +108,18 @@ def _declare_nodes(hosts: t.Iterable[str], hostvars: HostVariables) -> list[stat
     return declared
 
 
-def _add_urgent_step(items: list[Work], urgent: str) -> list[Work]:
+def _add_urgent_step(items: list[Problem], urgent: str) -> list[Problem]:
     if not urgent:
         return items
-    way = Way(first=(ManualStep(Action.REPAIR, detail=urgent),))
-    return sort_by_harm([*items, Work(Kind.URGENT, Harm.NO_SERVICE, ways=(way,))])
+    return sort_by_harm([*items, build_work(Kind.URGENT, Harm.NO_SERVICE, (), "", urgent)])
 
 
-def _find_emergency(items: t.Sequence[Work]) -> Work | None:
+def _find_emergency(items: t.Sequence[Problem]) -> Problem | None:
     """Return the worst emergency that the run has observed. The harm of ``cluster_status_urgent`` is unknown."""
-    return next((work for work in items if work.is_emergency and work.kind is not Kind.URGENT), None)
+    return next((work for work in items if is_emergency(work) and work.code != Kind.URGENT), None)
 
 
-def _describe_result(found: ClusterStatus, items: t.Sequence[Work]) -> list[str]:
+def _describe_result(found: ClusterStatus, items: t.Sequence[Problem]) -> list[str]:
     """Return the Result field. If production can write, an emergency comes before the state of its nodes."""
     of_nodes = f"{_STATE_WORDS[found.state]}. {status_report.format_headline(found)}"
     emergency = _find_emergency(items)
@@ -122,7 +128,7 @@ def _describe_result(found: ClusterStatus, items: t.Sequence[Work]) -> list[str]
     return [f"ACTION NEEDED. {_EMERGENCIES[emergency.harm]}", f"Production itself is {of_nodes}"]
 
 
-def _rate_status(found: ClusterStatus, items: t.Sequence[Work]) -> str:
+def _rate_status(found: ClusterStatus, items: t.Sequence[Problem]) -> str:
     if not found.is_writable or _find_emergency(items):
         return BAD
     return CAUTION if items else GOOD
@@ -134,12 +140,14 @@ def _format_on_one_line(entry: Entry) -> str:
 
 
 def _describe_cluster(
-    found: ClusterStatus, declared: t.Sequence[status.DeclaredNode], causes: t.Sequence[Work], steps: t.Sequence[Work]
+    found: ClusterStatus,
+    declared: t.Sequence[status.DeclaredNode],
+    causes: t.Sequence[Problem],
+    steps: t.Sequence[Problem],
 ) -> dict[str, t.Any]:
     """Return a status in its released format, in which the cause and the next steps are each a single string."""
-    findings = [finding for work in causes for finding in work.findings]
-    cautions = [caution for work in steps for caution in work.cautions]
-    instructions = " ".join(map(_format_on_one_line, dict.fromkeys([*list_next_ways(steps), *cautions])))
+    findings = [problem.message for problem in causes if problem.message]
+    instructions = " ".join(map(_format_on_one_line, dict.fromkeys([*list_next_ways(steps), *list_cautions(steps)])))
     cause = " ".join(findings) or _NO_CAUSE
     following = instructions or _NOTHING
     headline = status_report.format_headline(found)

@@ -2,99 +2,148 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Lists the work items that arise from the health checks of production's nodes. No side effects."""
+"""Lists the problems that the health checks of production's nodes show, and adds them to the site's list.
+
+No side effects. Messages count unreachable nodes without naming them, because the summary lists them with the cause.
+"""
 
 from __future__ import annotations
 
 import shlex
 import typing as t
+from dataclasses import replace
 
 from ...module_utils._base.harm import Harm
 from ...module_utils._base.manual_steps import Condition, When
-from ...module_utils._base.output.playbook_commands import HOST, AnsibleCommand
-from ...module_utils._base.problems import Way
+from ...module_utils._base.output.playbook_commands import HOST, AnsibleCommand, build_command
+from ...module_utils._base.output.tables import group_by_key
+from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster import quorum
 from ...module_utils._plan.next_steps.common_ways import NEW_HOST, build_replace_command
 from ...module_utils._plan.next_steps.outages import build_restart_way
-from ...module_utils._plan.next_steps.work import Kind, Work, sort_by_harm
+from ...module_utils._plan.next_steps.work import Kind, build_work, is_start_forbidden, list_cautions, sort_by_harm
 from .layout_report import format_name_list
 from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, ClusterStatus, NodeFinding, NodeStatus
 from .status_findings import (
+    WAIT_FOR_NODES,
     build_fault,
     format_datacenters,
     format_node_names,
     format_nodes_with_verb,
     list_node_faults,
+    list_pod_commands,
 )
 
 _KEEP_NODES = "Do not remove any nodes."
 _CHECK_CONNECTION = "check this controller's network connection, including any VPN"
+_LOOK_AGAIN = build_work(
+    Kind.UNDETERMINED, Harm.CHORE, (), "", Way("check the rest of the site", build_command("cluster_status"))
+)
+#: Both the site's assessment and the health checks report these problems.
+_NODES_DOWN = (Kind.OUTAGE, Kind.MEMBER_DOWN)
+#: The steps of these problems also deal with the members that are down.
+_MEMBERSHIP_CHANGES = (Kind.UNFINISHED_REPLACEMENT, Kind.EMPTIED_MEMBER, Kind.UNFINISHED_MOVE)
 
 
-def list_node_work(found: ClusterStatus) -> list[Work]:
-    """Return a cluster's work items, sorted by harm. The list is empty if all nodes are healthy."""
-    faults = [*_list_changed_labels(found), *_list_state_work(found)]
-    if found.state not in (FULL, DEGRADED):
-        faults = [work._replace(harm=min(work.harm, Harm.NO_SERVICE)) for work in faults]
-        faults += _list_missing_labels(found)
-    return sort_by_harm([*_list_connection_work(found), *faults])
+def add_node_problems(of_site: t.Sequence[Problem], found: ClusterStatus) -> list[Problem]:
+    """Return the site's problems together with those of its nodes, sorted by harm.
+
+    The health checks are more recent, so they decide whether nodes are down. The site's assessment decides what to do
+    about it, because the planner has checked its steps.
+    """
+    of_nodes = list_node_problems(found)
+    has_outage_ended = found.is_writable and any(problem.code == Kind.OUTAGE for problem in of_site)
+    if has_outage_ended:
+        return [*of_nodes, _LOOK_AGAIN]
+    superseded = [*_NODES_DOWN, *(problem.code for problem in of_nodes)]
+    remaining = [problem for problem in of_site if problem.code not in superseded]
+    return sort_by_harm([*remaining, *(_apply_planned_steps(problem, of_site) for problem in of_nodes)])
 
 
-def _list_connection_work(found: ClusterStatus) -> list[Work]:
-    """Return a work item if the querying host's own network may be down, which would make other advice unreliable."""
+def _apply_planned_steps(problem: Problem, of_site: t.Sequence[Problem]) -> Problem:
+    """Return a problem with the site's steps instead of its own, if the site has a plan for its nodes."""
+    if problem.code not in _NODES_DOWN:
+        return problem
+    if planned := next((other for other in of_site if other.code == problem.code), None):
+        cautions = dict.fromkeys(list_cautions([planned, problem]))
+        harm = planned.harm or Harm.NO_SERVICE
+        forbids_start = is_start_forbidden([planned])
+        return build_work(problem.code, harm, [problem.subject], problem.message, planned.ways, cautions, forbids_start)
+    if is_start_forbidden(of_site) or any(other.code in _MEMBERSHIP_CHANGES for other in of_site):
+        return Problem(problem.code, problem.message, subject=problem.subject, harm=problem.harm)
+    return problem
+
+
+def list_node_problems(found: ClusterStatus) -> list[Problem]:
+    """Return a cluster's problems, sorted by harm. The list is empty if all nodes are healthy."""
+    problems = [*_list_changed_labels(found), *_list_state_problems(found)]
+    if not found.is_writable:
+        # Without a majority of running hosts, no repair on the others brings the quorum back.
+        running = len(found.nodes) - len(_list_unreachable_nodes(found))
+        if quorum.is_majority(running, len(found.nodes)):
+            problems = [replace(problem, harm=Harm.NO_SERVICE) for problem in problems]
+        problems += _list_missing_labels(found)
+    return sort_by_harm([*_list_connection_problems(found), *problems])
+
+
+def _list_connection_problems(found: ClusterStatus) -> list[Problem]:
+    """Return a problem if the querying host's own network may be down, which would make other advice unreliable."""
     if found.nothing_responds:
-        work = build_fault("", _CHECK_CONNECTION)
+        message, check = "", _CHECK_CONNECTION
     elif found.cut_off == CONTROLLER:
-        work = build_fault("This controller has no connection to the nodes.", _CHECK_CONNECTION)
+        message, check = "This controller has no connection to the nodes.", _CHECK_CONNECTION
     elif found.cut_off:
-        work = build_fault(f"{found.cut_off} has no connection to the nodes.", f"check {found.cut_off}'s network")
+        message, check = f"{found.cut_off} has no connection to the nodes.", f"check {found.cut_off}'s network"
     else:
         return []
-    return [work._replace(kind=Kind.OWN_CONNECTION, harm=Harm.NO_SERVICE)]
+    return [build_work(Kind.OWN_CONNECTION, Harm.NO_SERVICE, (), message, check)]
 
 
-def _list_state_work(found: ClusterStatus) -> list[Work]:
+def _list_state_problems(found: ClusterStatus) -> list[Problem]:
     if found.state == FULL:
-        return _list_healthy_cluster_work(found)
+        return _list_healthy_cluster_problems(found)
     if found.state == DEGRADED:
-        return _list_degraded_cluster_work(found)
+        return _list_degraded_cluster_problems(found)
     if found.state == UNKNOWN and found.problems:
-        return [build_fault(f"{found.problems[0].rstrip('.')}.", "fix this error, then rerun cluster_status")]
+        message = f"{found.problems[0].rstrip('.')}."
+        return [build_work(Kind.NODE_FAULT, Harm.NO_SERVICE, (), message, "fix this error, then rerun cluster_status")]
     if _may_have_quorum(found):
         return [*list_node_faults(found.nodes), *_list_down_members(found)]
-    return [*list_node_faults(found.nodes), _build_lost_quorum_work(found)]
+    return [*list_node_faults(found.nodes), _describe_lost_quorum(found)]
 
 
-def _list_healthy_cluster_work(found: ClusterStatus) -> list[Work]:
-    items = []
+def _list_healthy_cluster_problems(found: ClusterStatus) -> list[Problem]:
+    problems = []
     unheard = sorted({place for node in found.nodes for place in node.unheard})
     if unheard and not found.cut_off:
         places = format_name_list(unheard, "and")
-        items.append(build_fault(f"Some nodes are unreachable from {places}.", f"check the network from {places}"))
+        message = f"Some nodes are unreachable from {places}."
+        problems.append(build_fault((), message, f"check the network from {places}"))
     if distrusted := [node for node in found.nodes if node.problem]:
-        finding = f"Not all hosts trust {format_node_names(distrusted)}: {distrusted[0].problem.rstrip('.')}."
-        items.append(build_fault(finding, distrusted[0].remedy))
-    return items
+        message = f"Not all hosts trust {format_node_names(distrusted)}: {distrusted[0].problem.rstrip('.')}."
+        problems.append(build_fault(distrusted, message, distrusted[0].remedy))
+    return problems
 
 
-def _list_degraded_cluster_work(found: ClusterStatus) -> list[Work]:
-    """Return the work items for a cluster that accepts writes, but has nodes or replicas that are not working."""
-    items = [*list_node_faults(found.nodes), *_list_down_members(found)]
+def _list_degraded_cluster_problems(found: ClusterStatus) -> list[Problem]:
+    """Return the problems of a cluster that accepts writes, but has nodes or replicas that are not working."""
+    problems = [*list_node_faults(found.nodes), *_list_down_members(found)]
     without_quorum = [
         node for node in found.nodes if node.responds and node.works != FULL and node.finding is NodeFinding.NONE
     ]
     if without_quorum:
-        finding = (
+        message = (
             f"{format_datacenters(without_quorum)} has no global quorum, but the other nodes do: "
             "the network between them is down."
         )
-        split = build_fault(finding, "repair the network between the data centres", waits=True)
-        return [split._replace(cautions=(_KEEP_NODES,)), *items]
-    if not items:
-        finding = "All nodes are responding, but some database replicas are not."
-        return [build_fault(finding, "check the database with nodetool status", waits=True)]
-    *others, last = items
-    return [*others, last._replace(findings=(*last.findings, *_describe_failure_margin(found)))]
+        repair = WAIT_FOR_NODES._replace(text=f"repair the network between the data centres, {WAIT_FOR_NODES.text}")
+        hosts = [node.name for node in without_quorum]
+        return [build_work(Kind.NODE_FAULT, Harm.NO_MARGIN, hosts, message, repair, [_KEEP_NODES]), *problems]
+    if not problems:
+        message = "All nodes are responding, but some database replicas are not."
+        return [build_fault((), message, ["check the database with nodetool status", WAIT_FOR_NODES])]
+    *others, last = problems
+    return [*others, replace(last, message=" ".join([last.message, *_describe_failure_margin(found)]))]
 
 
 def _describe_failure_margin(found: ClusterStatus) -> list[str]:
@@ -115,74 +164,73 @@ def _may_have_quorum(found: ClusterStatus) -> bool:
     return quorum.is_majority(unchecked, len(found.nodes)) and not denies_quorum
 
 
-def _list_unreachable_nodes(found: ClusterStatus) -> list[NodeStatus]:
-    return [node for node in found.nodes if node.finding is NodeFinding.SILENT]
+def _list_unreachable_nodes(found: ClusterStatus) -> tuple[str, ...]:
+    """Return the nodes that show no sign of life, in the order in which the summary lists unreachable hosts."""
+    return tuple(sorted(node.name for node in found.nodes if node.finding is NodeFinding.SILENT))
 
 
-def _list_down_members(found: ClusterStatus) -> list[Work]:
-    """Return the work item for unreachable nodes when the remaining nodes may be enough for writes."""
-    unreachable = _list_unreachable_nodes(found)
-    if not unreachable:
+def _list_down_members(found: ClusterStatus) -> list[Problem]:
+    """Return the problem of unreachable nodes when the remaining nodes may be enough for writes."""
+    hosts = _list_unreachable_nodes(found)
+    if not hosts:
         return []
-    hosts = tuple(node.name for node in unreachable)
     command = build_replace_command(hosts[0], NEW_HOST)
-    replace = Way(condition=Condition(When.BEYOND_REPAIR, hosts), command=command, text=f"replace {hosts[0]}")
-    finding = f"{format_nodes_with_verb(unreachable, 'is', 'are')} down or unreachable."
-    return [Work(Kind.MEMBER_DOWN, Harm.NO_MARGIN, hosts, (finding,), (build_restart_way(hosts), replace))]
+    replacement = Way(f"replace {hosts[0]}", command, condition=Condition(When.BEYOND_REPAIR, hosts))
+    verb = "is" if len(hosts) == 1 else "are"
+    message = f"{len(hosts)} of {len(found.nodes)} production nodes {verb} down or unreachable."
+    return [build_work(Kind.MEMBER_DOWN, Harm.NO_MARGIN, hosts, message, [build_restart_way(hosts), replacement])]
 
 
-def _build_lost_quorum_work(found: ClusterStatus) -> Work:
-    """Return the work item for a cluster in which no node can write."""
+def _describe_lost_quorum(found: ClusterStatus) -> Problem:
+    """Return the problem of a cluster in which no node can write."""
     total = len(found.nodes)
-    responding = sum(node.responds for node in found.nodes)
-    if quorum.is_majority(responding, total):
-        finding = f"{responding} of {total} nodes are responding, but the database has no global quorum."
-        check = build_fault(finding, "check the database with kubectl get pods -o wide and nodetool status")
-        return check._replace(cautions=(_KEEP_NODES,))
+    responding = [node for node in found.nodes if node.responds]
+    if quorum.is_majority(len(responding), total):
+        message = f"{len(responding)} of {total} nodes are responding, but the database has no global quorum."
+        first = responding[0]
+        check = Way(f"on {first.name}, check nodetool status and the database pods", shell=list_pod_commands(first))
+        return build_work(Kind.NODE_FAULT, Harm.NO_SERVICE, (), message, check, [_KEEP_NODES])
 
     cautions = [_KEEP_NODES]
-    if found.working(READ_ONLY, LIKELY):
+    if found.working(READ_ONLY):
         cautions.append("Leave the read-only data centre running, so that clients can still read.")
-    unreachable = _list_unreachable_nodes(found)
-    hosts = tuple(node.name for node in unreachable)
+    elif any(node.works != DOWN for node in responding):
+        cautions.append("Leave the responding nodes running, in case clients are still able to read.")
+    hosts = _list_unreachable_nodes(found)
     preview = AnsibleCommand("fail_over", {"dsm_confirm": HOST}, check=True)
     ways = [Way(condition=Condition(When.STAYS_DOWN, hosts), preview=preview)]
-    state = f"{responding} of {total} production nodes are known to be handling requests"
-    if unreachable:
+    state = f"{len(responding)} of {total} production nodes are known to be handling requests"
+    if hosts:
         ways.insert(0, build_restart_way(hosts))
-        is_certain = all(node.works == DOWN for node in unreachable)
-        state = f"{len(unreachable)} of {total} production nodes are {'down' if is_certain else 'down or unreachable'}"
-    finding = f"{state}; writes require {found.needed}."
-    return Work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, (finding,), tuple(ways), tuple(cautions))
+        is_certain = all(node.works == DOWN for node in found.nodes if node.name in hosts)
+        state = f"{len(hosts)} of {total} production nodes are {'down' if is_certain else 'down or unreachable'}"
+    return build_work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, f"{state}; writes require {found.needed}.", ways, cautions)
 
 
 # -- data centre labels ------------------------------------------------------------------------------------------------
 
 
-def _list_changed_labels(found: ClusterStatus) -> list[Work]:
-    """Return the work item for databases that cannot start because their nodes were relabelled."""
+def _list_changed_labels(found: ClusterStatus) -> list[Problem]:
+    """Return the problem of databases that cannot start because their nodes were relabelled."""
     listed = [node for node in found.nodes if not node.finding.is_unlisted]
     stopped = [node for node in listed if node.mislabelled and node.code.startswith("D")]
     if not stopped:
         return []
-    by_datacenter: dict[str, list[str]] = {}
-    for node in stopped:
-        by_datacenter.setdefault(node.ring, []).append(node.kube)
-    commands = [
+    commands = tuple(
         shlex.join(["kubectl", "label", "node", *nodes, f"datacenter={datacenter}", "--overwrite"])
-        for datacenter, nodes in by_datacenter.items()
-    ]
-    finding = f"The database on {format_node_names(stopped)} cannot start, because its data centre label was changed."
-    return [build_fault(finding, "\n".join(["restore the label:", *commands]))]
+        for datacenter, nodes in group_by_key((node.ring, node.kube) for node in stopped).items()
+    )
+    message = f"The database on {format_node_names(stopped)} cannot start, because its data centre label was changed."
+    return [build_fault(stopped, message, Way("on a member, restore the label", shell=commands))]
 
 
-def _list_missing_labels(found: ClusterStatus) -> list[Work]:
-    """Return a work item if missing or late data centre labels prevent a responding node from serving reads."""
-    finding = _explain_missing_reads(found.nodes)
-    if not finding:
+def _list_missing_labels(found: ClusterStatus) -> list[Problem]:
+    """Return a problem if missing or late data centre labels prevent a responding node from serving reads."""
+    message = _explain_missing_reads(found.nodes)
+    if not message:
         return []
-    label = build_fault(finding, "when writes work again, label the nodes with label_datacenters")
-    return [label._replace(harm=Harm.CHORE)]
+    label = "when writes work again, label the nodes with label_datacenters"
+    return [build_work(Kind.NODE_FAULT, Harm.CHORE, (), message, label)]
 
 
 def _explain_missing_reads(nodes: t.Sequence[NodeStatus]) -> str:

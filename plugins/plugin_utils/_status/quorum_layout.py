@@ -14,7 +14,8 @@ import re
 import typing as t
 from dataclasses import asdict, dataclass, replace
 
-from ...module_utils._base.problems import Problem, Problems
+from ...module_utils._base.output.playbook_commands import AnsibleCommand
+from ...module_utils._base.problems import Problem, Problems, Way
 from ...module_utils._cluster import quorum, topology
 
 Layout = t.Mapping[str, int]
@@ -28,7 +29,7 @@ ADD = "add"
 MOVE = "move"
 REMOVE = "remove"
 
-_EXAMPLE = """-e '{"dsm_layout": {"paris": 3, "madrid": 2}, "dsm_labelled": true}'"""
+_EXAMPLE = Way("for example", AnsibleCommand("simulate_quorum", {"dsm_layout": {"paris": 3, "madrid": 2}}))
 _DIGITS = re.compile(r"[0-9]{1,9}\Z")
 _WORDS = {"true": True, "yes": True, "false": False, "no": False}
 
@@ -116,7 +117,7 @@ def _add_example(reasons: list[Problem]) -> list[Problem]:
     if not reasons:
         return []
     *others, last = reasons
-    return [*others, replace(last, ways=f"{last.remedy.rstrip('.')}, for example {_EXAMPLE}")]
+    return [*others, replace(last, ways=(*last.ways, _EXAMPLE))]
 
 
 def _parse_node_count(value: t.Any) -> int:

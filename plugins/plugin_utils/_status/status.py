@@ -95,7 +95,7 @@ class NodeStatus:
     :param remedy: the fix for that problem
     :param ring: its database's data centre, if known
     :param code: its database's state, if known
-    :param kube: its Kubernetes name
+    :param kube: its Kubernetes name, if kubectl has worked on any member
     :param responds: whether DSM on the node handles requests, even without the global quorum
     """
 
@@ -124,8 +124,8 @@ class NodeStatus:
 
     @property
     def place(self) -> str:
-        """The data centre whose local quorum determines whether the node can serve reads."""
-        return self.ring or (self.datacenter if self.label is None else self.label)
+        """The data centre whose local quorum determines whether the node can serve reads, or "" if unknown."""
+        return self.ring or self.label or ""
 
 
 @dataclass(frozen=True)
@@ -477,17 +477,20 @@ def _judge_response(endpoint: Result) -> tuple[str, str]:
 
 
 def _apply_local_quorum(node: NodeStatus, nodes: t.Sequence[NodeStatus]) -> NodeStatus:
-    """Downgrade a node from ``read_only_likely`` to ``unknown`` if it has no label or no local quorum.
+    """Downgrade a node from ``read_only_likely`` to ``unknown`` unless it is known to have a local quorum.
 
-    If a database started before its node was labelled, its data centre is not the one in the label.
+    If a database started before its node was labelled, its data centre is not the one in the label. The inventory's
+    ``dsm_datacenter`` does not show that a label was ever set.
     """
     if node.works != LIKELY:
         return node
     if node.label == "":
         return replace(node, works=UNKNOWN, why="no global quorum; reads need a data centre label")
+    if not node.place:
+        return replace(node, works=UNKNOWN, why=f"{node.why}; its label is unknown")
     fellows = [other for other in nodes if other.place == node.place]
     up = sum(fellow.works in (LIKELY, READ_ONLY) for fellow in fellows)
-    if node.place and not quorum.is_majority(up, len(fellows)):
+    if not quorum.is_majority(up, len(fellows)):
         count = f"{up} of {len(fellows)} nodes"
         if node.place != node.datacenter:
             why = f"no global quorum; its database is in {node.place}, where {count} respond"

@@ -89,8 +89,13 @@
   run_once: true
 
 - name: Fail if nodes are missing
-  ansible.builtin.fail:
-    msg: "{{ __recover_nodes_failure | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: NODES_MISSING
+        message: "{{ ([__recover_nodes_count] + __recover_nodes_reasons) | join('. ') }}"
+        subject: "{{ recover_nodes_missing | map(attribute='name') | join(',') }}"
+        ways: "{{ __recover_nodes_missing.next }}"
+    is_refusal: false
   no_log: false
   run_once: true
   when: recover_nodes_missing | length > 0
