@@ -7,7 +7,7 @@ from __future__ import annotations
 import math
 
 import pytest
-from playbook_site import NODES, Played, Site
+from playbook_site import Played, Site
 
 ROWS, COLUMNS = 30, 80
 #: Runs of the simulated site write to no terminal, so this callback tells them its width.
@@ -69,21 +69,16 @@ def test_what_works_in_production_is_told_while_most_nodes_are_down(prepared: Si
     assert played.ran("cluster_info").count(("cluster_info", "store1")) == 1
 
 
-@pytest.mark.parametrize("labels", [{}, dict.fromkeys(NODES, "madrid")])
-def test_the_node_that_responds_is_not_down_and_missing_or_late_labels_are_named(
-    prepared: Site, labels: dict[str, str]
-) -> None:
+def test_the_node_that_responds_is_not_down_and_its_labels_are_unknown(prepared: Site) -> None:
     site = prepared
     site.variables["dsm_api_key"] = None
-    site.world.clusters[site.production].labels = {**labels, **({"dc3-n1": "oslo"} if labels else {})}
     for name in ("dc1-n1", "dc2-n1"):
         site.world.hosts[name].alive = False
-    # No warning is left out to fit: changed labels and a missing key beside the outage need more than one screen.
-    played = site.play("cluster_status") if labels else play_on_one_screen(site)
+    played = play_on_one_screen(site)
     assert "failover to dr1 would be refused: without dsm_api_key" in played.field("Warning")
     assert "Whether reads work is unknown." in played.field("Result"), played.output
     assert "2 of 3 production nodes are down" in played.field("Error")
-    assert "likely" not in played.output and "label" in played.field("Warning")
+    assert "likely" not in played.output and "kubectl" not in played.output
 
 
 @pytest.mark.core

@@ -11,7 +11,7 @@ def test_a_node_that_does_not_come_back_is_named_and_not_removed(site: Site) -> 
     site.world.hosts["dc2-n1"].alive = False
     played = site.play("recover_nodes")
     assert played.code != 0 and "NODES_MISSING" in played.field("Result"), played.output
-    assert "dc2-n1: no response to the controller" in played.field("Error")
+    assert played.field("Error").count("dc2-n1") == 1, played.summary
     assert {call.module for call in played.calls} == {"ledger", "cluster_info", "health_info", "cluster_wait_for"}
     assert len(site.world.clusters[site.production].nodes) == 3
 

@@ -12,11 +12,11 @@ from guide_site import RECOVERED
 from playbook_site import NODES, ROOT, STORE, Played, Site
 
 
-def test_the_groups_of_the_new_inventory_are_printed(replacement: tuple[Site, Played]) -> None:
+def test_the_replaced_nodes_must_stay_off(replacement: tuple[Site, Played]) -> None:
     site, played = replacement
     assert played.code == 0, played.output
     assert site.world.clusters[site.cluster_on("dr1")].marks == {"dr1": {"kmsops-generation": "2"}}
-    assert "\ndsm_nodes: dr1\n" in played.output and "Do not start: dc1-n1" in played.output
+    assert "Keep dc1-n1, dc2-n1, dc3-n1 powered off." in played.field("Warning")
 
 
 @pytest.mark.parametrize(

@@ -78,12 +78,17 @@ def list_node_problems(found: ClusterStatus) -> list[Problem]:
     """Return a cluster's problems, sorted by harm. The list is empty if all nodes are healthy."""
     problems = [*_list_changed_labels(found), *_list_state_problems(found)]
     if not found.is_writable:
-        # Without a majority of running hosts, no repair on the others brings the quorum back.
-        running = len(found.nodes) - len(_list_unreachable_nodes(found))
-        if quorum.is_majority(running, len(found.nodes)):
+        # If most hosts are down, no repair on the others can bring the quorum back, so starting them comes first.
+        if _has_running_majority(found):
             problems = [replace(problem, harm=Harm.NO_SERVICE) for problem in problems]
         problems += _list_missing_labels(found)
     return sort_by_harm([*_list_connection_problems(found), *problems])
+
+
+def _has_running_majority(found: ClusterStatus) -> bool:
+    """Return whether most of the hosts are up. A working kubectl proves this, even if their APIs are unreachable."""
+    running = len(found.nodes) - len(_list_unreachable_nodes(found))
+    return quorum.is_majority(running, len(found.nodes)) or any(node.kube for node in found.nodes)
 
 
 def _list_connection_problems(found: ClusterStatus) -> list[Problem]:

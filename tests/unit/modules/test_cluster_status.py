@@ -185,22 +185,15 @@ def test_the_ring_may_have_the_addresses_of_pods(nodes: Nodes) -> None:
         assert {one["address"]: one["code"] for one in seen["ring"]} == dict(zip(three.values(), ("UN", "UN", "DN")))
 
 
-def test_labels_and_ring_are_read_while_kubernetes_has_no_quorum(nodes: Nodes, tmp_path: Path) -> None:
-    runner = FakeRunner(
-        {
-            ("kubectl", "get", "--raw", "/api/v1/nodes?resourceVersion=0"): nodes_json(NODES, "paris"),
-            ("kubectl", "get", "--raw", "/api/v1/pods?resourceVersion=0"): pods_json(NODES),
-            ("kubectl",): FAILED,
-            ("own-nodetool", "status"): nodetool_status(NODES).replace("UN  192.0.2.1 ", "DN  192.0.2.1 "),
-        }
-    )
+def test_only_the_own_nodetool_responds_while_kubernetes_has_no_quorum(nodes: Nodes, tmp_path: Path) -> None:
+    ring = nodetool_status(NODES).replace("UN  192.0.2.1 ", "DN  192.0.2.1 ")
+    runner = FakeRunner({("kubectl",): FAILED, ("own-nodetool", "status"): ring})
     given = {"runner": runner, "kubeconfig": str(tmp_path / "admin.conf")}
     seen = ask(nodes, {}, **given)["cluster_seen"]
-    assert {node["datacenter"] for node in seen["nodes"]} == {"paris"}
-    assert seen["ring"] is None and "etcdserver: request timed out" in seen["problems"][0]
+    assert (seen["nodes"], seen["ring"]) == (None, None) and "etcdserver: request timed out" in seen["problems"][0]
 
     by_itself = ask(nodes, {}, **given, nodetool_argv=["own-nodetool"])["cluster_seen"]
-    assert [one["code"] for one in by_itself["ring"]] == ["DN"] + ["UN"] * 8 and by_itself["problems"] == []
+    assert [one["code"] for one in by_itself["ring"]] == ["DN"] + ["UN"] * 8 and by_itself["nodes"] is None
 
 
 def test_certificates_that_are_not_trusted_are_told_once_with_the_remedy(nodes: Nodes) -> None:
@@ -217,7 +210,7 @@ def test_certificates_that_are_not_trusted_are_told_once_with_the_remedy(nodes: 
     [
         ("timeout", None, "late", "unknown"),
         ("status", 503, "failed", "down"),
-        ("status", 401, "refused", "read_only_likely"),
+        ("status", 401, "refused", "unknown"),
     ],
 )
 def test_a_login_that_is_only_late_is_no_proof_that_a_node_is_down(

@@ -63,6 +63,7 @@ def test_a_replaced_production_is_refused_with_the_groups_as_they_should_be():
     (reason,) = found["reasons"]
     assert reason["code"] == "INVENTORY_OUTDATED" and "Ada" in reason["message"]
     assert "dsm_nodes: dr1, spare1; dsm_dr_nodes: dr2; dsm_spare_nodes: no host" in reason["remedy"]
+    assert [way["command"]["playbook"] for way in reason["ways"][1:]] == ["discover", "declare_production"]
 
 
 def test_other_playbooks_go_on_and_say_so():

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.second_cluster import find_second_cluster
@@ -39,7 +40,7 @@ def log(*events: tuple[str, str, dict[str, Any]]) -> EventLog:
     return EventLog(ledger_state.fold_events(chained).as_dict())
 
 
-def told(events: EventLog, states: dict[str, str], holds: dict[str, str]) -> str:
+def told(events: EventLog, states: dict[str, str], holds: dict[str, str]) -> list[Problem]:
     """What is said when these hosts respond, and when they report these fingerprints."""
     endpoints = find_second_cluster(events, {"rack-a": ["a"]}, (), ())["clusters"]
     found = [dict(one, state=states.get(one["name"], "unreachable")) for one in endpoints]
@@ -48,7 +49,7 @@ def told(events: EventLog, states: dict[str, str], holds: dict[str, str]) -> str
         for one in find_second_cluster(events, {}, found, ())["unidentified"]
         if one["name"] in holds
     ]
-    return " ".join(find_second_cluster(events, {}, found, read)["told"])
+    return list(map(Problem.from_dict, find_second_cluster(events, {}, found, read)["told"]))
 
 
 REPLACED = (FIRST, RESTORED, ACCEPTED)
@@ -56,28 +57,28 @@ ALL = dict.fromkeys(("rack-a", "b", "c", "dr1"), "full")
 
 
 @pytest.mark.parametrize(
-    ("events", "states", "holds", "begin", "named"),
+    ("events", "states", "holds", "named"),
     [
-        (REPLACED, ALL, {"rack-a": OLD}, "TWO CLUSTERS RUN", "rack-a (192.0.2.1), b (192.0.2.2), c (192.0.2.3)"),
-        (REPLACED, {**ALL, "dr1": "down"}, {}, "THE REPLACED PRODUCTION RUNS", "b (192.0.2.2)"),
-        (REPLACED, {"dr1": "full", "b": "read_only"}, {}, "Hosts of the replaced", "b (192.0.2.2)"),
-        ((*REPLACED, BACK, FIRST), ALL, {"dr1": NEW}, "TWO CLUSTERS RUN", "replaced (dr1 (203.0.113.11))"),
-        ((FIRST, RESTORED), ALL, {"dr1": NEW}, "TWO CLUSTERS RUN", "restored cluster on dr1 (203.0.113.11)"),
+        (REPLACED, ALL, {"rack-a": OLD}, "rack-a (192.0.2.1), b (192.0.2.2), c (192.0.2.3)"),
+        (REPLACED, {**ALL, "dr1": "down"}, {}, "b (192.0.2.2)"),
+        (REPLACED, {"dr1": "full", "b": "read_only"}, {}, "on b (192.0.2.2)."),
+        ((*REPLACED, BACK, FIRST), ALL, {"dr1": NEW}, "on dr1 (203.0.113.11)."),
+        ((FIRST, RESTORED), ALL, {"dr1": NEW}, "on dr1 (203.0.113.11)."),
+        ((FIRST, RESTORED), {"dr1": "full"}, {}, "on dr1 (203.0.113.11)."),
     ],
 )
 def test_a_second_cluster_is_told_with_its_hosts(
-    events: Any, states: dict[str, str], holds: dict[str, str], begin: str, named: str
+    events: Any, states: dict[str, str], holds: dict[str, str], named: str
 ) -> None:
-    found = told(log(*events), states, holds)
-    assert found.startswith(begin) and named in found
-    assert "poweroff" not in found and found.endswith("cluster_status"), "only that knows which one clients use"
+    (warning,) = told(log(*events), states, holds)
+    assert named in warning.message
+    assert [way.command.playbook for way in warning.ways] == ["cluster_status"], "only that knows which one clients use"
 
 
 @pytest.mark.parametrize(
     ("events", "states", "holds"),
     [
         (REPLACED, {"dr1": "full"}, {}),
-        ((FIRST, RESTORED), {"dr1": "full"}, {}),
         ((FIRST, RESTORED, CALLED_OFF), ALL, {}),
         ((FIRST, REHEARSED), ALL, {}),
         # A host of the replaced production became a DR node, and a rehearsal runs on it.
@@ -86,7 +87,5 @@ def test_a_second_cluster_is_told_with_its_hosts(
         ((*REPLACED, GROWN), {"dr1": "full", "rack-a": "full"}, {}),
     ],
 )
-def test_nothing_is_told_while_only_one_cluster_serves(
-    events: Any, states: dict[str, str], holds: dict[str, str]
-) -> None:
-    assert told(log(*events), states, holds) == ""
+def test_nothing_is_told_while_only_production_runs(events: Any, states: dict[str, str], holds: dict[str, str]) -> None:
+    assert told(log(*events), states, holds) == []

@@ -11,6 +11,15 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, build_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.node_work import add_node_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.status import (
+    DeclaredNode,
+    derive_cluster_status,
+)
 
 SITES = {"p1": "paris", "p2": "paris", "p3": "paris", "m1": "madrid", "m2": "madrid"}
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(SITES, 1)}
@@ -77,13 +86,17 @@ def ring(down: str, datacenter: str = "") -> list[dict[str, str]]:
         ({"here": place(".DDDD"), "p2": place(".----", ring=ring(""))}, "degraded", "? F F F F"),
         ({"here": place(".FFFF"), "store": place("F----")}, "full", "F F F F F"),
         ({"here": place("...RR"), "store": place("...--")}, "read_only", "X X X R R"),
-        ({"here": place("...LL"), "store": place("...--")}, "read_only_likely", "X X X L L"),
-        ({"here": place("...KK"), "store": place("...--")}, "read_only_likely", "X X X L L"),
+        ({"here": place("...LL"), "store": place("...--")}, "unknown", "X X X ? ?"),
+        ({"here": place("...KK"), "store": place("...--")}, "unknown", "X X X ? ?"),
+        ({"here": place("...LL"), "m1": place("...--", ring=ring("p1 p2 p3"))}, "read_only_likely", "X X X L L"),
+        ({"here": place("...KK"), "m1": place("...--", ring=ring("p1 p2 p3"))}, "read_only_likely", "X X X L L"),
+        ({"here": place("...LL"), "m1": place("...--", ring=ring("p1 p2 p3", "dc1"))}, "unknown", "X X X ? ?"),
+        ({"here": place("...L."), "m1": place("...-.", ring=ring("p1 p2 p3 m2"))}, "unknown", "X X X ? X"),
         ({"here": place("...L."), "store": place("...-.")}, "unknown", "X X X ? X"),
         ({"here": place("...EE"), "store": place("...--")}, "down", "X X X X X"),
         ({"here": place("...WW"), "store": place("...--")}, "unknown", "X X X ? ?"),
         ({"here": place("...LL"), "m1": place("...--", nodes=kubernetes("m1", "m2"))}, "unknown", "X X X ? ?"),
-        ({"here": place("FFFLL")}, "degraded", "F F F L L"),
+        ({"here": place("FFFLL"), "p1": place("-----", nodes=kubernetes())}, "degraded", "F F F L L"),
         ({"here": place("XXXXX")}, "down", "X X X X X"),
         ({"here": place(".....")}, "unknown", "? ? ? ? ?"),
         ({"here": place("mmmmm"), "store": place(".....")}, "down", "X X X X X"),
@@ -120,7 +133,7 @@ LATE = (
 @pytest.mark.parametrize(
     ("said", "seen", "labels", "works", "why"),
     [
-        ("...LL", {}, "", "LL", "no API key"),
+        ("...LL", {}, "", "??", "its label is unknown"),
         ("...LL", {"nodes": kubernetes(), "ring": ring("p1 p2 p3")}, "", "LL", "no API key"),
         ("...LL", {"nodes": kubernetes(*SITES)}, BARE, "??", "reads need a data centre label"),
         ("...EE", {"nodes": kubernetes(*SITES)}, BARE, "XX", "a login fails"),
@@ -148,7 +161,8 @@ def test_nodes_that_respond_do_not_count_as_down_and_labels_are_told(
     letters = {"read_only_likely": "L", "down": "X", "unknown": "?"}
     assert "".join(letters[node["works"]] for node in found["nodes"]) == f"XXX{works}"
     assert why in found["nodes"][3]["why"]
-    assert ("read-only data centre" in found["next"]) is ("L" in works)
+    assert ("Leave the responding nodes running" in found["next"]) is (works != "XX")
+    assert "clients can still read" not in found["next"], "only a login proves that"
     assert ("label_datacenters" in found["next"]) is bool(labels)
     assert "Nothing can be written" in found["report"][0] or found["state"] == "down"
 
@@ -173,10 +187,10 @@ def test_a_database_without_quorum_on_nodes_that_all_respond_is_no_outage_of_nod
 def test_a_node_that_others_respond_for_has_its_own_next_step() -> None:
     known = [{**one, "backend": one["name"] != "p2"} for one in kubernetes()]
     found = decide(SITES, HOSTVARS, {"here": place("FFFFF"), "p1": place("-----", nodes=known)})
-    assert found["cause"].startswith("p2 is up, but") and found["next"].startswith("Find out why the DSM pod on p2")
+    assert found["cause"].startswith("p2 is up, but") and found["next"].startswith("On p2, find out why the DSM pod")
     assert "start " not in found["next"]
     found = decide(SITES, HOSTVARS, {"here": place("FFFF."), "p1": place("----.", nodes=known)})
-    assert "pod on p2" in found["next"] and "start m2 " in found["next"]
+    assert "On p2, find out" in found["next"] and "start m2 " in found["next"]
     # All nodes respond although no back end seems ready: the pods have other labels than expected.
     unknown = [{**one, "backend": False} for one in kubernetes()]
     assert decide(SITES, HOSTVARS, {"here": place("FFFFF"), "p1": place("-----", nodes=unknown)})["state"] == "full"
@@ -295,7 +309,9 @@ def test_what_the_store_reaches_is_not_down() -> None:
     )
 
 
-@pytest.mark.parametrize(("said", "also"), [(".DDDD", "p1 is down"), ("TTTTT", "not trusted"), ("RRRRR", "quorum")])
+@pytest.mark.parametrize(
+    ("said", "also"), [(".DDDD", "1 of 5 production nodes is down"), ("TTTTT", "not trusted"), ("RRRRR", "quorum")]
+)
 def test_the_own_connection_comes_first_whatever_else_the_store_finds(said: str, also: str) -> None:
     _headline, cause, following = told({"localhost": place("....."), "store": place(said)}, urgent="Do this.")
     assert following.startswith(f"{CHECK_CONNECTION} Do this.")
@@ -318,7 +334,7 @@ def test_if_nothing_responds_the_own_connection_comes_first() -> None:
     assert "No hosts are responding" in headline and following.startswith(CHECK_CONNECTION)
     assert told({"jump": SILENT, "store": SILENT})[2].startswith(CHECK_CONNECTION)
     for sign_of_life in ({"dr1": {"endpoints": []}}, {"store": place(".....")}, {"localhost": place("m....")}):
-        assert told({**offline, **sign_of_life})[2].startswith("If possible, start p1")
+        assert told({**offline, **sign_of_life})[2].startswith("If possible, start m1, m2, p1")
 
 
 @pytest.mark.parametrize("said", ["TTTTT", "TTT..", "TFFFF", "T...."])
@@ -349,7 +365,7 @@ def test_distrust_of_the_controller_is_told_although_the_nodes_trust_each_other(
 def test_a_crashed_database_is_named_with_its_log(said: str, asked: str, seen: dict[str, Any]) -> None:
     _headline, cause, following = told({"localhost": place(said), asked: place("-----", **seen)})
     assert cause == "p2 is up, but its database is down. One more node can fail before writes stop."
-    assert "(kubectl logs --namespace dsm cassandra-1 --tail=50)" in following
+    assert "kubectl logs --namespace dsm cassandra-1 --tail=50" in following
     assert not any(repair in following for repair in REPAIRS)
 
 
@@ -361,7 +377,44 @@ def test_hosts_that_are_up_are_not_to_be_started() -> None:
     ):
         _headline, cause, following = told(places)
         assert " up" in cause and "nodes are down" not in cause
-        assert "kubectl" in following and "start " not in following
+        assert "start " not in following
+        assert ("kubectl" in following) is ("nodes" in (places.get("p1", {}).get("cluster_seen") or ()))
+
+
+@pytest.mark.parametrize("seen", [{}, {"ring": ring("p1 p2 p3 m1")}], ids=["no ring", "own nodetool"])
+def test_without_kubectl_the_lost_nodes_are_started_first(seen: dict[str, Any]) -> None:
+    _headline, cause, following = told({"localhost": place("...XE"), "m1": place("...--", **seen)})
+    assert following.startswith("If possible, start p1, p2, p3 ") and "kubectl" not in following
+    assert "m1 is up, but" in cause
+
+
+def merge(said: str, *of_site: Problem) -> list[Problem]:
+    declared = [DeclaredNode(name, address) for name, address in ADDRESSES.items()]
+    return add_node_problems(of_site, derive_cluster_status(declared, {"localhost": place(said), "store": place(said)}))
+
+
+def planned(code: Kind, harm: Harm, forbids_start: bool = False) -> Problem:
+    return build_work(code, harm, ["m2"], "Planned.", Way("do it", build_command("planned")), (), forbids_start)
+
+
+@pytest.mark.parametrize(
+    ("said", "of_site", "expected"),
+    [
+        ("DDDD.", [], [("MEMBER_DOWN", "recover_nodes")]),
+        ("DDDD.", [planned(Kind.MEMBER_DOWN, Harm.NO_MARGIN)], [("MEMBER_DOWN", "planned")]),
+        ("FFFFF", [planned(Kind.MEMBER_DOWN, Harm.NO_MARGIN)], []),
+        ("FFFFF", [planned(Kind.OUTAGE, Harm.NO_SERVICE)], [("UNDETERMINED", "cluster_status")]),
+        (".....", [planned(Kind.OUTAGE, Harm.NO_SERVICE)], [("OUTAGE", "planned")]),
+        (".....", [planned(Kind.OPEN_RECOVERY, Harm.NO_SERVICE, True)], [("OPEN_RECOVERY", "planned"), ("OUTAGE", "")]),
+        ("DDDD.", [planned(Kind.EMPTIED_MEMBER, Harm.NO_MARGIN)], [("EMPTIED_MEMBER", "planned"), ("MEMBER_DOWN", "")]),
+    ],
+)
+def test_the_checks_decide_whether_nodes_are_down_and_the_site_decides_what_to_do(
+    said: str, of_site: list[Problem], expected: list[tuple[str, str]]
+) -> None:
+    found = merge(said, *of_site)
+    assert [(one.code, one.ways[0].command.playbook if one.ways else "") for one in found] == expected
+    assert not any("m2" in one.message for one in found), "the summary lists unreachable hosts"
 
 
 def test_a_database_across_a_broken_network_has_not_crashed() -> None:
