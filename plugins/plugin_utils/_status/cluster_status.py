@@ -82,9 +82,11 @@ def build_status_summary(
     selected = select_next_work(items) if site_work else items
     described = _describe_cluster(found, declared, of_nodes, selected)
 
-    of_readiness = [work for work in list_readiness_work(readiness_facts, items) if work.ways]
+    as_work = [Work.from_dict(problem.as_dict()) for problem in items]  # LEGACY
+    of_readiness = [work for work in list_readiness_work(readiness_facts, as_work) if work.ways]
     worst_finding = [] if any(map(has_command, selected)) or not found.is_writable else of_readiness[:1]
-    fields = build_work_fields([*items, *worst_finding], [*selected, *worst_finding])
+    fields = build_work_fields([*as_work, *worst_finding], [*as_work[: len(selected)], *worst_finding])
+    fields = fields._replace(next=list_next_ways([*selected, *worst_finding]))  # LEGACY
     if worst_finding and len(of_readiness) > 1:
         more = Way("review the other readiness findings", build_command("report_readiness"))
         fields = fields.extended(SummaryFields(next=[more]))
@@ -147,7 +149,8 @@ def _describe_cluster(
 ) -> dict[str, t.Any]:
     """Return a status in its released format, in which the cause and the next steps are each a single string."""
     findings = [problem.message for problem in causes if problem.message]
-    instructions = " ".join(map(_format_on_one_line, dict.fromkeys([*list_next_ways(steps), *list_cautions(steps)])))
+    entries: list[Entry] = [*list_next_ways(steps), *list_cautions(steps)]
+    instructions = " ".join(map(_format_on_one_line, dict.fromkeys(entries)))
     cause = " ".join(findings) or _NO_CAUSE
     following = instructions or _NOTHING
     headline = status_report.format_headline(found)
