@@ -80,9 +80,10 @@
       rescue:
         - name: Warn that the redirection method is unknown
           kmsops.fortanix_dsm.show:
-            warning: >-
-              Cannot read dsm_open_service_steps or dsm_home_service_steps, so a workflow may not wait for a manual client redirection.
-              Fix: If a step is by_hand, rerun this playbook with the vault password and the variables that the steps use.
+            warning:
+              code: ""
+              message: Cannot read dsm_open_service_steps or dsm_home_service_steps, so a workflow may not wait for a manual client redirection.
+              remedy: if a step is by_hand, rerun this playbook with the vault password and the variables that the steps use
           no_log: false
 
     # Included at runtime, because Ansible cannot parse these tasks if the collection awx.awx is missing.

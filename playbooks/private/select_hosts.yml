@@ -7,7 +7,7 @@
 # The filter in `hosts` makes Ansible load the collection's filters once, in its main process. Otherwise, every task would reload
 # them in its own process, which takes up to a second.
 - name: Select the hosts
-  hosts: "{{ ['localhost', 'all'] + ([] | kmsops.fortanix_dsm._format_reasons) }}"
+  hosts: "{{ ['localhost', 'all'] + ([] | kmsops.fortanix_dsm._parse_item_list) }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

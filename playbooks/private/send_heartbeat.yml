@@ -25,7 +25,7 @@
       block:
         - name: Warn if the heartbeat URL cannot be used
           kmsops.fortanix_dsm.show:
-            warning: "No heartbeat was sent. {{ __dsm_heartbeat_problems | kmsops.fortanix_dsm._format_reasons | join(' ') }}"
+            warning: "{{ ['No heartbeat was sent.'] + __dsm_heartbeat_problems }}"
           no_log: false
           when: __dsm_heartbeat_problems | length > 0
 

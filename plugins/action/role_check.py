@@ -44,7 +44,7 @@ class ActionModule(ActionBase):
             return {**result, "failed": True, **reason_wording.build_refusal_result(reasons, accepted)}
         if not findings.warnings:
             return result
-        shown = show.build_message_result({"warning": list(map(reason_wording.format_reason, findings.warnings))})
+        shown = show.build_message_result({"warning": [warning.as_dict() for warning in findings.warnings]})
         # That callback prints the result itself.
         if not stdout_owner.is_steps_callback_active():
             stdout_owner.print_message(shown["msg"])

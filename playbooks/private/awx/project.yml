@@ -20,8 +20,10 @@
       when: not ansible_check_mode
   rescue:
     - name: Fail if AWX cannot read Git
-      ansible.builtin.fail:
-        msg: >-
-          AWX_REFUSES: "{{ __dsm_awx_project }}" was not updated: {{ ansible_failed_result.msg }}
-          Fix: read the output of the project's last update in AWX, check dsm_awx_project_url and the Git credential, then rerun this playbook.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: AWX_REFUSES
+            message: '"{{ __dsm_awx_project }}" was not updated: {{ ansible_failed_result.msg }}'
+            remedy: read the output of the project's last update in AWX, check dsm_awx_project_url and the Git credential, then rerun this playbook
+        is_refusal: false
       no_log: false

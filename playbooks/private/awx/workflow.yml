@@ -49,10 +49,12 @@
     - not ansible_check_mode
   block:
     - name: Fail if AWX has not saved every step and every link
-      ansible.builtin.fail:
-        msg: >-
-          WORKFLOW_INCOMPLETE: AWX did not save "{{ __dsm_awx_workflow.unfinished }}" as it was sent, so this workflow will not be used.
-          Fix: rerun this playbook. If the error persists, compare the steps in AWX with playbooks/vars/awx_kit.yml.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: WORKFLOW_INCOMPLETE
+            message: AWX did not save "{{ __dsm_awx_workflow.unfinished }}" as it was sent, so this workflow will not be used
+            remedy: rerun this playbook. If the error persists, compare the steps in AWX with playbooks/vars/awx_kit.yml
+        is_refusal: false
       no_log: false
       when: not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm._is_workflow_complete(__dsm_awx_nodes))
       vars: *unfinished
@@ -90,10 +92,14 @@
             state: absent
 
         - name: Fail because the workflow is running
-          ansible.builtin.fail:
-            msg: >-
-              WORKFLOW_RUNS: "{{ __dsm_awx_workflow.name }}" is running, so AWX cannot replace it: {{ ansible_failed_result.msg }}
-              Its schedules were not compared either. Fix: rerun this playbook after the workflow has finished.
+          kmsops.fortanix_dsm.refuse:
+            reasons:
+              - code: WORKFLOW_RUNS
+                message: >-
+                  "{{ __dsm_awx_workflow.name }}" is running, so AWX cannot replace it: {{ ansible_failed_result.msg }}
+                  Its schedules were not compared either
+                remedy: rerun this playbook after the workflow has finished
+            is_refusal: false
           no_log: false
 
     - name: Rename the new workflow

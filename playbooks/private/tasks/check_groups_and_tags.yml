@@ -32,7 +32,7 @@
 
     - name: Warn about a malformed time that would stop a failover
       kmsops.fortanix_dsm.show:
-        warning: "{{ __dsm_inventory_warnings | kmsops.fortanix_dsm._format_reasons }}"
+        warning: "{{ __dsm_inventory_warnings }}"
       no_log: false
       when:
         - __dsm_tolerated_codes | length > 0
@@ -40,10 +40,11 @@
 
 # The only task that tags cannot skip. In a site.yml, the tags may be intended for other plays.
 - name: Fail if the selected tags leave nothing to do
-  ansible.builtin.fail:
-    msg: >-
-      TAGS_LEAVE_NOTHING: no task has the tag {{ ansible_run_tags | join(', ') }}, so nothing would be done. Fix: omit
-      --tags and --skip-tags (in AWX, clear the job tags).
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: TAGS_LEAVE_NOTHING
+        message: no task has the tag {{ ansible_run_tags | join(', ') }}, so nothing would be done
+        remedy: omit --tags and --skip-tags (in AWX, clear the job tags)
   no_log: false
   when:
     - __dsm_inventory_checked is not defined

@@ -10,10 +10,12 @@
         __dsm_appliance_report: "{{ hostvars | kmsops.fortanix_dsm._build_appliance_report(ansible_play_hosts_all) }}"
 
     - name: Fail if no appliance has responded
-      ansible.builtin.fail:
-        msg: >-
-          NO_APPLIANCE: no host with sdkms-cluster could be inspected. {{ __dsm_appliance_report.unread | join('; ') }}
-          Fix: rerun with --become, on at least one cluster member and the DR node.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: NO_APPLIANCE
+            message: no host with sdkms-cluster could be inspected. {{ __dsm_appliance_report.unread | join('; ') }}
+            remedy: rerun with --become, on at least one cluster member and the DR node
+        is_refusal: false
       no_log: false
       when: not __dsm_appliance_report.has_nodes
 

@@ -12,10 +12,10 @@ import re
 import typing as t
 
 from ...module_utils._base import host_access, names
-from ...module_utils._base.output.rerun_offers import build_offer
+from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_rerun
 from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.parsers import certificate
-from ...module_utils._base.problems import Problem, Problems
+from ...module_utils._base.problems import Problem, Problems, Way, read_ways
 from ...module_utils._base.settings import variables
 from ...module_utils._cluster.config import config_yaml
 from ...module_utils._cluster.parsers import ca_fingerprint
@@ -640,10 +640,10 @@ def check_file_conflicts(foreign: t.Mapping[str, str], directory: str) -> list[P
     if not foreign:
         return []
     why = "; ".join(dict.fromkeys(foreign.values()))
-    elsewhere = build_offer("write to another directory with", dsm_discover_directory=f"{directory.rstrip('/')}-new")
-    replacing = build_offer("or replace the files (keeping a copy of each) with", dsm_discover_replace="true")
+    elsewhere = Way("to write to another directory", build_rerun(dsm_discover_directory=f"{directory.rstrip('/')}-new"))
+    replacing = Way("to replace the files, keeping a copy of each", build_rerun(dsm_discover_replace="true"))
     message = f"nothing was written, because {' and '.join(foreign)} would be replaced ({why})"
-    return [Problem("FILE_EXISTS", message, [f"{elsewhere.text}, {replacing.text}", *(elsewhere, replacing)])]
+    return [Problem("FILE_EXISTS", message, [elsewhere, replacing])]
 
 
 def format_manual_changes(
@@ -690,12 +690,12 @@ def format_next_steps(
     fields = SummaryFields(result=[f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."])
     steps = [f"Fill in {format_count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left]
     steps += to_do
-    check = f"Check the setup: ansible-playbook -i {directory} kmsops.fortanix_dsm.check_setup"
+    check = Way("check the setup", AnsibleCommand("check_setup", inventory=directory))
     if successor:
         result = f"The inventory in {directory} now lists the new production cluster."
         fields = SummaryFields(result=[result], warning=_list_follow_up_notes(successor))
         steps = []
-        check = f"Check readiness: ansible-playbook -i {directory} kmsops.fortanix_dsm.report_readiness"
+        check = Way("check readiness", AnsibleCommand("report_readiness", inventory=directory))
     if host != "localhost":
         steps.append(f"These files are on {host}. Copy them to where you run playbooks (in AWX, to the project).")
     return fields._replace(next=[*steps, check])
@@ -746,7 +746,7 @@ def _explain_unread_cluster(host: DiscoveredHost) -> Problem:
         return explain_unreachable_host(host.name, result)
     if "membership" not in result:
         message = str(result.get("msg") or "module cluster_info failed").strip()
-        remedy = str(result.get("remedy") or "rerun with -vvv")
+        remedy = read_ways(result) or "rerun with -vvv"
         return Problem(str(result.get("error_code") or "NOT_READ"), f"{host.name}: {message}", remedy)
     if result["membership"] == "none" or result.get("marker"):
         return Problem(

@@ -19,8 +19,9 @@ import re
 import typing as t
 
 from ...module_utils._base import names
-from ...module_utils._base.output.playbook_commands import format_command
+from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.output.summary_fields import SummaryFields
+from ...module_utils._base.problems import Way
 from ...module_utils._cluster.config import config_yaml
 from . import discovery, inventory_file
 from .inventory_file import HostLines, UnchangeableFileError, parse_plain_values
@@ -29,15 +30,16 @@ Result = t.Mapping[str, t.Any]
 
 #: A line of a commented-out YAML block, other than its first line
 _CONTINUATION = re.compile("# [ #]")
-_APPLY = format_command("configure_backup")
+_APPLY = build_command("configure_backup")
 _EDITED = (
     "The backup destinations have been edited since the failover, so they were left unchanged. Check that "
     "dsm_recovery_backup would survive the loss of the home site."
 )
-MANUAL_STEP = (
+MANUAL_STEP = Way(
     "Give dsm_backup its value from before the failover, including the password, and list that delivery host in "
     "dsm_backup_sources. To keep the present destination instead, set dsm_recovery_backup and dsm_recovery_sources to "
-    f"another directory. Then: {_APPLY}"
+    "another directory. Then apply the settings",
+    _APPLY,
 )
 
 
@@ -81,7 +83,7 @@ def follow_failback(
         warning = f"The home site's backup destination was not restored, because {error}."
         return dict(texts), summary._replace(warning=[*summary.warning, warning], next=[MANUAL_STEP, *summary.next])
     result = "The inventory has the home site's backup destination and delivery hosts again."
-    step = f"Make DSM deliver its backups to that destination: {_APPLY}"
+    step = Way("make DSM deliver its backups to that destination", _APPLY)
     return restored, summary._replace(result=[*summary.result, result], next=[step, *summary.next])
 
 

@@ -18,8 +18,8 @@ from collections import ChainMap
 import jinja2
 
 from ...module_utils._base.names import normalise_name
-from ...module_utils._base.output.rerun_offers import build_offer
-from ...module_utils._base.problems import Problem
+from ...module_utils._base.output.playbook_commands import build_rerun
+from ...module_utils._base.problems import Problem, Way
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
 from ...module_utils._base.settings.unreadable_variables import build_unreadable_reason
@@ -239,16 +239,13 @@ def _strip_blanks(value: t.Any) -> t.Any:
 def _explain_ambiguous_selection(name: str, first_host_of: t.Mapping[str, str]) -> Problem:
     values = " and ".join(f"{value} for {host}" for value, host in sorted(first_host_of.items()))
     usual = variables.BY_NAME[name].default
-    first, *rest = sorted(first_host_of, key=lambda value: (value != usual, value))
-    offers = (build_offer("choose with", **{name: first}), *(build_offer("or with", **{name: one}) for one in rest))
+    choices = sorted(first_host_of, key=lambda value: (value != usual, value))
     return Problem(
         "SELECTION_AMBIGUOUS",
         f"{name} is {values}, so it is unclear which hosts to run on",
         [
-            (
-                f"give each cluster its own inventory with a single value for {name}, or "
-                f"{', '.join(offer.text for offer in offers)}"
-            ),
-            *offers,
+            f"give each cluster its own inventory with a single value for {name}",
+            *(Way(f"to choose {value} for this run", build_rerun(**{name: value})) for value in choices),
         ],
+        subject=name,
     )

@@ -116,7 +116,7 @@ def plan_inventory_files(
         lines = discovery.format_manual_changes(
             found, groups, successor, unwritable or _describe_unchangeable_files(foreign)
         )
-        steps = [home_destination.MANUAL_STEP] if has_failover_destination else []
+        steps = [home_destination.MANUAL_STEP.as_dict()] if has_failover_destination else []
         return {"reasons": [], "others": unnamed, "files": [], "fields": {"result": lines, "next": steps}}
     changed = [path for path, text in texts.items() if text != existing.get(path)]
     writes_variables = bool(output) or any(path.endswith(discovery.VARIABLES_FILE) for path in changed)

@@ -11,7 +11,8 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base import names
-from ...module_utils._base.problems import Problem
+from ...module_utils._base.output.playbook_commands import build_rerun
+from ...module_utils._base.problems import Problem, Way
 
 Variables = t.Mapping[str, t.Any]
 
@@ -69,8 +70,8 @@ def _refuse_other_host(name: str) -> Problem:
 
 def _refuse_missing_spares(dr_node: str, standby: t.Sequence[str]) -> Problem:
     why = "dsm_rehearsal_expand is set, but dsm_rehearsal_host lists no spare node that the rehearsal may use and wipe"
+    alone = Way("to use only the DR node", build_rerun(dsm_rehearsal_expand="false"))
     if not standby:
-        return Problem("CONFIRM_MISSING", why, "add hosts to dsm_spare_nodes, or add -e dsm_rehearsal_expand=false")
-    listed = ",".join([dr_node, *standby])
-    remedy = f"add -e dsm_rehearsal_host={listed} or, to use only the DR node, -e dsm_rehearsal_expand=false"
-    return Problem("CONFIRM_MISSING", why, remedy)
+        return Problem("CONFIRM_MISSING", why, ["add hosts to dsm_spare_nodes", alone])
+    expanding = build_rerun(dsm_rehearsal_host=",".join([dr_node, *standby]))
+    return Problem("CONFIRM_MISSING", why, [alone, Way(f"to use and wipe {', '.join(standby)} too", expanding)])

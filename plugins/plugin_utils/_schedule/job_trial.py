@@ -12,9 +12,12 @@ import json
 import re
 import typing as t
 
-from ...module_utils._base.output.playbook_commands import THIS_RUN, format_command
-from ...module_utils._base.problems import UNCHECKED, Problem
-from ...module_utils._base.settings.unreadable_variables import has_vault_remedy, is_closed_vault
+from ...module_utils._base.output.entry_wording import format_cause
+from ...module_utils._base.output.failures import read_failure
+from ...module_utils._base.output.playbook_commands import build_rerun
+from ...module_utils._base.output.tables import format_hosts, group_by_key
+from ...module_utils._base.problems import UNCHECKED, Problem, Way
+from ...module_utils._base.settings.unreadable_variables import OPEN_THE_VAULT, is_closed_vault
 from .._output.ansible_messages import strip_ansible_prefixes
 from . import account
 from .crontab_text import COLLECTION
@@ -32,15 +35,9 @@ _TRIAL_OUTPUT = {
 _FAILED_TASK = re.compile(r"(?m)^fatal: \[(.+?)\]: \w+! => (\{.*\})$")
 #: The text that repeats the host's name before the reason for a failed login
 _SSH_PREAMBLE = re.compile(r".* (over|via) ssh: (\S+@\S+: )?")
-_FIX = re.compile("Fix:")
 _VAULT_PASSWORD_ERROR = re.compile(r"(?i)vault password")
 _SUDO_ERROR = re.compile(r"(?i)(missing|incorrect) \w+ password|a password is required")
 _LOGIN_ERROR = re.compile(r"(?i)permission denied [(]|authentication failures|incorrect (username/)?password")
-
-
-class _Failure(t.NamedTuple):
-    host: str
-    message: str
 
 
 def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Problem]:
@@ -52,23 +49,26 @@ def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Problem]:
     if answer.code == 0:
         return []
     failures = [
-        _Failure(host, str(json.loads(result).get("msg", "a task failed")))
+        (host, cause)
         for host, result in _FAILED_TASK.findall(answer.stdout)
+        for cause in read_failure(json.loads(result)).problems
     ]
-    errors = "\n".join(failure.message for failure in failures) or answer.stderr or answer.stdout
-    fixes = _list_credential_fixes(errors)
+    causes = [cause for _host, cause in failures] or [Problem("", answer.stderr or answer.stdout)]
+    fixes = _list_credential_fixes(causes)
     problem = "a job would fail under cron"
     if fixes:
         problem += ", which has no SSH agent and cannot answer prompts"
     quoted = _quote_failures(failures) or answer.complaint
-    remedy = f"{'; '.join(fixes) or 'correct this error'}. Then rerun: {format_command(THIS_RUN)}"
-    return [Problem("JOB_TRIAL_FAILED", f"{problem}. {quoted}", remedy, risk=UNCHECKED)]
+    ways = [*map(Way, fixes or ["correct this error"]), Way("then rerun this playbook", build_rerun())]
+    return [Problem("JOB_TRIAL_FAILED", f"{problem}. {quoted}", ways, risk=UNCHECKED)]
 
 
-def _list_credential_fixes(errors: str) -> list[str]:
-    """Return a fix for each kind of missing credential that appears in the errors."""
+def _list_credential_fixes(causes: t.Sequence[Problem]) -> list[str]:
+    """Return a fix for each kind of missing credential. Errors from Ansible, SSH and sudo have no code."""
+    errors = "\n".join(cause.message for cause in causes if not cause.code)
+    is_refused_for_vault = any(OPEN_THE_VAULT in cause.ways for cause in causes)
     fixes = []
-    if is_closed_vault(errors) or has_vault_remedy(errors) or _VAULT_PASSWORD_ERROR.search(errors):
+    if is_refused_for_vault or is_closed_vault(errors) or _VAULT_PASSWORD_ERROR.search(errors):
         fixes.append(f"save the vault password in {VAULT_PASSWORD_FILE}, or specify its file or script with --vault-id")
     if _SUDO_ERROR.search(errors):
         fixes.append(
@@ -79,14 +79,12 @@ def _list_credential_fixes(errors: str) -> list[str]:
     return fixes
 
 
-def _quote_failures(failures: t.Iterable[_Failure]) -> str:
-    """Return each distinct message with its hosts.
+def _quote_failures(failures: t.Iterable[tuple[str, Problem]]) -> str:
+    """Return each distinct cause with its hosts. Its fix is omitted, because it applies only to interactive runs."""
+    hosts_of = group_by_key((_quote_cause(cause), host) for host, cause in failures)
+    return ". ".join(f"On {format_hosts(sorted(hosts))}: {quote}" for quote, hosts in hosts_of.items())
 
-    Any advice is removed, because it applies only to interactive runs.
-    """
-    hosts_of: dict[str, list[str]] = {}
-    for host, message in failures:
-        lines = _SSH_PREAMBLE.sub("", message).split("\n")
-        words = " ".join(_FIX.split(line)[0] for line in lines).split()
-        hosts_of.setdefault(strip_ansible_prefixes(" ".join(words)).rstrip(".:"), []).append(host)
-    return ". ".join(f"On {', '.join(sorted(hosts))}: {message}" for message, hosts in hosts_of.items())
+
+def _quote_cause(cause: Problem) -> str:
+    words = _SSH_PREAMBLE.sub("", format_cause(cause)).split()
+    return strip_ansible_prefixes(" ".join(words)).rstrip(".:")

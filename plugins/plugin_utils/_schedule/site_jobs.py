@@ -15,9 +15,9 @@ import typing as t
 from ...module_utils._base import names
 from ...module_utils._base.errors import refuse_unless_accepted
 from ...module_utils._base.output.pasteable_commands import RunInvocation, is_decision_variable
-from ...module_utils._base.output.rerun_offers import build_offer
+from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.parsers import cron, durations
-from ...module_utils._base.problems import Problem
+from ...module_utils._base.problems import Fix, Problem, Way
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE, VARIABLES
 from .._inventory.safe_settings import HOURLY
 from .._settings.rpo_target import read_default_target
@@ -101,13 +101,16 @@ def read_site_jobs(settings: Settings, store: str, run: RunInvocation) -> SiteJo
 
 def check_recipients(recipients: t.Sequence[str]) -> list[Problem]:
     """Return a reason if the mail recipients are missing or invalid."""
-    naming = build_offer("set your address in the inventory, or specify it with", dsm_mail_to="oncall@example.com")
+    fix: Fix = [
+        "set dsm_mail_to in the inventory",
+        Way("alternatively, put your own address in this command", build_rerun(dsm_mail_to="oncall@example.com")),
+    ]
     if not recipients:
         problem = "dsm_mail_to is not set, so failed jobs would go unreported"
-        return [Problem("VARIABLE_MISSING", problem, [naming.text, *(naming,)])]
+        return [Problem("VARIABLE_MISSING", problem, fix)]
     if wrong := [recipient for recipient in recipients if not _RECIPIENT.fullmatch(recipient)]:
         problem = f"dsm_mail_to contains {', '.join(wrong)}, which is not a plain mail address"
-        return [Problem("VARIABLE_INVALID", problem, [naming.text, *(naming,)])]
+        return [Problem("VARIABLE_INVALID", problem, fix)]
     return []
 
 

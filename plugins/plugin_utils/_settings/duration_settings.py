@@ -23,6 +23,7 @@ from ...module_utils._base.parsers import durations
 from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
+from ...module_utils._lifecycle.reason_wording import format_reason
 from ...module_utils._report import formatting
 from . import retention_mistakes, setting_lookup
 
@@ -144,8 +145,7 @@ def read_variable_seconds(context: t.Any, name: str, whole: bool = False) -> int
         return math.ceil(seconds) if whole else seconds
     # A role's private variable may have taken its value from a setting.
     origins = {origin: setting_lookup.look_up_setting(context, origin) for origin in variables.DURATIONS}
-    reason = _build_refusal(name, value, origins)
-    raise AnsibleFilterError(f"{reason.code}: {reason.message}. Fix: {reason.remedy}.")
+    raise AnsibleFilterError(format_reason(_build_refusal(name, value, origins)))
 
 
 def format_duration_setting(value: t.Any) -> str:

@@ -15,8 +15,8 @@ import re
 import typing as t
 
 from ...module_utils._base.output.pasteable_commands import may_be_shown
-from ...module_utils._base.output.rerun_offers import build_offer
-from ...module_utils._base.problems import UNCHECKED, Problem
+from ...module_utils._base.output.playbook_commands import build_rerun
+from ...module_utils._base.problems import UNCHECKED, Problem, Way
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check
 from ...module_utils._plan.facts.backup_requests import TIME_FORM, asks_for_older_backup, parse_zoned_time
@@ -203,8 +203,9 @@ def explain_mistyped_names(found: t.Sequence[MistypedName]) -> Problem:
     if len(corrected) < len(found):
         renames = " and ".join(f"{one.name} to {one.meant}" for one in found)
         return Problem(CODE, message, f"rename {renames}. {override}", risk=UNCHECKED)
-    offer = build_offer("if that is what you meant, use", **corrected)
-    return Problem(CODE, message, [offer.text, *(offer,)], risk=UNCHECKED)
+    return Problem(
+        CODE, message, Way("if that is what you meant, correct the name", build_rerun(**corrected)), risk=UNCHECKED
+    )
 
 
 def check_stray_words(text: str) -> list[Problem]:
@@ -214,9 +215,9 @@ def check_stray_words(text: str) -> list[Problem]:
             "an -e option specifies a backup, but does not assign it to a variable, so the newest backup would be "
             "restored"
         )
-        remedy = f"write the option with an equals sign and without spaces: -e {_BACKUP}=before:{TIME_FORM}"
+        remedy = f"write the option with an equals sign and without spaces, as in {_BACKUP}=before:{TIME_FORM}"
         return [Problem("BACKUP_ID_INVALID", message, remedy)]
-    remedy = "write the option with an equals sign and without spaces: -e {}=VALUE"
+    remedy = "write the option with an equals sign and without spaces, as in {}=VALUE"
     return [
         Problem("VARIABLE_TYPE", f"an -e option mentions {word}, but assigns no value to it", remedy.format(word))
         for word in dict.fromkeys(re.findall(r"\w+", text))

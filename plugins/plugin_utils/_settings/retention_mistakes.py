@@ -76,7 +76,7 @@ def _advise_unit(amount: float) -> str:
 def _check_split_options(names: t.Collection[str]) -> t.Iterator[Problem]:
     if STRAY_WORDS in names:
         why = "Ansible split an -e option at a space, so only the first word of a value such as 30 days would count"
-        yield Problem("VARIABLE_TYPE", why, "write durations without spaces, such as -e dsm_max_age=30d")
+        yield Problem("VARIABLE_TYPE", why, "write durations without spaces, such as 30d")
 
 
 def _check_mistyped_names(names: t.Collection[str]) -> t.Iterator[Problem]:

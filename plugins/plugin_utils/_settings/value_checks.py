@@ -51,13 +51,6 @@ _BACKUP = ("state", "cron_schedule", "backup_mode", "exclude_auditlog", "scp", "
 _SCP = ("server_ip", "authmode", "username", "password", "path")
 
 
-class _Mistake(t.NamedTuple):
-    """A problem with a value, phrased to follow the variable's name in a sentence."""
-
-    predicate: str
-    remedy: str
-
-
 def check_run_variables(given: Known, hosts: t.Iterable[str]) -> list[Problem]:
     """Return the problems with the variables that the user set for this run.
 
@@ -138,9 +131,11 @@ def _check_type(variable: Variable, value: t.Any) -> list[Problem]:
         or _find_misread_value(name, kind, value)
         or _find_type_mistake(name, kind, value)
     )
-    if mistake:
-        return [Problem("VARIABLE_TYPE", f"{name} {mistake.predicate}", mistake.remedy)]
-    return []
+    return [mistake] if mistake else []
+
+
+def _build_mistake(name: str, predicate: str, remedy: str) -> Problem:
+    return Problem("VARIABLE_TYPE", f"{name} {predicate}", remedy, subject=name)
 
 
 def _apply_check(check: Check | OneOf, name: str, value: t.Any) -> list[Problem]:
@@ -195,15 +190,17 @@ def _check_quoting(variable: Variable, value: t.Any) -> list[Problem]:
     return list(dict.fromkeys(found))
 
 
-def _find_command_mistake(variable: Variable, value: t.Any) -> _Mistake | None:
+def _find_command_mistake(variable: Variable, value: t.Any) -> Problem | None:
     """Return the reason why a command or a list of steps cannot be run, or None."""
     name = variable.name
     if variable.type == variables.COMMAND:
         if isinstance(value, str) and len(value.split()) > 1:
             remedy = f"write {name}: [{value.split()[0]}, argument, ...]"
-            return _Mistake("is a string, but a command must be a list of arguments", remedy)
+            return _build_mistake(name, "is a string, but a command must be a list of arguments", remedy)
         if not isinstance(value, str) and not _is_word_list(value):
-            return _Mistake("must be a list of arguments", f"write {name}: [/path/of/the/program, argument]")
+            return _build_mistake(
+                name, "must be a list of arguments", f"write {name}: [/path/of/the/program, argument]"
+            )
     if variable.type != variables.STEPS:
         return None
     may_have_tasks = Check.REDIRECTION_KEYS in variable.checks
@@ -212,48 +209,48 @@ def _find_command_mistake(variable: Variable, value: t.Any) -> _Mistake | None:
     remedy = f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]"
     if may_have_tasks:
         remedy += ", or [{tasks: FILE}]"
-    return _Mistake("must be a list of steps", remedy)
+    return _build_mistake(name, "must be a list of steps", remedy)
 
 
-def _find_misread_value(name: str, kind: str, value: t.Any) -> _Mistake | None:
+def _find_misread_value(name: str, kind: str, value: t.Any) -> Problem | None:
     """Describe how YAML or INI has misinterpreted a value, or return None."""
     if kind in ("str", "dict", "list") and _list_booleans(value):
-        return _describe_misread_boolean(value)
+        return _describe_misread_boolean(name, value)
     if kind == "str":
         is_text = isinstance(value, str)
         is_secret = name.endswith(("password", "key"))
         if isinstance(value, float) or (is_secret and not is_text):
-            return _Mistake("is a number, so YAML may have changed it", "put it in quotes")
+            return _build_mistake(name, "is a number, so YAML may have changed it", "put it in quotes")
         is_free_text = is_secret or name.endswith("_by")
         if is_text and not is_free_text and _COMMENT.search(value):
             predicate = "has a comment in its value, because INI inventories do not support trailing comments"
-            return _Mistake(predicate, "move the comment to its own line")
+            return _build_mistake(name, predicate, "move the comment to its own line")
     place = next(_list_retyped_texts(name, value), "")
     if place:
-        return _Mistake(f"has {place} as a number, date or boolean instead of a string", "put it in quotes")
+        return _build_mistake(name, f"has {place} as a number, date or boolean instead of a string", "put it in quotes")
     return None
 
 
-def _describe_misread_boolean(value: t.Any) -> _Mistake:
+def _describe_misread_boolean(name: str, value: t.Any) -> Problem:
     read, typed = "false", "NO"
     if any(_list_booleans(value)):
         read, typed = "true", "ON"
     verb = "is" if isinstance(value, bool) else "contains"
     predicate = f"{verb} {read}, because YAML reads an unquoted {typed} as {read}"
-    return _Mistake(predicate, f'put the name in quotes: "{typed}"')
+    return _build_mistake(name, predicate, f'put the name in quotes: "{typed}"')
 
 
-def _find_type_mistake(name: str, kind: str, value: t.Any) -> _Mistake | None:
+def _find_type_mistake(name: str, kind: str, value: t.Any) -> Problem | None:
     """Describe the mismatch between a value and its variable's type, or return None."""
     if kind == "dict" and not isinstance(value, t.Mapping):
-        return _Mistake("must be a dictionary", "indent its keys below it, as in examples/inventory")
+        return _build_mistake(name, "must be a dictionary", "indent its keys below it, as in examples/inventory")
     if kind == "list" and not isinstance(value, (str, list, tuple)):
-        return _Mistake("must be a list", f"write {name}: [first, second]")
+        return _build_mistake(name, "must be a list", f"write {name}: [first, second]")
     if kind == "list" and isinstance(value, str) and value.lstrip().startswith("["):
-        remedy = f"""on the command line, use -e '{{"{name}": ["..."]}}'"""
-        return _Mistake("is a string that looks like a list", remedy)
+        remedy = f"""on the command line, write the option as JSON, as in '{{"{name}": ["..."]}}'"""
+        return _build_mistake(name, "is a string that looks like a list", remedy)
     if kind in ("str", "path") and not isinstance(value, (str, int, float)):
-        return _Mistake("must be a single value", "specify one name or number")
+        return _build_mistake(name, "must be a single value", "specify one name or number")
     return None
 
 

@@ -13,9 +13,9 @@ import re
 import typing as t
 
 from ...module_utils._base.output import awx_launch, pasteable_commands
-from ...module_utils._base.output.playbook_commands import format_prepare_command
+from ...module_utils._base.output.playbook_commands import build_prepare_command
 from ...module_utils._base.parsers import durations
-from ...module_utils._base.problems import Problem, Problems
+from ...module_utils._base.problems import Fix, Problem, Problems, Way
 from ...module_utils._base.settings import site_task_files
 from ...module_utils._base.settings.variables import COMMAND_ONLY
 from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS
@@ -128,13 +128,10 @@ def _check_inventory(site: InventoryValues) -> list[Problem]:
         found.add("STORE_MISSING", "the inventory has no backup store", remedy)
     if len(site.dr_nodes) != 1:
         listed = ", ".join(site.dr_nodes) or "none"
-        remedy = "set dsm_dr_host to the node to use for failovers and rehearsals"
+        fix: Fix = "set dsm_dr_host to the node to use for failovers and rehearsals"
         if not site.dr_nodes:
-            remedy = (
-                "AWX cannot be updated without a DR node. Add a host to dsm_dr_nodes, then prepare it: "
-                f"{format_prepare_command()}"
-            )
-        found.add("DR_HOST_UNCLEAR", f"exactly one DR node is required, but the inventory has {listed}", remedy)
+            fix = Way("add a host to dsm_dr_nodes, then prepare it", build_prepare_command())
+        found.add("DR_HOST_UNCLEAR", f"exactly one DR node is required, but the inventory has {listed}", fix)
     return found
 
 
@@ -169,13 +166,12 @@ def _check_host_key_settings(wish: Data, site: InventoryValues) -> list[Problem]
     return found
 
 
-def _list_host_key_warnings(wish: Data, site: InventoryValues) -> list[str]:
+def _list_host_key_warnings(wish: Data, site: InventoryValues) -> list[Problem]:
     """Return a warning about the hosts that jobs cannot connect to."""
     unknown = [host for host in site.hosts if host not in site.with_key]
     if not unknown or not _uses_team_host_keys(wish, site):
         return []
-    reason = team_host_keys.explain_missing_host_keys(unknown)
-    return [f"{reason.message}. Fix: {reason.remedy}."]
+    return [team_host_keys.explain_missing_host_keys(unknown)]
 
 
 def _check_standing_decisions(wish: Data) -> list[Problem]:
@@ -253,7 +249,7 @@ def _check_values(wish: Data) -> list[Problem]:
         found.add("VARIABLE_INVALID", f"dsm_awx_time_zone is not a valid time zone: {wish['time_zone']}", remedy)
     if _read_approval_timeout(wish) is None:
         unclear = durations.build_duration_refusal("dsm_awx_approval_timeout", wish["approval_timeout"])
-        found.add("VARIABLE_INVALID", unclear.message, unclear.remedy)
+        found.add("VARIABLE_INVALID", unclear.message, unclear.ways)
     notification = wish.get("notification") or {}
     if notification and not (isinstance(notification, t.Mapping) and notification.get("type")):
         remedy = "specify the notification type and its AWX fields, such as {type: slack, channels: [...], token: ...}"
@@ -338,7 +334,7 @@ def plan_awx_objects(kit: Data, wish: Data, site: InventoryValues, found: Data) 
             templates[key]["name"] for key, entry in kit["job_templates"].items() if entry.get("quiet")
         ],
         "report_templates": [templates[workflow["report"]]["name"] for workflow in kit["workflows"]],
-        "warnings": _list_host_key_warnings(wish, site),
+        "warnings": [warning.as_dict() for warning in _list_host_key_warnings(wish, site)],
         "roles_in_organization": _read_role_ids(existing["organizations"], organization),
     }
 

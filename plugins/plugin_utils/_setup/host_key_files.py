@@ -13,6 +13,7 @@ import os
 import typing as t
 
 from ...module_utils._base import names, reasons
+from ...module_utils._base.output.summary_fields import Entry, serialise_entries
 from ...module_utils._base.parsers import host_keys
 from .._settings import host_variables
 from . import team_host_keys
@@ -57,7 +58,7 @@ def build_known_hosts_file(
     path: str,
     accept: t.Any,
 ) -> dict[str, t.Any]:
-    """Return the host key file's ``text``, whether it ``differs``, and the operator messages (``told``).
+    """Return the host key file's ``text``, whether it ``differs``, and the warnings (``told``).
 
     :param hosts: the play's hosts, which have registered their keys
     :param others: the results of the same command on other hosts
@@ -75,7 +76,8 @@ def build_known_hosts_file(
         shown.append(host_keys.ReportedHostKeys(host, _read_ssh_route(host, hostvars, port).pattern, keys))
     text = base64.b64decode(existing.get("content") or "").decode("utf-8", "replace")
     found = team_host_keys.update_known_hosts(text, shown, reasons.parse_accepted_codes(accept), path)
-    return dict(host_variables.protect_from_templating({**found._asdict(), "differs": found.text != text}))
+    result = {"text": found.text, "told": serialise_entries(found.warnings), "differs": found.text != text}
+    return dict(host_variables.protect_from_templating(result))
 
 
 def read_inventory_host_keys(hostvars: Hostvars, hosts: t.Iterable[str], directory: str) -> dict[str, t.Any]:
@@ -104,7 +106,7 @@ def plan_job_host_keys(
         return {"reasons": [team_host_keys.NOT_CHECKED.as_dict()], "told": [], "learn": []}
     if not path:
         return {"reasons": [], "told": [], "learn": []}
-    told = [] if os.path.isfile(path) else [team_host_keys.describe_missing_key_file(path)]
+    told: list[Entry] = [] if os.path.isfile(path) else [team_host_keys.describe_missing_key_file(path)]
     learn = []
     for host in team_host_keys.select_accepted_hosts(accepted, hosts):
         way = _read_ssh_route(host, hostvars)
@@ -118,7 +120,7 @@ def plan_job_host_keys(
             f"This job trusts the first SSH host key that {host} presents. To keep the key, "
             f"{team_host_keys.HOW_TO_GET_KEYS}."
         )
-    return {"reasons": [], "told": told, "learn": learn}
+    return {"reasons": [], "told": serialise_entries(told), "learn": learn}
 
 
 def _read_lines(path: str) -> list[str]:

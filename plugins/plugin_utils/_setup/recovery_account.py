@@ -12,8 +12,8 @@ import typing as t
 from collections import Counter
 from dataclasses import replace
 
-from ...module_utils._base.output.playbook_commands import format_command
-from ...module_utils._base.problems import UNCHECKED, Problem
+from ...module_utils._base.output.playbook_commands import build_command
+from ...module_utils._base.problems import UNCHECKED, Problem, Way
 from ...module_utils._base.settings import unreadable_variables
 from ...module_utils._ship import recovery_places
 from ...module_utils._ship.account import old_scp
@@ -126,7 +126,7 @@ def check_account_owner(account: Known) -> list[Problem]:
     return [replace(Problem.from_dict(reason), risk=UNCHECKED) for reason in other_owner]
 
 
-def list_confinement_notes(account: Known) -> list[str]:
+def list_confinement_notes(account: Known) -> list[Problem]:
     """Return the problems with an existing account.
 
     For example, its sshd rule is lost if a template overwrites ``sshd_config``.
@@ -134,11 +134,10 @@ def list_confinement_notes(account: Known) -> list[str]:
     if not account.get("exists"):
         return []
     notes = []
-    command = format_command("create_recovery_account")
+    command = build_command("create_recovery_account")
     if account.get("after"):
-        notes.append(f"The sshd rule for the recovery account is missing. To add it, run: {command}")
+        notes.append(Problem("", "The sshd rule for the recovery account is missing.", Way("add it", command)))
     if account.get("has_ageing"):
-        notes.append(
-            f"The recovery account's password is subject to ageing and will expire. To disable ageing, run: {command}"
-        )
-    return [*notes, *account.get("risks", ())]
+        message = "The recovery account's password is subject to ageing and will expire."
+        notes.append(Problem("", message, Way("disable ageing", command)))
+    return [*notes, *(Problem("", risk) for risk in account.get("risks", ()))]

@@ -13,9 +13,9 @@ import re
 import shlex
 import typing as t
 
-from ...module_utils._base.output.playbook_commands import format_command
+from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.parsers import host_keys
-from ...module_utils._base.problems import UNCHECKED, Problem
+from ...module_utils._base.problems import UNCHECKED, Problem, Way
 
 #: Below the directory of the inventory. Ansible would read a file at its top as an inventory.
 FILE = "group_vars/known_hosts"
@@ -51,10 +51,10 @@ NOT_CHECKED = Problem(
 
 
 class UpdatedKnownHosts(t.NamedTuple):
-    """The new contents of :data:`FILE` (empty if no keys are known), and the messages for the operator."""
+    """The new contents of :data:`FILE` (empty if no keys are known), and the warnings."""
 
     text: str
-    told: list[str]
+    warnings: list[Problem]
 
 
 def update_known_hosts(
@@ -63,21 +63,20 @@ def update_known_hosts(
     """Add the keys of new hosts to the file. A host that presents no key or a changed key keeps its existing lines."""
     usable = [host for host in hosts if _PATTERN.fullmatch(host.pattern)]
     lines, changes = host_keys.merge_host_keys(existing.splitlines() or [_HEADER], usable, accepted)
-    told = [_describe_changed_key(change, path, accepted) for change in changes]
+    warnings = [_describe_changed_key(change, path, accepted) for change in changes]
     if unknown := [host.name for host in usable if not host_keys.is_known_host(lines, host.pattern)]:
-        told.append(f"{path} has no SSH host key for {', '.join(unknown)}. AWX jobs require these keys.")
+        message = f"{path} has no SSH host key for {', '.join(unknown)}. AWX jobs require these keys."
+        warnings.append(Problem("", message))
     if lines == existing.splitlines():
-        return UpdatedKnownHosts(existing, told)
-    return UpdatedKnownHosts("" if lines == [_HEADER] else "\n".join(lines) + "\n", told)
+        return UpdatedKnownHosts(existing, warnings)
+    return UpdatedKnownHosts("" if lines == [_HEADER] else "\n".join(lines) + "\n", warnings)
 
 
-def _describe_changed_key(change: host_keys.HostKeyChange, path: str, accepted: t.Sequence[str]) -> str:
+def _describe_changed_key(change: host_keys.HostKeyChange, path: str, accepted: t.Sequence[str]) -> Problem:
     tokens = [*accepted, f"{host_keys.CHANGED}:{change.shown[0]}"]
-    replace = format_command("discover", dsm_accept=",".join(tokens))
-    return (
-        f"HOST_KEY_CHANGED: {change.message}. {path} keeps the old key. Fix: {change.remedy}. To replace the key: "
-        f"{replace}"
-    )
+    replacing = Way("if they match, replace the key", build_command("discover", dsm_accept=",".join(tokens)))
+    message = f"{change.message}. {path} keeps the old key"
+    return Problem(host_keys.CHANGED, message, [change.remedy, replacing], subject=change.name)
 
 
 def build_host_key_variables(path: str, own_arguments: str = "") -> dict[str, t.Any]:
@@ -120,12 +119,10 @@ def _list_checking_options(arguments: str) -> list[str]:
     return [option[1].lower() for option in map(_STRICT_CHECKING.fullmatch, words) if option]
 
 
-def describe_missing_key_file(path: str) -> str:
+def describe_missing_key_file(path: str) -> Problem:
     """Return the warning for a job whose project lacks the host key file."""
-    return (
-        f"{path} is missing from the project, so this job has no trusted host keys. Fix: push that file to "
-        "Git and run awx_setup."
-    )
+    message = f"{path} is missing from the project, so this job has no trusted host keys."
+    return Problem("", message, "push that file to Git and run awx_setup")
 
 
 def select_accepted_hosts(accepted: t.Container[str], hosts: t.Iterable[str]) -> list[str]:

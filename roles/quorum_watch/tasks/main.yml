@@ -15,8 +15,11 @@
   when: "'quorum_watch' | kmsops.fortanix_dsm._is_called_directly"
 
 - name: Fail if there are no nodes to watch
-  ansible.builtin.fail:
-    msg: "There are no nodes to watch. Fix: add the cluster members to the group dsm_nodes and set dsm_address for each."
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: GROUP_EMPTY
+        message: there are no nodes to watch
+        remedy: add the cluster members to the group dsm_nodes and set dsm_address for each
   no_log: false
   when:
     - __quorum_watch_state == 'present'

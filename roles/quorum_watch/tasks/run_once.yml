@@ -20,9 +20,15 @@
       register: __quorum_watch_log
 
     - name: Fail because the quorum watcher does not work
-      ansible.builtin.fail:
-        msg: >-
-          WATCHER_FAILED: the quorum watcher is installed, but its first run failed
-          ({{ __quorum_watch_log.stdout | default('', true) | trim | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }}).
-          Fix: correct the cause, then rerun this playbook. To see the full log, run journalctl -u kmsops-quorum-watch on {{ inventory_hostname }}.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: WATCHER_FAILED
+            message: >-
+              the quorum watcher is installed, but its first run failed
+              ({{ __quorum_watch_log.stdout | default('', true) | trim | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }})
+            ways:
+              - text: read the full log on {{ inventory_hostname }}
+                shell: [journalctl -u kmsops-quorum-watch]
+              - correct the cause, then rerun this playbook
+        is_refusal: false
       no_log: false

@@ -23,10 +23,13 @@
   register: __recovery_kit_log
 
 - name: Fail if the store has no cluster yet
-  ansible.builtin.fail:
-    msg: >-
-      STORE_EMPTY: the store {{ __recovery_kit_store_path }} has no backups for a kit to restore. Fix: prepare a DR node, which ships the first backup:
-      ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: STORE_EMPTY
+        message: the store {{ __recovery_kit_store_path }} has no backups for a kit to restore
+        ways:
+          - text: prepare a DR node, which ships the first backup
+            command: {playbook: prepare_dr_node, variables: {dsm_confirm: HOST}}
   no_log: false
   when: not __recovery_kit_log.known
 
@@ -81,10 +84,12 @@
       register: __recovery_kit_output
 
     - name: Fail if the build program crashed
-      ansible.builtin.fail:
-        msg: >-
-          INTERNAL: the recovery kit was not built: {{ __recovery_kit_output.stderr_lines | default([]) | last | default('no reason given') }}
-          Fix: report this error, including your ansible-core version.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: INTERNAL
+            message: "the recovery kit was not built: {{ __recovery_kit_output.stderr_lines | default([]) | last | default('no reason given') }}"
+            remedy: report this error, including your ansible-core version
+        is_refusal: false
       no_log: false
       when: __recovery_kit_built.reasons is not defined
 

@@ -21,7 +21,7 @@
 
     - name: Warn if the name of an option is mistyped
       kmsops.fortanix_dsm.show:
-        warning: "{{ __dsm_typos | kmsops.fortanix_dsm._format_reasons }}"
+        warning: "{{ __dsm_typos }}"
       no_log: false
       when:
         - __dsm_tolerates_typos | default(false)

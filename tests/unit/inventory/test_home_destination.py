@@ -62,7 +62,7 @@ ON_FAILOVER_ACCOUNT = FAILBACK._replace(configured=[*FAILBACK.configured, {"serv
 
 def restore(hosts: str = HOSTS_AWAY, variables: str = VARIABLES_AWAY, failback: Failback = FAILBACK) -> dict[str, str]:
     texts, summary = follow_failback({VARIABLES: variables, HOSTS: hosts}, SummaryFields(), failback)
-    assert not summary.warning and "configure_backup" in summary.next[0]
+    assert not summary.warning and summary.next[0].command.playbook == "configure_backup"
     return texts
 
 

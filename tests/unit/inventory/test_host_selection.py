@@ -11,6 +11,8 @@ import pytest
 from site_constants import ROOT
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import pasteable_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import read_ways
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.host_selection import read_host_selection
 
 PROD, STAGING = ["dr.prod", "node.prod", "store.prod"], ["dr.staging", "node.staging", "store.staging"]
@@ -45,7 +47,8 @@ def test_two_names_for_one_group_are_refused_within_a_cluster_too() -> None:
 
 def test_the_refusal_has_one_way_to_each_cluster() -> None:
     (problem,) = select()["problems"]
-    assert problem["remedy"].endswith("-e dsm_nodes_group=dsm_nodes, or with -e dsm_nodes_group=staging_nodes")
+    commands = [way.command for way in read_ways(problem) if way.command]
+    assert commands == [build_rerun(dsm_nodes_group="dsm_nodes"), build_rerun(dsm_nodes_group="staging_nodes")]
 
 
 @pytest.mark.parametrize("renaming", [STAGING, ["store.staging"]])

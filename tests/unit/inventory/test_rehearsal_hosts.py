@@ -28,3 +28,9 @@ def test_the_choice_of_spares(given: t.Any, expands: bool, hosts: list[str], cod
     listed = rehearsal_hosts.parse_rehearsal_hosts(given)
     chosen = rehearsal_hosts.choose_rehearsal_spares(HOSTVARS, listed, ["s1", "s2"], expands)
     assert (chosen["hosts"], [check["code"] for check in chosen["checks"]]) == (hosts, codes)
+
+
+def test_the_way_that_wipes_no_spare_comes_first() -> None:
+    (check,) = rehearsal_hosts.choose_rehearsal_spares(HOSTVARS, ["dr1"], ["s1", "s2"], True)["checks"]
+    offered = [way["command"]["variables"] for way in check["ways"]]
+    assert offered == [{"dsm_rehearsal_expand": "false"}, {"dsm_rehearsal_host": "dr1,s1,s2"}]

@@ -14,7 +14,9 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.vars import manager
 from ansible.vars.hostvars import HostVars
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, read_ways
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import build_override_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import extra_variables, mistyped_names
 
 ID = "00000007-20261122T005300Z"
@@ -129,7 +131,7 @@ def test_a_value_that_may_be_secret_is_not_quoted(check, name):
 
 def test_each_name_can_be_overridden_where_it_cannot_be_removed(check):
     typed = {"dsm_open_servce": True, "before": TIME}
-    override = dict(build_refusal_result(check(typed), "STALE")["offers"][-1]["variables"])["dsm_accept"]
+    override = build_override_command(map(Problem.from_dict, check(typed)), "STALE").variables["dsm_accept"]
     assert override == "STALE,VARIABLE_UNKNOWN:dsm_open_servce,VARIABLE_UNKNOWN:before"
     assert check(typed, accepted=override) == []
     assert check(typed, accepted="VARIABLE_UNKNOWN,VARIABLE_UNKNOWN:dsm_open_servce")
@@ -137,9 +139,9 @@ def test_each_name_can_be_overridden_where_it_cannot_be_removed(check):
 
 def test_a_rerun_corrects_all_names_or_none(check):
     (reason,) = check({"dsm_open_servce": True, "before": TIME})
-    assert [offer["variables"] for offer in reason["offers"]] == [{"dsm_open_service": "true", "dsm_backup_id": BEFORE}]
+    assert [way.command for way in read_ways(reason)] == [build_rerun(dsm_open_service="true", dsm_backup_id=BEFORE)]
     (reason,) = check({"dsm_open_servce": True, "dsm_store_pth": "/srv"})
-    assert "offers" not in reason
+    assert not any(way.command for way in read_ways(reason))
 
 
 @pytest.mark.parametrize(

@@ -26,7 +26,7 @@ def check_call(hostvars, role, accepted=(), only_warns=False):
     """Return the options for which a role refuses, and those about which it warns."""
     task_vars = {**hostvars.raw_get("dr1"), "hostvars": hostvars}
     findings = removed_options.check_role_options(role, task_vars, only_warns, accepted)
-    return [reason.about for reason in findings.refusals], [reason.about for reason in findings.warnings]
+    return [reason.scope for reason in findings.refusals], [reason.scope for reason in findings.warnings]
 
 
 def test_every_option_is_replaced_by_a_declared_variable():

@@ -12,6 +12,8 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module, names, reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import build_override_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import setup_check
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import controller_files, value_checks
 
@@ -56,14 +58,13 @@ def test_codes_to_accept_as_people_type_them(typed: Any) -> None:
 
 
 def test_the_option_that_a_refusal_suggests_repeats_what_was_accepted() -> None:
-    soft = {"code": "LATE", "message": "m", "remedy": "r", "hard": False}
-    hard, other = {**soft, "code": "DEAD", "hard": True}, {**soft, "code": "STALE"}
-    assert FILTERS["_format_reasons"]([soft, hard], "OLD") == [
-        """LATE: m. Fix: r. To override it: -e dsm_accept=OLD,LATE.""",
-        "DEAD: m. Fix: r.",
-    ]
-    told = FILTERS["_format_reasons"]([soft, other], None)
-    assert told[2:] == ["""To override LATE and STALE: -e dsm_accept=LATE,STALE."""]
+    soft, other, hard = (
+        Problem("LATE", "m", risk=UNCHECKED),
+        Problem("STALE", "m", risk=UNCHECKED),
+        Problem("DEAD", "m"),
+    )
+    assert build_override_command([soft, hard], "OLD").variables == {"dsm_accept": "OLD,LATE"}
+    assert build_override_command([soft, other], None).variables == {"dsm_accept": "LATE,STALE"}
 
 
 def test_lists_as_people_type_them() -> None:

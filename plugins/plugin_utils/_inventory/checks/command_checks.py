@@ -94,7 +94,7 @@ def check_site_commands(
         spoiled = dict.fromkeys(reason for argv in argvs for reason in check_argv_characters(argv))
         if argvs:
             reasons += [
-                Problem(found.code, f"{command.name}: {found.message}", found.remedy)
+                Problem(found.code, f"{command.name}: {found.message}", found.ways)
                 for found in [*spoiled, *_check_steps(command, given.get(command.name))]
             ]
     return reasons

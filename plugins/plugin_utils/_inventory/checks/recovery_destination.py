@@ -12,7 +12,7 @@ import typing as t
 from dataclasses import replace
 
 from ....module_utils._base import names
-from ....module_utils._base.problems import UNCHECKED, Problem, Problems
+from ....module_utils._base.problems import UNCHECKED, Problem, Problems, list_ways
 from ....module_utils._lifecycle import backup_config_rules
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.recovery_places import (
@@ -32,6 +32,13 @@ _COMPLETE = (
     f"set the schedule, destination and password in {BACKUP} in the inventory, because a restored cluster does not "
     "inherit them (see docs/inventory.md for an example)"
 )
+#: The module's fixes for these codes refer to production's audit log backup.
+_AUDIT_FIXES = {
+    "AUDIT_LOG_LOST": f"set {AUDIT_BACKUP}, or override this check if a restored cluster does not need its audit log",
+    backup_config_rules.MIXED: (
+        f"give {AUDIT_BACKUP} its own directory outside the backup directory, or list its files in dsm_backup_exclude"
+    ),
+}
 _OWN_PLACE = (
     f"point {BACKUP} and {SOURCES} to a separate directory on a host that would survive the loss of production, such "
     "as the backup store (see docs/inventory.md for an example)"
@@ -162,8 +169,8 @@ def _check_scp_keys(blocks: Known, subject: str) -> t.Iterator[Problem]:
 
 def _reword_for_inventory(reason: Problem, subject: str) -> Problem:
     """Rephrase a reason about a ``config.yaml`` section in terms of the inventory variables."""
-    remedy = reason.remedy.replace("dsm_audit_backup", "audit_backup").replace("audit_backup", AUDIT_BACKUP)
-    return replace(reason, message=f"{subject} cannot be used: {reason.message}", ways=remedy)
+    fix = _AUDIT_FIXES.get(reason.code, reason.ways)
+    return replace(reason, message=f"{subject} cannot be used: {reason.message}", ways=list_ways(fix))
 
 
 # -- what puts the backups at risk -------------------------------------------------------------------------------------

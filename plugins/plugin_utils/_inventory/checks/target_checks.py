@@ -14,7 +14,8 @@ import re
 import typing as t
 
 from ....module_utils._base.names import normalise_name, normalise_names
-from ....module_utils._base.problems import UNCHECKED, Problem, Problems
+from ....module_utils._base.output.playbook_commands import AnsibleCommand
+from ....module_utils._base.problems import UNCHECKED, Problem, Problems, Way
 
 Groups = t.Mapping[str, t.Sequence[str]]
 
@@ -87,7 +88,7 @@ def check_inventory(
             "HOST_NOT_IN_LIMIT",
             f"--limit {limit} excludes {', '.join(sorted(wanted)[:5])}, so nothing would be done",
             "if the limit is meant for your other plays, exclude this playbook with --skip-tags. Otherwise, omit "
-            "--limit and select the DR node with -e dsm_dr_host=NAME",
+            "--limit and select the DR node by setting dsm_dr_host",
         )
     patterns_match_nothing = matched is not None and set(matched).isdisjoint(in_play)
     is_unexplained = not found
@@ -124,16 +125,14 @@ def _check_empty_groups(groups: Groups, empty: t.Sequence[str]) -> list[Problem]
     if not empty:
         return []
     has_inventory = bool(groups.keys() - {"all", "ungrouped"})
-    if has_inventory:
-        added = " and ".join(f"{_HOSTS.get(group, 'hosts')} to {group}" for group in empty)
-        remedy = f"add {added} in the inventory (discover marks the place in hosts.yml as UNKNOWN)"
-        if any(group not in groups for group in empty):
-            remedy += ". If your groups have other names, set variables such as dsm_store_group"
-    else:
-        remedy = (
-            "specify your inventory with -i, or generate one: ansible-playbook -i NODE, kmsops.fortanix_dsm.discover"
-        )
     message = f"the inventory has no host in {', '.join(empty)}, so the tasks for these hosts would be skipped"
+    if not has_inventory:
+        generating = Way("if you have none, generate it from a node", AnsibleCommand("discover", inventory="NODE,"))
+        return Problems.of("GROUP_EMPTY", message, ["specify your inventory with -i", generating])
+    added = " and ".join(f"{_HOSTS.get(group, 'hosts')} to {group}" for group in empty)
+    remedy = f"add {added} in the inventory (discover marks the place in hosts.yml as UNKNOWN)"
+    if any(group not in groups for group in empty):
+        remedy += ". If your groups have other names, set variables such as dsm_store_group"
     return Problems.of("GROUP_EMPTY", message, remedy)
 
 

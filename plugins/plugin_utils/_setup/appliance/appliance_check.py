@@ -36,7 +36,7 @@ def build_appliance_report(hostvars: t.Mapping[str, Data], hosts: t.Iterable[str
             answers[host] = second.get("answers") or first["answers"]
         else:
             problem = host_access.diagnose_result(first) or host_access.describe_module_failure(first)
-            unread[host] = problem.why[:200] if first else "no response"
+            unread[host] = problem.message[:200] if first else "no response"
     dr_nodes = [host for host in answers if _is_dr_node(hostvars[host])]
     return _build_report({**appliance_answers.build_answers_file(answers, unread, known), "dr_nodes": dr_nodes}, known)
 
