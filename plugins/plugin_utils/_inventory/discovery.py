@@ -754,6 +754,10 @@ def _explain_unread_cluster(host: DiscoveredHost) -> Problem:
             f"{host.name}: not a member of production",
             "specify a node of the cluster that is serving clients",
         )
+    has_lost_quorum = (result.get("kubectl_failure") or {}).get("quorum") is False
+    if has_lost_quorum:
+        message = f"{host.name}: cannot read the cluster, because it has no quorum"
+        return Problem("CLUSTER_SILENT", message, "start the nodes that are down, then rerun", subject=host.name)
     return Problem(
         "CLUSTER_SILENT",
         f"{host.name}: cannot read the cluster: "

@@ -582,7 +582,6 @@ def find_current_production(
         "endpoints": found["endpoints"] or list_api_endpoints(found["hosts"], hostvars),
         "told": [*second["told"], *found["told"]],
         "compared": found["told"],
-        "compared_briefly": found.get("told_briefly", found["told"]),
         "generation": int(events.generation(events.production).get("generation") or 0),
         "replaced": watched,
         "unlisted": [one for one in second["clusters"] if one["name"] not in groups["all"] and then == "report"],
