@@ -96,7 +96,7 @@ def page() -> str:
 
 
 def acceptable(root: Path = ROOT) -> set[str]:
-    """Return the codes of reasons that are written with ``hard=False``, or with a risk."""
+    """Return the codes of reasons that are written with a risk."""
     found = set()
     for path in (root / "plugins").rglob("*.py"):
         for call in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
@@ -107,8 +107,8 @@ def acceptable(root: Path = ROOT) -> set[str]:
 
 def _makes_a_soft_reason(call: ast.Call) -> bool:
     options = {option.arg: ast.unparse(option.value) for option in call.keywords}
-    has_risk = ast.unparse(call.func) == "Refusal" and (len(call.args) > 4 or "risk" in options)
-    return has_risk or options.get("hard") == "False"
+    has_positional_risk = ast.unparse(call.func) == "Refusal" and len(call.args) > 4
+    return has_positional_risk or options.get("risk", "None") != "None"
 
 
 def used(root: Path = ROOT) -> dict[str, str]:

@@ -26,13 +26,12 @@ def test_each_reason_has_its_fix_and_no_override_is_offered_beside_a_hard_one():
         "dr1 was not reset. LEDGER_MISSING: the event log was not read (can be overridden). Fix: Read the event log. "
         "TOO_FEW_WITNESSES: no member has reported. Fix: Query the members."
     )
-    assert result["error_code"] == HARD.code and "offers" not in result
+    assert result["error_code"] == HARD.code and "dsm_accept" not in result["msg"]
 
 
 def test_the_override_is_offered_once_it_would_suffice():
     result = refuse(SOFT)
-    assert "Fix: Read the event log. To override: -e dsm_accept=LEDGER_MISSING" in result["msg"]
-    assert [offer["variables"] for offer in result["offers"]] == [{"dsm_accept": SOFT.code}]
+    assert "Fix: Read the event log. To override: rerun with -e dsm_accept=LEDGER_MISSING" in result["msg"]
 
 
 def test_a_shared_fix_is_given_once():
@@ -46,6 +45,5 @@ def test_the_message_shows_an_error_code_that_no_reason_has():
 
 def test_the_summary_repeats_neither_the_code_nor_the_fixes():
     result = refuse(SOFT, HARD, code="WRONG_HOST")
-    assert task_results.read_failure_message(result) == result["msg"]
-    report = task_results.read_failure_report(result)
-    assert report.introduction == "dr1 was not reset." and list(report.reasons) == [SOFT, HARD]
+    failure = task_results.read_task_failure(result)
+    assert (failure.introduction, failure.problems, failure.ways) == ("dr1 was not reset.", (SOFT, HARD), ())

@@ -153,7 +153,7 @@ def test_a_refusal_carries_code_reasons_and_remedy():
     result, _text = played(body)
     assert result["failed"] and result["error_code"] == "X"
     assert [reason["code"] for reason in result["reasons"]] == ["A", "B"]
-    assert result["remedy"] == "do a do b"
+    assert result["remedy"] == "do a. Do b"
     assert result["details"] == {"seen": 1}
     assert "A: one" in result["msg"] and "B: two (can be overridden)" in result["msg"]
 

@@ -11,8 +11,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import format_command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.failures import Failure
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.line_wrapping import is_command_line
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest, RunNotes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import masked_secrets, summary, task_results
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect.task_files import describe_task_failure
 
@@ -34,8 +37,8 @@ def build_result(**returned: Any) -> SimpleNamespace:
 
 def test_a_plan_is_read_and_its_texts_stay_masked() -> None:
     found = task_results.read_returned_values(build_result(summary={"restore_notes": ["a backup"], "warning": "Mind."}))
-    digest = task_results.read_plan_digest(found["summary"])
-    assert (digest.restore_notes, digest.warning) == (["a $REDACTED$"], "Mind.")
+    digest = PlanDigest.from_result(found["summary"])
+    assert (digest.restore_notes, digest.warning) == (("a $REDACTED$",), "Mind.")
 
 
 def test_a_warning_in_a_loop_is_read() -> None:
@@ -44,8 +47,10 @@ def test_a_warning_in_a_loop_is_read() -> None:
 
 
 def test_a_command_loses_no_option_unnoticed() -> None:
-    failure = mask(f"Run {format_command('ship_backups')} -e dsm_backup_id=7")
-    _headline, _words, command, *advice = summary.format_run_summary(RunNotes("x", failures={"a": failure}), ["a"])
+    command = build_command(mask("ship_backups"), **{mask("dsm_backup_id"): "7"})
+    run = RunNotes("x", failures={"a": Failure((Problem("A", "why", Way("run", command)),))})
+    advice = summary.format_run_summary(run, ["a"])
+    (command,) = filter(is_command_line, advice)
     assert 'ship_$REDACTED$s -e \'{"dsm_$REDACTED$_id"' in command
     assert "encrypt_string" in " ".join(advice)
 

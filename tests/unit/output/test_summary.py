@@ -10,25 +10,35 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
-    THIS_RUN,
-    format_command,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import (
+    CHECK_CONTROLLER,
+    diagnose_connection,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.rerun_offers import Offer
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
+    build_command,
+    build_rerun,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import (
-    FailureReport,
     PlanDigest,
     RunNotes,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_wording import format_way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import (
+    DATA_LOSS,
+    UNCHECKED,
+    Problem,
+    Way,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import (
+    build_failure_result,
+    build_refusal_result,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules.show import build_message_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, task_results
 
-RERUN = format_command(THIS_RUN)
+RERUN = build_rerun()
+SHIP = Way("ship the backups", build_command("ship_backups"))
 HARD = Problem("NOT_LISTED", "spare1 is not listed", "list it")
 SOFT = Problem("NO_VERSION", "the version is unknown", "set it", risk=UNCHECKED)
 
@@ -42,8 +52,7 @@ def show(run: RunNotes, place: str = "", host: str = "dr1", **options: Any) -> R
 
 
 def fail(run: RunNotes, result: dict[str, Any], host: str = "dr1") -> RunNotes:
-    run.failures[host] = task_results.read_failure_message(result)
-    run.failure_reports[task_results.read_own_message(result)] = task_results.read_failure_report(result)
+    run.failures[host] = task_results.read_task_failure(result)
     return run
 
 
@@ -57,7 +66,21 @@ def plan(run: RunNotes, **digest: Any) -> RunNotes:
 
 
 def summarise(run: RunNotes, *failed: str) -> dict[str, Any]:
-    return summary.build_run_summary(run, failed).fields.as_result()
+    """Return the fields that are not empty. A problem is given as its code and message."""
+    fields = summary.build_run_summary(run, failed).fields._asdict()
+    severity = fields.pop("severity")
+    return {
+        **{name: list(map(name_entry, entries)) for name, entries in fields.items() if entries},
+        "severity": severity,
+    }
+
+
+def name_entry(entry: Any) -> Any:
+    return ": ".join(filter(None, [entry.code, entry.message])) if isinstance(entry, Problem) else entry
+
+
+def broken(**state: Any) -> RunNotes:
+    return fail(RunNotes("x", **state), {"msg": "It broke."})
 
 
 # -- the first line ----------------------------------------------------------------------------------------------------
@@ -103,13 +126,13 @@ def test_a_failure_after_a_good_result_is_reported_first_and_cancels_its_next_st
 
 def test_a_summarised_failure_keeps_its_own_result_unless_another_host_fails() -> None:
     run = show(plan(RunNotes("x"), goes_on=True), result="Waiting.", severity="caution", next="Update DNS.")
-    run.failures = {"dr1": "Task failed: Stop.", "dr2": "NO_DISK: full."}
-    run.failure_reports["Stop."] = FailureReport(offers=[Offer("rerun")], is_summarised=True)
+    fail(fail(run, {"msg": "Stop."}), {"msg": "Task failed: NO_DISK: full."}, "dr2")
+    run.summarised.add("dr1")
     assert summarise(run, "dr1") == {"result": ["Waiting."], "next": ["Update DNS."], "severity": "caution"}
     assert summarise(replace(run, silent={"a": "SSH refused"}), "dr1")["warning"] == ["SSH refused: a"]
     assert summary.is_waiting_for_operator(run, ["dr1"], summary.build_run_summary(run, ["dr1"]))
     both = summarise(run, "dr1", "dr2")
-    assert (both["result"][0], both["error"]) == ("FAILED. x made no changes.", ["dr2: NO_DISK: full."])
+    assert (both["result"][0], both["error"]) == ("FAILED. x made no changes.", ["NO_DISK: full."])
 
 
 def test_the_options_become_fields_except_for_the_details() -> None:
@@ -122,74 +145,81 @@ def test_the_options_become_fields_except_for_the_details() -> None:
 # -- errors ------------------------------------------------------------------------------------------------------------
 
 
-def test_a_refusal_has_an_error_for_each_reason_and_offers_the_override_last() -> None:
-    fields = summarise(refuse(HARD, SOFT, notes=("Approve the join.",)), "dr1")
+def test_a_refusal_has_its_fixes_under_next_and_its_override_under_its_own_label() -> None:
+    fields = summarise(refuse(HARD, replace(SOFT, ways=(SHIP,), risk=DATA_LOSS), notes=("Approve the join.",)), "dr1")
     assert fields["result"] == ["REFUSED. x made no changes."]
-    assert fields["error"] == [
-        "NOT_LISTED: spare1 is not listed. Fix: list it.",
-        "NO_VERSION: the version is unknown. Fix: set it.",
-    ]
+    assert fields["error"] == ["NOT_LISTED: spare1 is not listed", "NO_VERSION: the version is unknown"]
     assert fields["warning"] == ["Approve the join."]
-    (step,) = fields["next"]
-    assert step.endswith(f"NO_VERSION only: {RERUN} -e dsm_accept=NO_VERSION")
+    assert fields["next"] == [Way("NOT_LISTED: list it"), SHIP._replace(text=f"NO_VERSION: {SHIP.text}")]
+    (override,) = fields["override"]
+    assert override.command == build_rerun(dsm_accept="NO_VERSION") and "lost" in override.text
 
 
-def test_a_shared_fix_is_spelled_out_once() -> None:
-    first, second = summarise(refuse(HARD, Problem("NOT_KNOWN", "why", HARD.remedy)), "dr1")["error"]
-    assert HARD.remedy in first
-    assert second.endswith("Fix: the same as for NOT_LISTED.")
+def test_an_override_is_never_the_first_command() -> None:
+    by_name = Way("to go on", build_rerun(dsm_attested_by="YOUR-NAME"), is_override=True)
+    for problem in (SOFT, Problem("WAS_OPENED", "why", ["find out", by_name])):
+        fields = summarise(refuse(problem), "dr1")
+        assert [way.command for way in fields["next"]] == [None, RERUN]
+        assert len(fields["override"]) == 1
 
 
-def test_the_reasons_of_a_module_survive_a_rescue_that_repeats_its_message() -> None:
-    result = Refused("Nothing was reset.", remedy="Call the vendor.", reasons=[HARD, SOFT]).as_result()
-    run = fail(RunNotes("x"), result)
-    fields = summarise(fail(run, {"msg": f"{result['msg']} Fix: {result['remedy']}"}), "dr1")
-    assert fields["result"][1:] == ["Nothing was reset."]
-    assert [error.partition(":")[0] for error in fields["error"]] == ["NOT_LISTED", "NO_VERSION"]
-    assert fields["next"][0] == "Call the vendor."
+def test_a_shared_fix_is_printed_once() -> None:
+    assert summarise(refuse(HARD, Problem("NOT_KNOWN", "why", HARD.ways)), "dr1")["next"] == list(HARD.ways)
 
 
-def test_a_failure_that_quotes_a_refusal_and_a_warning_reports_each_fact_once() -> None:
-    run = show(refuse(HARD, notes=("Approve the join.",)), warning="NOT_RECORDED: no log.")
-    quoted = build_message_result({"warning": "NOT_RECORDED: no log."})["msg"]
-    fields = summarise(fail(run, {"msg": f"{run.failures['dr1']}\n{quoted}"}), "dr1")
-    assert [error.partition(":")[0] for error in fields["error"]] == ["NOT_LISTED", "NOT_RECORDED"]
-    assert fields["warning"] == ["Approve the join."]
+def test_the_reasons_of_a_module_survive_a_rescue() -> None:
+    error = Refused("Nothing was reset.", remedy=[*HARD.ways, "Call the vendor."], reasons=[HARD, SOFT])
+    added = Problem("ISOLATION_STAYS", "dr1 is still isolated", SHIP)
+    result = build_refusal_result([added.as_dict()], after=[build_failure_result(error.as_result())])
+    fields = summarise(fail(RunNotes("x"), result), "dr1")
+    assert fields["result"] == ["FAILED. x made no changes.", "Nothing was reset."]
+    assert [error.partition(":")[0] for error in fields["error"]] == ["NOT_LISTED", "NO_VERSION", "ISOLATION_STAYS"]
+    assert [way.command for way in fields["next"]] == [None, None, SHIP.command, None]
+    assert fields["next"][-1] == Way("Call the vendor.")
 
 
-def test_an_error_without_reasons_gets_its_code() -> None:
+def test_an_error_without_reasons_gets_its_code_and_no_control_characters() -> None:
     run = fail(RunNotes("x"), Refused("The disk is \x1b[2Jfull.", "NO_DISK", "Free space.").as_result())
-    assert summarise(run, "dr1")["error"] == ["NO_DISK: The disk is \\x1b[2Jfull. Fix: Free space."]
+    assert summary.format_run_summary(run, ["dr1"])[1:] == [
+        "Error:     NO_DISK: The disk is \\x1b[2Jfull.",
+        "Next:      Free space.",
+    ]
 
 
-def test_a_text_is_split_at_its_codes_and_reported_once_for_all_hosts() -> None:
-    cause = "NO_DISK: one\nsee there\nNO_KEY: two\nsee there"
-    run = RunNotes("x", failures={"a": cause, "b": f"Task failed: {cause}"})
-    assert summarise(run, "a", "b")["error"] == ["NO_DISK: one\nsee there", "NO_KEY: two\nsee there"]
+def test_a_failure_is_reported_once_for_all_hosts_and_lists_them_only_if_the_causes_differ() -> None:
+    run = fail(fail(RunNotes("x"), {"msg": "It broke."}, "a"), {"msg": "Task failed: It broke."}, "b")
+    assert summarise(run, "a", "b")["error"] == ["It broke."]
+    assert summarise(fail(run, {"msg": "Full."}, "c"), "a", "b", "c")["error"] == ["a, b: It broke.", "c: Full."]
+
+
+def test_a_long_series_is_abbreviated_but_each_step_keeps_its_problem() -> None:
+    empty = [Problem("EMPTY", f"backup {number} is empty", "check the job") for number in range(168)]
+    last = Problem("EMPTY", "the newest backup is empty", SHIP)
+    scoped = [replace(SOFT, message=f"host{number}", scope=f"host{number}") for number in range(9)]
+    fields = summarise(refuse(*empty, last, *scoped), "dr1")
+    assert len(fields["error"]) == 4 + 1 + len(scoped)
+    assert f"EMPTY: {last.message}" in fields["error"] and any("165 more" in error for error in fields["error"])
+    assert SHIP.command in [way.command for way in fields["next"]]
+
+
+def test_the_assessment_selects_the_steps_for_its_own_findings() -> None:
+    findings = [Problem("LATE", f"Backup {number} is late.", SHIP, harm=Harm.NO_BACKUPS) for number in range(9)]
+    fields = summarise(show(RunNotes("x"), error=[finding.as_dict() for finding in findings]))
+    assert len(fields["error"]) == len(findings) and "next" not in fields
 
 
 @pytest.mark.parametrize(
-    "text", ["Then run ship_backups.", "Repair it, and run this again.", "To wipe it, add -e dsm_start_over=true"]
+    "text", ["Repair it. Fix: rerun.", "To wipe it, add -e dsm_start_over=true", SHIP.command.line]
 )
-def test_wording_alone_never_produces_a_command(text: str) -> None:
-    fields = summarise(RunNotes("x", failures={"a": text}), "a")
+def test_wording_alone_never_produces_a_step(text: str) -> None:
+    fields = summarise(fail(RunNotes("x"), {"msg": text}), "dr1")
     assert (fields["error"], fields.get("next")) == ([text], None)
 
 
-def test_offers_stay_with_a_message_that_another_task_quotes_and_with_no_other() -> None:
-    reports = {
-        "A: a. Wait.": FailureReport(offers=[Offer("Wait")]),
-        "B: rescued.": FailureReport(offers=[Offer("add", (("dsm_accept", "B"),))]),
-    }
-    fields = summarise(RunNotes("x", failures={"a": "Still isolated: A: a. Wait."}, failure_reports=reports), "a")
-    assert (fields["error"], fields.get("next")) == ([f"Still isolated: A: a. Wait. {RERUN}."], None)
-
-
-@pytest.mark.parametrize("variable", [("$(id)", "1"), ("dsm_run_id", "{{ id }}")])
-def test_a_host_cannot_put_code_into_an_offer(variable: tuple[str, str]) -> None:
-    run = RunNotes("x", failures={"a": "add it"})
-    run.failure_reports["add it"] = FailureReport(offers=[Offer("add it", (variable,))])
-    assert summary.format_run_summary(run, ["a"])[-1] == "    ansible-playbook -i inventory kmsops.fortanix_dsm.x"
+@pytest.mark.parametrize("variables", [{"$(id)": "1"}, {"dsm_run_id": "{{ id }}"}])
+def test_a_host_cannot_put_code_into_a_command(variables: dict[str, str]) -> None:
+    run = refuse(Problem("A", "why", Way("add it", build_rerun(**variables))))
+    assert summary.format_run_summary(run, ["dr1"])[-1] == "    ansible-playbook -i inventory kmsops.fortanix_dsm.x"
 
 
 # -- warnings and unreachable hosts ------------------------------------------------------------------------------------
@@ -205,30 +235,34 @@ def test_no_warning_is_dropped(failed: tuple[str, ...]) -> None:
 
 
 def test_hosts_with_the_same_cause_share_one_entry() -> None:
-    nodes = [f"dsm{number}" for number in range(1, 10)]
+    nodes = [f"dsm{number}" for number in range(1, 9)]
     run = RunNotes("verify_backups", silent=dict.fromkeys(nodes, "SSH refused"))
     offline = summarise(run, "dsm1")
     assert offline["error"] == [f"SSH refused: {', '.join(nodes)}"]
-    assert "controller" in offline["next"][0]
-    run.note_response("dsm9")
+    assert offline["next"] == [CHECK_CONTROLLER]
+    run.note_response("dsm8")
     assert summary.format_run_summary(run, ["dsm1"])[-1] == "    ansible -i inventory -m ping dsm1"
     assert summarise(run)["warning"] == [f"SSH refused: {', '.join(nodes[:-1])}"]
 
 
-def test_an_offline_controller_is_reported_once_even_if_there_are_other_steps() -> None:
-    def summarise_offline(step: str) -> dict[str, Any]:
-        return summarise(show(RunNotes("x", silent=dict.fromkeys("ab", "SSH timed out")), next=step))
+def test_a_long_list_of_hosts_is_abbreviated_but_a_step_lists_all_of_its_own() -> None:
+    nodes = [f"dsm{number:02}" for number in range(30)]
+    fields = summarise(RunNotes("x", silent=dict.fromkeys(nodes, "SSH refused"), heard={"dr1"}), "dsm29")
+    assert fields["error"] == [f"SSH refused: {', '.join(nodes[:6])} and 24 other hosts"]
+    assert "dsm29" in fields["next"][0].text
 
-    assert "VPN" in summarise_offline("Preview a failover.")["warning"][-1]
-    advised = summarise_offline("Check this controller's network connection, including any VPN.")
-    assert advised["warning"] == ["SSH timed out: a, b"]
+
+@pytest.mark.parametrize("steps", [[SHIP], [SHIP, CHECK_CONTROLLER]])
+def test_checking_an_offline_controller_is_the_first_step(steps: list[Way]) -> None:
+    run = show(RunNotes("x", silent=dict.fromkeys("ab", "SSH timed out")), next=[step.as_dict() for step in steps])
+    assert summarise(run)["next"] == [CHECK_CONTROLLER, SHIP]
 
 
 def test_a_host_that_an_error_reports_as_unreachable_is_not_listed_again() -> None:
-    problem = diagnose_connection("Connection timed out")
-    run = RunNotes("x", failures={"dr1": f"NO_STORE: a, b.example, c-1: {problem.why}."}, heard={"dr1"})
+    run = refuse(Problem("HOST_UNREACHABLE", "a, b.example: SSH timed out", subject="a,b.example"))
+    run.note_response("dr1")
     for host in "abc":
-        run.note_unasked(host, problem)
+        run.note_unasked(host, diagnose_connection("Connection timed out"))
     assert summarise(run, "dr1")["error"][1:] == ["SSH timed out: b, c"]
 
 
@@ -264,7 +298,7 @@ def test_the_result_of_a_plan_replaces_the_messages_of_its_steps_unless_they_las
 
 
 def test_a_failed_run_keeps_only_its_lasting_notes() -> None:
-    run = plan(RunNotes("x", failures={"dr1": "A: a."}), restore_notes=["Selected."])
+    run = plan(broken(), restore_notes=["Selected."])
     show(run, note="A fact.")
     show(run, note="The last backup is 7.", is_lasting=True)
     assert summarise(run, "dr1")["note"] == ["The last backup is 7."]
@@ -276,11 +310,11 @@ def test_only_the_notes_of_the_last_restore_stay() -> None:
 
 
 def test_a_failed_step_is_followed_by_the_command_that_resumes() -> None:
-    run = RunNotes("x", failures={"dr1": "A: a."})
+    run = broken()
     plan(run, fields=SummaryFields(clients=["None"]), standing_meanwhile=["Some"], goes_on=True)
     fields = summarise(run, "dr1")
     assert fields["clients"] == ["Some"]
-    assert fields["next"][0].endswith(RERUN)
+    assert fields["next"][0].command == RERUN
     assert summary.format_interruption(run, "Redirect")[1] == "Clients:   Some"
     run.is_in_a_step = False
     fields = summarise(run, "dr1")
@@ -298,7 +332,7 @@ def test_the_back_out_is_offered_last_once_the_join_has_begun() -> None:
     run.note_plan("dr1", PlanDigest(goes_on=True, back_out_meanwhile=["Back out."]))
     assert summary.format_interruption(run, "Join")[-1].endswith("Back out.")
     rerun, back_out = summary.build_run_summary(fail(run, {"msg": "It broke."}), ["dr1"]).fields.next
-    assert (rerun.startswith("Fix the error"), back_out) == (True, "Back out.")
+    assert (rerun.command, back_out) == (RERUN, "Back out.")
     run.is_in_a_step = False  # as after a refusal by the preflight checks
     assert not summary.build_run_summary(run, ["dr1"]).fields.next
 
@@ -315,10 +349,10 @@ def test_the_next_playbook_of_the_first_day_is_suggested_except_in_a_workflow() 
 
 
 def test_a_job_reports_the_site_only_if_it_needs_attention() -> None:
-    run = RunNotes("x", outlook=SummaryFields(clients=["dc1"]), failures={"a": "TOO_OLD: x."})
-    assert "clients" not in summarise(run, "a")
-    run.outlook = run.outlook._replace(next=[f"Fail over: {format_command('fail_over')}"])
-    fields = summarise(run, "a")
+    run = broken(outlook=SummaryFields(clients=["dc1"]))
+    assert "clients" not in summarise(run, "dr1")
+    run.outlook = run.outlook._replace(next=[SHIP])
+    fields = summarise(run, "dr1")
     assert (fields["clients"], fields["next"]) == (["dc1"], run.outlook.next)
 
 
@@ -344,43 +378,19 @@ def test_database_copies_are_listed_once_even_if_the_run_fails(check: bool, dele
 
 
 def test_notes_printed_before_the_steps_are_only_repeated_if_they_have_a_command() -> None:
-    notes = ["A fact.", f"Later: {format_command('ship_backups')}"]
-    assert summarise(show(RunNotes("x", announced=set(notes)), note=notes))["note"] == notes[1:]
+    run = show(RunNotes("x", announced={"A fact.", SHIP}), note=["A fact.", SHIP.as_dict()])
+    assert summarise(run)["note"] == [SHIP]
 
 
 def test_a_refusal_that_offers_a_rerun_does_not_also_recommend_the_refused_command() -> None:
-    kept = ["Mount the disk.", f"Start it. Then ship: {format_command('x')}", f"Go on: {format_command('x', a='b')}"]
+    kept = ["Mount the disk.", Way("go on", build_command("x", a="b"))]
     run = refuse(SOFT)
-    run.outlook = SummaryFields(next=[*kept, f"Ship: {format_command('x')}"])
-    *steps, override = summarise(run, "dr1")["next"]
-    assert steps == kept and "dsm_accept=NO_VERSION" in override
+    run.outlook = SummaryFields(next=[*kept, Way("ship", build_command("x"))])
+    assert summarise(run, "dr1")["next"][2:] == kept
 
 
 def test_a_host_that_cannot_be_queried_is_named_and_its_cause_is_stated_once() -> None:
     denied = diagnose_connection("Permission denied (publickey).")
-    run = refuse(Problem("HOST_UNREACHABLE", denied.why, denied.remedy))
+    run = refuse(Problem("HOST_UNREACHABLE", "SSH login denied", denied.remedy))
     run.note_unasked("dr1", denied)
-    (error,) = summarise(run, "dr1")["error"]
-    assert error.startswith("dr1: HOST_UNREACHABLE")
-
-    run = show(RunNotes("x", inaccessible={"dr1": denied}), next=f"Repair dr1: {denied.why}.")
-    (warning,) = summarise(run)["warning"]
-    assert "dr1" in warning and denied.remedy in warning and denied.why not in warning
-
-
-def test_a_step_refers_to_a_fix_that_has_already_been_printed() -> None:
-    fixes = {"NO_NAME": HARD.remedy, "NO_DISK": "mount it", "NO_BACKUP": "mount it"}
-    blocked = tuple(Problem(code, "it is so", fix) for code, fix in fixes.items())
-    run = refuse(HARD)
-    run.outlook = SummaryFields(next=format_way(Way(blocked=blocked), is_alternative=True))
-    (step,) = summarise(run, "dr1")["next"]
-    first, _second, third = step.splitlines()
-    assert HARD.remedy not in step and step.count("mount it") == 1
-    assert HARD.code in first and "NO_DISK" in third
-
-
-def test_a_further_fix_does_not_repeat_the_fix_of_its_error() -> None:
-    run = RunNotes("x", failures={"dr1": "Stop."})
-    run.failure_reports["Stop."] = FailureReport([HARD], remedy=f"{HARD.remedy}. Do not reset this host.")
-    (step,) = summarise(run, "dr1")["next"]
-    assert HARD.remedy not in step and step.endswith("Do not reset this host.")
+    assert summarise(run, "dr1")["error"] == ["HOST_UNREACHABLE: dr1: SSH login denied"]

@@ -20,7 +20,7 @@ class Failure(t.NamedTuple):
     """The reasons why a task has failed. A failure of another collection's module is one problem without a code."""
 
     problems: tuple[Problem, ...] = ()
-    #: The fix for the failure as a whole
+    #: The fix for the failure as a whole, in addition to the ways of its problems
     ways: tuple[Way, ...] = ()
     #: What a module was doing, if its problems do not say so
     introduction: str = ""
@@ -48,9 +48,10 @@ def read_failure(result: Data) -> Failure:
         return merge_failures(list(map(read_failure, items)))
     is_own = "is_refusal" in result or ("error_code" in result and result.get("reasons"))
     if is_own:
+        problems = tuple(map(Problem.from_dict, result["reasons"]))
         return Failure(
-            tuple(map(Problem.from_dict, result["reasons"])),
-            read_ways(result),
+            problems,
+            tuple(way for way in read_ways(result) if not any(way in problem.ways for problem in problems)),
             str(result.get("introduction") or ""),
             tuple(map(str, result.get("notes") or ())),
             tuple(parse_accepted_codes(result.get("overridden"))),
@@ -68,7 +69,7 @@ def merge_failures(failures: t.Sequence[Failure]) -> Failure:
     """Combine failures in order, without repetitions. The result is a refusal only if all of them are."""
     return Failure(
         tuple(dict.fromkeys(problem for failure in failures for problem in failure.problems)),
-        tuple(dict.fromkeys(way for failure in failures for way in _list_further_ways(failure))),
+        tuple(dict.fromkeys(way for failure in failures for way in failure.ways)),
         " ".join(dict.fromkeys(failure.introduction for failure in failures if failure.introduction)),
         tuple(dict.fromkeys(note for failure in failures for note in failure.notes)),
         tuple(dict.fromkeys(token for failure in failures for token in failure.overridden)),
@@ -80,8 +81,3 @@ def list_failed_items(result: Data) -> list[Data]:
     """Return the results of a loop's failed items."""
     items = [one for one in result.get("results") or () if isinstance(one, t.Mapping)]
     return [one for one in items if one.get("failed") or one.get("unreachable")]
-
-
-def _list_further_ways(failure: Failure) -> list[Way]:
-    """Return the ways that a failure has in addition to those of its problems."""
-    return [way for way in failure.ways if not any(way in problem.ways for problem in failure.problems)]

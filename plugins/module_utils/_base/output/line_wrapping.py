@@ -12,7 +12,6 @@ import typing as t
 from datetime import datetime
 
 from . import awx_launch
-from .command_lines import split_at_commands  # LEGACY
 from .entry_wording import Clause
 from .pasteable_commands import RunInvocation, describe_omitted_options, format_pasteable_command
 from .playbook_commands import THIS_RUN, AnsibleCommand
@@ -36,6 +35,7 @@ _COMMAND_LINE = re.compile(r"    (ansible(-playbook)? -i|\./recover\.sh) ")
 _SHELL_WORD = r"""(?:[^ '"\\]|\\.|'[^']*'|"(?:\\.|[^"\\])*")+"""
 #: An option with its value, or any other word
 _ARGUMENT = re.compile(rf"-{_SHELL_WORD} (?!-){_SHELL_WORD}|{_SHELL_WORD}")
+_PROGRAM_AT_LINE_START = re.compile(r"^(\s*)(?=ansible(-playbook)?\s+-|\./recover\.sh\s)")
 #: A timestamp within a sentence. Values and examples keep the form in which operators type them.
 _TIME_IN_A_SENTENCE = re.compile(
     r"\b((?:after|and|at|before|between|from|of|on|since|taken|until) )(\d{4}-\d\d-\d\d)(?:(T[\d:]{8})Z|(?![\w-]| \d))"
@@ -100,11 +100,6 @@ class LineWrapper:
 
     def wrap(self, clause: Clause, prefix: str, indent: str) -> list[str]:
         """Wrap a line of text, starting with ``prefix`` and continuing with ``indent``, and append its commands."""
-        pieces = split_at_commands(clause.text)  # LEGACY, with the next four lines
-        if len(pieces) > 1:
-            rest = clause._replace(text=clause.text[len(clause.text) - len(_after_first(clause.text)) :])
-            head = self.wrap(Clause(str(pieces[0]), t.cast(AnsibleCommand, pieces[1])), prefix, indent)
-            return head + self.wrap(rest, indent, indent)
         text = _name_own_groups(clause.text, self._start)
         commands = list(clause.shell)
         if clause.command:
@@ -117,7 +112,7 @@ class LineWrapper:
                 text = f"{text.rstrip(': ')} (use the {self._name(clause.command)} above)."
         # A line break in a command would let a host's output begin a line of its own.
         printed = [COMMAND_INDENT + format_terminal_text(command).replace("\n", "\\x0a") for command in commands]
-        return [*_wrap_text(text, prefix, indent, self._columns), *printed]
+        return [*map(_mark_as_text, _wrap_text(text, prefix, indent, self._columns)), *printed]
 
     def wrap_omitted_options(self, indent: str) -> list[str]:
         """Return a reminder about any options omitted from the commands printed so far."""
@@ -138,10 +133,11 @@ class LineWrapper:
         return f"{name} command"
 
 
-def _after_first(text: str) -> str:  # LEGACY
-    from .command_lines import COMMAND
-
-    return text[t.cast("re.Match[str]", COMMAND.search(text)).end() :]
+def _mark_as_text(line: str) -> str:
+    """Keep a line of text from posing as a command. The text may quote a file name or a host's output."""
+    if is_command_line(line):
+        line = f" {line}"
+    return _PROGRAM_AT_LINE_START.sub(r"\1# ", line)
 
 
 def _spell_time(found: t.Match[str]) -> str:
@@ -153,9 +149,6 @@ def _spell_time(found: t.Match[str]) -> str:
 
 def _wrap_text(words: str, prefix: str, indent: str, columns: int) -> list[str]:
     """Wrap text into lines. Unlabelled table rows are not wrapped, to preserve their alignment."""
-    if not prefix and is_command_line(words):
-        # Only a command may have this indentation.
-        words = f" {words}"
     if words.count("  ") > 2 and not prefix:
         return [words.rstrip()]
     words = _TIME_IN_A_SENTENCE.sub(_spell_time, words)
