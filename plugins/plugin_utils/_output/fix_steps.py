@@ -96,7 +96,9 @@ def _list_fixes(problems: t.Sequence[Problem]) -> list[Way]:
     has_several_codes = len({problem.code for problem in problems}) > 1 and len(codes) > 1
     ways = []
     for (first, *others), resolved in codes.items():
-        label = f"{', '.join(dict.fromkeys(resolved))}: " if has_several_codes and all(resolved) else ""
+        # A manual step or a condition names its hosts, which is enough to find its error.
+        needs_label = has_several_codes and all(resolved) and not first.first and not first.condition
+        label = f"{', '.join(dict.fromkeys(resolved))}: " if needs_label else ""
         ways += [first._replace(text=label + first.text), *others]
     return ways
 
