@@ -65,7 +65,6 @@ plugin_routing:
     backup_replicate: *plain
     backup_run: *plain
     backup_ship: *plain
-    backup_table: *plain
     backup_verify: *plain
     canary: *plain
     cluster_copies: *plain
@@ -86,7 +85,6 @@ plugin_routing:
     node_notes: *plain
     read_only_probe: *plain
     recovery_account: *plain
-    report_page: *plain
     report_readiness: *plain
     restore: *plain
     source_clean: *plain

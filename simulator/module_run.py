@@ -25,6 +25,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.
     OperationResult,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.site_commands import redact_secrets
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import backup_table, page
 
 PACKAGE = "ansible_collections.kmsops.fortanix_dsm.plugins"
 
@@ -163,7 +164,24 @@ class Answer:
         return bool(self.result.get("failed"))
 
 
-def run(
+def run(name: str, params: Mapping[str, Any], **how: Any) -> Answer:
+    """Like :func:`run_on_host`, but also run the part of a report's module that belongs to the controller."""
+    answers = []
+
+    def call_module(**more: Any) -> dict[str, Any]:
+        answers.append(run_on_host(name, {**params, **more}, **how))
+        return answers[-1].result
+
+    if name == "backup_table":
+        result = backup_table.build_backup_table(params, call_module)
+    elif name == "report_page":
+        result = page.write_report_page(params, call_module, call_module)
+    else:
+        result = call_module()
+    return Answer(result, "\n".join(answer.text for answer in answers))
+
+
+def run_on_host(
     name: str,
     params: Mapping[str, Any],
     *,

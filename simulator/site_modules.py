@@ -126,7 +126,7 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
                     mock.patch.object(shutil, "disk_usage", lambda _path: mock.Mock(free=here.free_bytes))
                 )
             runner = Commands(world, here)
-            return module_run.run(name, args, check=check, runner=runner, operations=operations).result
+            return module_run.run_on_host(name, args, check=check, runner=runner, operations=operations).result
         # The users and groups of the site do not exist on this machine.
         args = {key: value for key, value in args.items() if key not in ("owner", "group")}
         if str(args.get("path")).startswith("~") and here.name != "localhost":

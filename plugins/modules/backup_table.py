@@ -11,7 +11,7 @@ short_description: (Private) Build the backup table
 version_added: 0.2.0
 description:
   - Lists each backup in a store, the DR nodes that should be able to decrypt it, and the reason it is retained.
-    The module does not lock the store.
+    The module returns the store's records without locking it, and the controller builds the table.
   - This module is private to the collection. Its options and its result can change at any time. Use
     M(kmsops.fortanix_dsm.backup_info) in your own playbooks.
 options:
@@ -56,7 +56,7 @@ options:
     type: str
     default: ''
   unclear:
-    description: Errors for durations that could not be parsed. The action plugin sets this and omits those durations.
+    description: Errors for durations and times that could not be parsed. The action plugin sets this and omits them.
     type: list
     elements: dict
     default: []
@@ -109,6 +109,7 @@ summary:
   elements: str
 """
 
+import json
 import time
 import typing as t
 
@@ -117,34 +118,31 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     ModuleOutcome,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import check_rotation_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import (
-    build_site_from_store,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
     list_reasons_to_keep,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.second_stores import find_newest_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import retention_notes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import (
-    ClusterBackups,
-    build_backup_listing,
-    build_listing_fields,
-    format_backup_table,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import packed_catalogue
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_listing import (
+    ListedBackup,
+    ListedCluster,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import convert_to_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_status import BackupEntry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     build_store_spec,
     read_cluster_options,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import list_backups_for_plans
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import expiry_hold
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import (
+    expiry_hold,
+    retention_notes,
+    retention_wording,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import plan_pruning
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
+    RetentionItem,
+    RetentionPlan,
     RetentionPolicy,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import (
@@ -178,66 +176,74 @@ def select_cluster_stores(root: str, cluster: t.Mapping[str, str]) -> list[Clust
     return [ClusterStore(root, identity) for identity in read_store_identities(root).values()]
 
 
-def read_cluster_backups(store: ClusterStore, policy: RetentionPolicy | None) -> ClusterBackups:
+def read_cluster_backups(store: ClusterStore, policy: RetentionPolicy | None) -> ListedCluster:
     """Return a cluster's backups and their retention plan. This plan does not free space for the next backup."""
-    entries = store.entries()
+    entries = {entry.id: entry for entry in store.entries()}
     now = time.time()
-    plan = plan_pruning(store, entries, policy or RetentionPolicy(keep=1), list_reasons_to_keep, DiskSpace())
+    plan = plan_pruning(store, entries.values(), policy or RetentionPolicy(keep=1), list_reasons_to_keep, DiskSpace())
     record = expiry_hold.read_expiry_record(store)
     if policy:
         record = expiry_hold.judge_expiry(plan, policy, record, now)
         plan, record = expiry_hold.apply_hold(plan, policy, record, DiskSpace(*store.free()))
-    return ClusterBackups(
-        cluster_id=store.identity.cluster_id,
-        entries=entries,
-        state=store.ledger.state(),
-        log_remedy=store.ledger.remedy if store.ledger.chain().problems else "",
-        plan=plan,
-        truncated={entry.id for entry in entries if entry.usable and store.check_file_sizes(entry)},
-        has_policy=policy is not None,
+    cluster_id = store.identity.cluster_id
+    problems = retention_notes.explain_hold(record)
+    if store.ledger.chain().problems:
+        message = f"the event log for {cluster_id} is damaged, so no backup counts as verified"
+        problems.insert(0, Problem("LEDGER_BROKEN", message, store.ledger.remedy, subject=cluster_id))
+    return ListedCluster(
+        cluster_id=cluster_id,
+        backups=[read_backup(store, entries[item.id], item, plan if policy else None) for item in plan.items],
+        catalogue=json.dumps(packed_catalogue.pack_backups(cluster_id, [entries[item.id] for item in plan.items])),
+        log=packed_catalogue.shorten_event_log(store.ledger.state().as_dict()),
         history=retention_notes.describe_history(plan, now),
-        warnings=retention_notes.format_warnings(retention_notes.explain_hold(record)),
+        problems=[problem.as_dict() for problem in problems],
     )
 
 
-def find_newest_good_time(cluster: ClusterBackups) -> float | None:
-    """Return when a cluster's newest good backup was taken."""
-    backups = list_backups_for_plans(cluster.cluster_id, [entry for entry in cluster.entries if entry.manifest])
-    return find_newest_time(build_site_from_store(cluster.state.as_dict(), backups), excluded=cluster.truncated)
+def read_backup(
+    store: ClusterStore, entry: BackupEntry, item: RetentionItem, plan: RetentionPlan | None
+) -> ListedBackup:
+    """Return a backup's record, with the reason to keep it if there is a valid plan."""
+    kept_because = ""
+    if plan and item.id in plan.going:
+        kept_because = "expired, awaiting pruning"
+    elif plan:
+        kept_because = retention_wording.describe_retention_reasons(plan.reasons[item.id])
+    return ListedBackup(
+        id=item.id,
+        bytes=item.size.bytes,
+        digest=entry.manifest.digest if entry.manifest else "",
+        fingerprint=entry.manifest.fingerprint if entry.manifest else "",
+        verdict=entry.verdict,
+        is_truncated=entry.usable and bool(store.check_file_sizes(entry)),
+        not_checked=entry.not_checked,
+        verification=retention_wording.describe_verification(item),
+        kept_because=kept_because,
+    )
 
 
-def build_backup_table(context: ModuleContext) -> ModuleOutcome:
-    """Build the table."""
+def read_store_records(context: ModuleContext) -> ModuleOutcome:
+    """Return the records as one string, because Ansible takes a long time to process many separate values."""
     params = context.params
     policy = RetentionPolicy(**{name: params[name] for name in RetentionPolicy._fields if name in params})
     if (policy.max_age or 0) <= 0:
         policy = policy._replace(max_age=None)
-    unclear = [Problem(reason["code"], reason["message"], "") for reason in params["unclear"]]
     # Operators need the IDs in a disaster, so invalid variables only remove the column that depends on them.
-    wrong_time = check_rotation_time(policy.rotated_at)
-    wrong = [*unclear, *convert_to_reasons(policy.problems(), ""), *wrong_time]
-    remarks = [f"{reason.code}: {reason.message.rstrip('.')}. prune_backups would refuse to run." for reason in wrong]
-    if not params["dr_nodes"]:
-        remarks.append("The inventory has no DR node that could decrypt a backup.")
-    rotated_at = "" if wrong_time else policy.rotated_at
+    invalid = [*params["unclear"], *({"code": one.code, "message": one.message} for one in policy.problems())]
     stores = select_cluster_stores(params["store"], read_cluster_options(params))
-    clusters = [read_cluster_backups(store, None if wrong else policy) for store in stores]
-    listings = [
-        build_backup_listing(cluster, params["dr_nodes"], rotated_at, params["serials"]) for cluster in clusters
-    ]
-    return ModuleOutcome(
-        False,
-        table=remarks + format_backup_table(listings, fold=False),
-        summary=remarks + format_backup_table(listings, fold=True),
-        fields=SummaryFields(warning=remarks).extended(build_listing_fields(listings)).as_result(),
-        holds={store.identity.cluster_id: expiry_hold.read_expiry_record(store)._asdict() for store in stores},
-        newest={cluster.cluster_id: find_newest_good_time(cluster) for cluster in clusters},
-    )
+    records = {
+        "clusters": [read_cluster_backups(store, None if invalid else policy) for store in stores],
+        "invalid": invalid,
+        "dr_nodes": params["dr_nodes"],
+        "serials": params["serials"],
+    }
+    holds = {store.identity.cluster_id: expiry_hold.read_expiry_record(store)._asdict() for store in stores}
+    return ModuleOutcome(False, records=json.dumps(records), holds=holds)
 
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), build_backup_table, mutually_exclusive=ONE_NAME)
+    run_module(argument_spec(), read_store_records, mutually_exclusive=ONE_NAME)
 
 
 if __name__ == "__main__":

@@ -12,6 +12,7 @@ version_added: 0.2.0
 description:
   - Writes a self-contained HTML file that can be sent, printed and signed on paper. The page does not use scripts or
     other files, and makes no network requests.
+  - The page is rendered on the controller and written on the host where the module runs.
 options:
   document:
     description: The report.
@@ -31,6 +32,11 @@ options:
     description: HTML file to write, with mode 0600. Its directory must exist.
     type: path
     required: true
+  rendered:
+    description: The page as rendered on the controller. The action plugin sets this option and ignores any value that
+      you specify.
+    type: dict
+    version_added: 0.8.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -67,6 +73,7 @@ checksums:
 """
 
 import hashlib
+import json
 import os
 import typing as t
 
@@ -79,8 +86,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import json_documents
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import KINDS, render_report_page
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.report_names import read_report_name
+
+KINDS = ("readiness", "drill")
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -90,11 +98,13 @@ def argument_spec() -> dict[str, t.Any]:
         "src": {"type": "path"},
         "log": {"type": "dict", "default": {}},
         "path": {"type": "path", "required": True},
+        # A dictionary, because those are kept out of the system log
+        "rendered": {"type": "dict"},
     }
 
 
 def write_report_page(context: ModuleContext) -> ModuleOutcome:
-    """Write the page if its content has changed."""
+    """Write the page if its content has changed. If it is not rendered yet, return the report to the action plugin."""
     path = context.params["path"]
     document = context.params["document"] if context.params["src"] is None else _read_report(context.params["src"])
     if document.get("kind") not in KINDS:
@@ -103,8 +113,9 @@ def write_report_page(context: ModuleContext) -> ModuleOutcome:
             "NOT_A_REPORT",
             f"Pass a document of kind {' or '.join(KINDS)}, as produced by the modules drill and report_readiness.",
         )
-    log = document["log"] if isinstance(document.get("log"), dict) else {}
-    data = render_report_page({**document, "log": {**log, **context.params["log"]}}).encode("utf-8")
+    if context.params["rendered"] is None:
+        return ModuleOutcome(False, report_json=json.dumps([document, context.params["log"]]))
+    data = context.params["rendered"]["html"].encode("utf-8")
     after = hashlib.sha256(data).hexdigest()
     try:
         before = hashlib.sha256(disk.read_bytes(path)).hexdigest()

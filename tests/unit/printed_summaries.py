@@ -35,9 +35,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import backup_table as table
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, summary_layout
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import backup_table as table
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping.ship_plan import build_shipment_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status import (
     cluster_status,

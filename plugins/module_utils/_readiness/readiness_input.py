@@ -21,7 +21,6 @@ from .._base.problems import Problem
 from .._cluster.event_log import EventLog
 from .._drills import drill_files
 from .._plan.observe.observed_store import list_reasons_to_keep
-from .._report.retention_notes import describe_history, explain_hold
 from .._store.backups import freshness
 from .._store.backups.backup_status import BackupEntry
 from .._store.bundles import list_bundles, read_bundle_states
@@ -30,6 +29,7 @@ from .._store.retention.expiry_hold import read_expiry_record
 from .._store.retention.free_space import DiskSpace
 from .._store.retention.large_expiry import ExpiryRecord
 from .._store.retention.prune import plan_pruning
+from .._store.retention.retention_notes import describe_history, explain_hold
 from .._store.retention.retention_policy import RetentionPlan, RetentionPolicy
 from .._store.store import ClusterStore, read_store_identities
 from .._store.store_info import list_backups_for_readiness

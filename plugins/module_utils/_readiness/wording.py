@@ -10,7 +10,7 @@ import typing as t
 
 from .._base.output.formatting import format_duration_range, format_seconds, format_time
 from .._base.settings.variables import TARGET_WITHOUT_SCHEDULE
-from .._report.heading import describe_completeness
+from .._store.drill_kinds import describe_completeness
 from .readiness_types import GOOD, UNTRIED
 
 Report = t.Mapping[str, t.Any]

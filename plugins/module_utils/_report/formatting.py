@@ -20,13 +20,3 @@ from .._base.output.formatting import format_sentence as format_sentence
 from .._base.output.formatting import format_size as format_size
 from .._base.output.formatting import format_time as format_time
 from .._base.output.formatting import parse_timestamp as parse_timestamp
-from .markup import Html, render_tag
-
-
-def render_time(value: t.Any, clock: bool = True) -> Html:
-    """Render a time as HTML."""
-    return (
-        render_tag("span", format_time(value))
-        if parse_timestamp(value) is None
-        else render_tag("time", format_time(value, clock), datetime=value)
-    )

@@ -14,9 +14,9 @@ import math
 import typing as t
 from datetime import datetime, timedelta
 
+from ...module_utils._base.output.formatting import format_size as readable
 from ...module_utils._base.parsers import cron, durations
 from ...module_utils._base.problems import UNCHECKED, Problem
-from ...module_utils._report.formatting import format_size as readable
 from ...module_utils._store.retention import free_space, retention_history
 
 GUIDELINE = {"security_objects": 100_000, "groups": 10_000, "apps": 2_000, "accounts": 1_000}

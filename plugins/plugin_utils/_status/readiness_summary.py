@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._base.output.formatting import format_duration_range, format_seconds, format_time
 from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, SummaryFields
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE
 from ...module_utils._plan.next_steps.work import select_next_work, sort_by_harm
@@ -18,7 +19,6 @@ from ...module_utils._plan.next_steps.work_results import parse_work
 from ...module_utils._plan.observe.host_reports import Result
 from ...module_utils._readiness import wording
 from ...module_utils._readiness.readiness_types import UNTRIED
-from ...module_utils._report.formatting import format_duration_range, format_seconds, format_time
 from ...module_utils._store.backups.freshness import format_age
 from .merged_work import list_readiness_work
 from .site_summary import RecordedProduction, build_work_fields, read_site_state, read_standing

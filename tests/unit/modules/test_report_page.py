@@ -49,3 +49,12 @@ run("report_page", json.loads({json.dumps(options)!r}))"""
     assert subprocess.run([sys.executable, "-c", killed], check=False).returncode == -9
     assert path.read_text() == "the old page"
     assert run("report_page", options).result["changed"] and os.path.getsize(path) > 10_000
+
+
+def test_options_are_converted_as_for_any_module_and_the_page_cannot_be_supplied(tmp_path: Path) -> None:
+    path = tmp_path / "page.html"
+    options = {"document": example("drill"), "path": str(path), "log": {"signed_by": "ours"}}
+    assert run("report_page", options).result["changed"]
+    as_text = {**options, "document": json.dumps(example("drill")), "log": "signed_by=ours"}
+    for same in (as_text, {**options, "rendered": {"html": "other"}}, {**as_text, "rendered": {"html": "other"}}):
+        assert run("report_page", same).result["changed"] is False

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import metrics, recovery_time, wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 
 BEGAN = parse_utc_time("2026-12-15T10:00:00Z")
 NODES = [{"name": "dc1-n1", "datacenter": "dc1", "version": "5.4", "config": "aa"}]

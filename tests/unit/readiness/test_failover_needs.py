@@ -22,7 +22,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness imp
     wording,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import StandbyHost
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
     DRILL,
     DRILLED,

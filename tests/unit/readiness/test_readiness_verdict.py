@@ -24,7 +24,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.rea
     ReadinessInput,
     StandbyHost,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import heading, node_sections, page
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 
 NOW = "2026-12-22T02:05:00Z"
 JOINED, DRILLED, ROTATED = "2026-11-03T09:12:40Z", "2026-11-24T10:31:09Z", "2026-12-01T00:00:00Z"
@@ -347,11 +347,11 @@ def test_a_backup_that_is_not_checked_is_called_so_and_changes_no_verdict() -> N
     sentence = "That backup was not checked for completeness: the format is unknown."
     assert found["verdict"] == "ready"
     assert sentence in wording.format_readiness_report([found])
-    assert sentence in str(heading.render_targets(found))
-    assert str(node_sections.render_backup_table(found)).count("not checked") == len(backups)
+    assert sentence in page.render_report_page(found)
+    assert page.render_report_page(found).count("checksums only") == len(backups)
 
     found["drills"][-1]["backup"] = {"id": found["recovery"]["backup"]}
-    for told in (wording.format_readiness_report([found]), str(heading.render_targets(found))):
+    for told in (wording.format_readiness_report([found]), page.render_report_page(found)):
         assert "That backup was restored in a rehearsal." in told and sentence not in told
 
 

@@ -10,7 +10,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import redirection_try
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, redirection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import ReadinessInput
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 
 NOW = 1_800_000_000
 PASSED: dict[str, Any] = {

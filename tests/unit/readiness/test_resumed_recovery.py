@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.drill_kinds import is_restored_unchecked
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.drill_kinds import is_restored_unchecked
 
 FACTS: dict[str, Any] = {
     "cluster": {"id": "c1", "name": ""},

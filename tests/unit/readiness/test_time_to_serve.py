@@ -12,11 +12,11 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record, time_to_serve
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.time_to_serve import RunTime
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.stopwatch import (
     Stopwatch,
     sum_command_seconds,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 
 Record = dict[str, Any]
 BEGAN = parse_utc_time("2026-12-15T10:00:00Z")

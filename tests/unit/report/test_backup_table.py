@@ -17,14 +17,17 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import (
     RunNotes,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
+    SummaryFields,
+    list_commands,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import dump_identity
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.backup_table import (
     HEADING,
     NEWEST_ROWS,
     BackupRow,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import dump_identity
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import files
 
 DR_NODES = {"dr1": "", "dr2": ""}
@@ -32,6 +35,10 @@ DR_NODES = {"dr1": "", "dr2": ""}
 
 def listed(filler: Filler, **options: Any) -> Any:
     return module("backup_table", filler, **{"keep": 2, "dr_nodes": DR_NODES, **options})
+
+
+def list_playbooks(fields: Any) -> list[str]:
+    return [command.playbook for command in list_commands(SummaryFields.from_result(fields).warning)]
 
 
 def rows(lines: list[str]) -> list[BackupRow]:
@@ -166,8 +173,9 @@ def test_data_that_was_lost_since_the_last_verification_is_shown(tmp_path: Path,
     ids = fill(filler, "ok", "ok", sealed=(golden(),))
     (file,) = (filler.backups / ids[1] / "data").iterdir()
     damage(file)
-    table = listed(filler).table
-    assert table[0].endswith("1 verified.") and table[1].endswith("verify_backups")
+    result = listed(filler)
+    table = result.table
+    assert table[0].endswith("1 verified.") and list_playbooks(result.fields) == ["verify_backups"]
     assert [(row.verified, row.opens_on) for row in rows(table)] == [("DATA MISSING", "none"), ("yes", "dr1 (golden)")]
 
 
@@ -192,8 +200,9 @@ def test_wrong_variables_of_retention_do_not_hide_the_backups(tmp_path: Path, op
 def test_an_empty_store_says_what_to_do(tmp_path: Path, has_cluster: bool) -> None:
     if has_cluster:
         Filler(tmp_path).close()
-    last = run("backup_table", {"store": str(tmp_path), "keep": 3}).result["summary"][-1]
-    assert last.startswith("The backup store has no backups.") and last.endswith("ship_backups")
+    result = run("backup_table", {"store": str(tmp_path), "keep": 3}).result
+    assert result["summary"][-1].startswith("The backup store has no backups.")
+    assert list_playbooks(result["fields"]) == ["ship_backups"]
 
 
 @pytest.mark.parametrize(

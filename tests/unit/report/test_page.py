@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import html
 import re
 from collections.abc import Callable, Iterator
 from html.parser import HTMLParser
@@ -14,7 +15,11 @@ import pytest
 from browser import Browser
 from report_documents import crowded_drill, crowded_readiness, example
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import render_report_page
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Condition, When
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import render_report_page
 
 DOCUMENTS: dict[str, Callable[[], dict[str, Any]]] = {
     "readiness": lambda: example("readiness"),
@@ -165,14 +170,46 @@ def test_the_page_says_whether_it_is_signed() -> None:
 def test_a_failed_drill_says_what_to_do_and_meets_no_target() -> None:
     text = _Tags(render_report_page(example("drill"))).text
     assert "Within the target" not in text and text.count("No result") == 2
-    assert re.search("What to doKEY_DID_NOT_OPEN.*rehearse -e dsm_rehearsal_host=dr1", text)
+    assert re.search(r"(?s)What went wrong\s+KEY_DID_NOT_OPEN.*What to do.*rehearse -e dsm_rehearsal_host=dr1", text)
 
 
-def test_only_commands_stand_in_boxes() -> None:
+def list_boxes(page: str) -> list[str]:
+    return [html.unescape(box) for box in re.findall('class="remedy">(.*?)<', page)]
+
+
+def test_the_page_shows_the_problems_and_steps_of_the_summary_and_boxes_only_their_commands() -> None:
+    replace = build_command("replace_node", dsm_confirm="n3")
+    lookalike = build_command("fail_over").line
+    problem = Problem("FEW_NODES", f"Production has only 2 nodes: {lookalike}", "not selected", harm=Harm.NO_MARGIN)
+    ways = [
+        Way(f"check {lookalike}", shell=("ssh n3 'uptime && date'",)),
+        Way("replace it", replace, condition=Condition(When.BEYOND_REPAIR, ("n3",))),
+    ]
+    document = {**example("readiness"), "problems": [problem.as_dict()], "steps": [way.as_dict() for way in ways]}
+    page = render_report_page(document)
+    assert problem.message in page and "Only if n3 cannot be repaired, replace it:" in page
+    assert list_boxes(page) == ["ssh n3 'uptime && date'", replace.line]
+    assert "not selected" not in page and "Timeline" not in page
+
+
+def test_a_report_of_an_earlier_release_shows_its_facts_and_their_fixes_as_text() -> None:
     document = example("readiness")
-    command = document["facts"][0]["remedy"]
-    document["facts"][0]["remedy"] = f"Add a host, then: {command}. Or wait."
-    assert re.findall('class="remedy">(.*?)<', render_report_page(document)) == [command]
+    page = render_report_page(document)
+    assert f"Fix: {document['facts'][0]['remedy']}" in page and list_boxes(page) == []
+
+
+@pytest.mark.parametrize("step", [{"command": 7}, {"condition": {"when": 999}}, {"first": [{}]}, {"loss": "all"}])
+def test_an_unreadable_step_does_not_hide_the_others(step: dict[str, Any]) -> None:
+    page = render_report_page({"kind": "readiness", "problems": [], "steps": [step, {"text": "start n3"}]})
+    assert "This step cannot be read" in page and "Start n3." in page
+
+
+def test_the_timeline_keeps_the_order_of_short_steps() -> None:
+    began = "2026-12-15T10:00:03Z"
+    steps = [{"name": name, "began": began, "seconds": 1.4, "result": "ok"} for name in ("restore", "start", "prove")]
+    steps.append({"name": "clean up", "began": began, "seconds": 0.8, "result": "ok"})
+    page = render_report_page({"kind": "drill", "began": began, "steps": steps})
+    assert re.findall('<rect x="(.*?)%"', page) == ["0.00", "28.00", "56.00", "84.00"]
 
 
 @pytest.mark.parametrize(
@@ -181,7 +218,7 @@ def test_only_commands_stand_in_boxes() -> None:
 def test_a_finding_is_a_sentence_that_keeps_names_and_stands_apart_from_its_remedy(message: str, shown: str) -> None:
     document = example("readiness")
     document["facts"][0].update(message=message, remedy="start it")
-    assert f"<p>{shown}</p><p>Fix: start it</p>" in render_report_page(document)
+    assert f"<p>{shown}</p>\n<p>Fix: start it</p>" in render_report_page(document)
 
 
 def test_a_real_recovery_with_a_scenario_is_not_called_a_rehearsal() -> None:

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from ....module_utils._api import canary_app
 from ....module_utils._base import host_access, names
+from ....module_utils._base.output.formatting import format_count
 from ....module_utils._base.output.playbook_commands import format_command, format_prepare_command
 from ....module_utils._base.output.tables import group_by_key
 from ....module_utils._base.problems import UNCHECKED, Problem, Problems
@@ -23,7 +24,6 @@ from ....module_utils._plan.observe import observed_appliance
 from ....module_utils._plan.observe.host_reports import NodeReport, ReportedEndpoint
 from ....module_utils._plan.observe.node_identities import NodeIdentities
 from ....module_utils._plan.site import InventoryHost, Node, Site
-from ....module_utils._report.formatting import format_count
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.screening import merged_backups
 from ..._settings import derived_variables, retention_mistakes, value_checks

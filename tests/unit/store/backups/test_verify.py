@@ -97,7 +97,7 @@ def test_a_backup_that_cannot_be_read_to_its_end_is_not_checked_and_still_counts
     count, warning, _history, _heading, newest, oldest = module(
         "backup_table", filler, keep=2, dr_nodes={"dr1": ""}
     ).table
-    assert count.endswith("1 verified.")
+    assert count.endswith("2 verified (1 by checksums only).")
     assert warning.startswith(sentence)
     assert (" not checked " in newest, " yes " in oldest) == (True, True)
     assert metrics(filler)["verified_copies"] == 2

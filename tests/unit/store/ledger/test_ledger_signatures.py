@@ -17,9 +17,9 @@ from report_documents import example
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import Runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import render_report_page
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_signatures, ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import render_report_page
 
 SCRIPT = Path(__file__).resolve().parents[4] / "roles" / "evidence" / "files" / "verify_evidence.py"
 

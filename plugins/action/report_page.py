@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Renders a report on the controller. The module ``report_page`` only reads and writes files on its host."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_action import ModuleAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import write_report_page
+
+
+class ActionModule(ModuleAction):
+    def _call(self, **_unused: t.Any) -> dict[str, t.Any]:
+        return write_report_page(self._task.args, read=self._read_report, write=super()._call)
+
+    def _read_report(self, **more: t.Any) -> dict[str, t.Any]:
+        """Run the module and wait for it, even if the task is asynchronous."""
+        result: dict[str, t.Any] = self._execute_module(
+            "kmsops.fortanix_dsm.report_page", {**self._task.args, **more}, task_vars=self._vars
+        )
+        return result

@@ -1,0 +1,44 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Defines the records from which the controller builds the ``list_backups`` table. No side effects."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._cluster.log_records import FoldedLog
+
+
+class ListedBackup(t.TypedDict):
+    """A backup's state in the store."""
+
+    id: str
+    bytes: int
+    #: These two are empty if the backup has no usable manifest.
+    digest: str
+    fingerprint: str
+    verdict: str
+    #: Whether a file is now missing or has the wrong size
+    is_truncated: bool
+    #: Why a verified backup is not known to be complete
+    not_checked: str
+    verification: str
+    #: Why the backup is kept. Empty if the retention variables are invalid.
+    kept_because: str
+
+
+class ListedCluster(t.TypedDict):
+    """The contents of one cluster's directory."""
+
+    cluster_id: str
+    #: Oldest first
+    backups: list[ListedBackup]
+    #: The published backups, packed as for a plan
+    catalogue: str
+    log: FoldedLog
+    #: How far back the backup history goes
+    history: str
+    #: Problems as plain data
+    problems: list[dict[str, t.Any]]
