@@ -132,7 +132,7 @@ def test_a_page_can_be_made_of_every_record(step: str) -> None:
         drill_record.end_record(found, now, proved=["canary"], nodes=NODES),
         drill_record.end_record(found, now, problem="x"),
     ):
-        assert html.escape(one["sentence"].partition(" ")[2]) in page.render_report_page(one)
+        assert one["sentence"].partition(" ")[2] in html.unescape(page.render_report_page(one))
 
 
 def test_the_example_has_the_shape_of_a_real_drill() -> None:
