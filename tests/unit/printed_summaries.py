@@ -154,7 +154,7 @@ def waiting_for_redirection() -> Lines:
 
 def isolated_host() -> Lines:
     path = "playbooks/private/tasks/clean_up_failed_test.yml"
-    return _render(error=_read_task_text(path, "__dsm_test_problem", "", "p1", occurrence=-1))
+    return _render(error=_read_task_text(path, "message", "p1"))
 
 
 def next_approval() -> Lines:

@@ -369,7 +369,9 @@ def test_a_service_that_refuses_while_its_database_is_up_may_only_be_slow(node: 
     node.site.backend.health = lambda consistency: (500, "sealed")  # type: ignore[method-assign]
     result = node.call().result
     assert result["error_code"] == "NOT_SERVING"
-    assert f"-e dsm_accept=KEY_DID_NOT_OPEN:{node.journal['fingerprint'][:32]}." in result["remedy"]
+    again, give_up = (way["command"] for way in result["ways"])
+    assert again == {"playbook": "THIS_RUN"}
+    assert give_up == {**again, "variables": {"dsm_accept": f"KEY_DID_NOT_OPEN:{node.journal['fingerprint'][:32]}"}}
     assert result["details"]["last_state"]["status"] == 500
     assert "key_opens" not in {**result["details"], **node.journal}
     del node.site.backend.health

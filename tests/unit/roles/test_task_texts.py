@@ -35,7 +35,7 @@ def test_no_task_writes_a_fix_or_a_command_into_a_text() -> None:
         f"{path}: {found[0]}"
         for path in paths
         if path not in EXEMPT
-        for text in list_texts(yaml.load((ROOT / path).read_bytes(), yaml.CSafeLoader))
+        for text in list_texts(yaml.load((ROOT / path).read_bytes(), yaml.CBaseLoader))
         if (found := FLATTENED.search(text))
     ]
     assert not flattened, "\n".join(flattened)
