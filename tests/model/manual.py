@@ -57,6 +57,7 @@ class Operator(NamedTuple):
             When.WANTS_EARLIER_DATA: lambda: False,
             When.WANTS_FAILBACK: lambda: self.wants_failback and self.lost.isdisjoint(condition.hosts),
             When.NOT_TESTED: lambda: False,
+            When.RESTORED_MANUALLY: lambda: is_serving and bool(world.clusters[cluster].restored),
         }
         return answers[condition.when]()
 

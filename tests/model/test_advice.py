@@ -226,7 +226,11 @@ MISADVISED = {
     ),
     "a spare node that is offered to a manual restore behind a load balancer": (
         f"{BALANCER}; prepare d1; power lost at A; {RESTORE_FAILS}; fail_over d1; clients write to d1; "
-        f"expand s1 with d1; {WITHOUT_A}"
+        "expand s1 with d1; follow advice and fail back"
+    ),
+    "a manual restore with a second node behind a load balancer": (
+        f"{BALANCER}; prepare d1; power lost at A; {RESTORE_FAILS}; fail_over d1; expand s1 with d1; "
+        f"clients write to d1; {WITHOUT_A}"
     ),
     "a member of the former production cluster that has joined the new one": (
         f"{SAVED}; power lost at A; fail_over d1; clients write to d1; power back at A; clients led to a1; "

@@ -28,6 +28,7 @@ class When(enum.Enum):
     WANTS_EARLIER_DATA = enum.auto()  # the operator still wants the earlier backup that was chosen for the hosts
     WANTS_FAILBACK = enum.auto()  # the operator wants production to return to the hosts now
     NOT_TESTED = enum.auto()  # ``test_dr_node`` has not passed on the host
+    RESTORED_MANUALLY = enum.auto()  # a failed restore on the hosts has been finished, and clients are using it
 
 
 class Condition(t.NamedTuple):

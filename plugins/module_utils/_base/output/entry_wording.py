@@ -35,6 +35,7 @@ _CONDITIONS = {
     When.WANTS_EARLIER_DATA: "if you still want the earlier backup on {hosts}",
     When.WANTS_FAILBACK: "if you want to fail back to {hosts} now",
     When.NOT_TESTED: "if test_dr_node has not passed on {hosts} yet",
+    When.RESTORED_MANUALLY: "if the restore on {hosts} was completed manually and clients are using that cluster",
 }
 _ACTIONS = {
     Action.START: "start {hosts} or repair the network connection",

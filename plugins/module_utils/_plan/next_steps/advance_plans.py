@@ -33,7 +33,9 @@ _UNPREDICTABLE = frozenset({Action.START, Action.START_APART, Action.ADD_HOST, A
 
 def plan_way(way: Way, situation: Situation) -> Way:
     """Add the command's prerequisites to ``way``, along with any refusals that cannot be overridden."""
-    if not way.command:
+    # The run stops at a manual restore and offers to keep it, so the refusals of the wipe do not matter.
+    keeps_manual_restore = way.condition is not None and way.condition.when is When.RESTORED_MANUALLY
+    if not way.command or keeps_manual_restore:
         return way
     playbook = way.command.playbook
     if playbook in NEED_CURRENT_INVENTORY and situation.is_inventory_outdated:
