@@ -41,33 +41,13 @@ CLIENTS_UNKNOWN = (
 )
 
 
-def describe_replaced_cluster(replaced: str, replaced_works: bool, production: str, production_works: bool) -> str:
-    """Return the warning about a former production cluster.
-
-    :param replaced: the hosts of the former production cluster
-    :param production: the name of the current production cluster
-    """
-    if replaced_works and production_works:
-        return (
-            f"TWO CLUSTERS RUN: {production} and the cluster that it replaced ({replaced}). "
-            "Some clients may still be writing to the old cluster."
-        )
-    if replaced_works:
-        return (
-            f"THE REPLACED PRODUCTION RUNS ({replaced}), but {production} does not. "
-            "Some clients may still be writing to the old cluster."
-        )
-    return f"Hosts of the replaced cluster are powered on ({replaced}), so it may start serving again."
-
-
 def build_replaced_cluster_work(old: ClusterOverview, situation: Situation, is_use_unknown: bool) -> Work:
     """Return the work item for a former production cluster.
 
     :param is_use_unknown: true if the run cannot tell which cluster clients are using
     """
     production = situation.production
-    alarm = describe_replaced_cluster(format_hosts(old.hosts), old.works, situation.production_name, production.works)
-    work = build_work(Kind.REPLACED_CLUSTER, Harm.TWO_CLUSTERS, old.hosts, alarm)
+    work = build_work(Kind.REPLACED_CLUSTER, Harm.TWO_CLUSTERS, old.hosts, _describe_replaced_cluster(old, situation))
     if old.led:
         return replace(work, ways=tuple(_list_ways_while_used(old, situation)), forbids_start=old.works)
     if is_use_unknown and old.works:
@@ -83,6 +63,16 @@ def build_replaced_cluster_work(old: ClusterOverview, situation: Situation, is_u
     caution = f"Keep clients away from {old.names}. Do not wipe these hosts: they may hold keys that are in no backup."
     ways = _list_ways_before_saving(old, situation)
     return replace(work, code=Kind.UNSAVED_CLUSTER.value, cautions=(caution,), ways=tuple(ways))
+
+
+def _describe_replaced_cluster(old: ClusterOverview, situation: Situation) -> str:
+    hosts = format_hosts(old.hosts)
+    if not old.works:
+        return f"Hosts of the replaced cluster are powered on ({hosts}), so it may start serving again."
+    danger = "Some clients may still be writing to the old cluster."
+    if situation.production.works:
+        return f"TWO CLUSTERS RUN: {situation.production_name} and the cluster that it replaced ({hosts}). {danger}"
+    return f"THE REPLACED PRODUCTION RUNS ({hosts}), but {situation.production_name} does not. {danger}"
 
 
 def _is_failover_reversible(situation: Situation) -> bool:
