@@ -239,6 +239,19 @@ MISADVISED = {
     "a former production cluster that the inventory lacks": (
         f"{FAILED_OVER}; power back at A; inventory without A; follow advice"
     ),
+    "a failback whose destination the inventory lacks": (
+        f"{FAILED_OVER}; power back at A; join at a1,a2,a3 accepting RETIRED_MEMBER; inventory without A; follow advice"
+    ),
+    "a service name that needs correcting, and a member with a wrong address": (
+        f"{FAILED_OVER}; expand s1 with d1; expand d2 with d1; database of d1 restarts; d2 has the address of a3; "
+        "follow advice and fail back"
+    ),
+    "a load balancer that points to a rehearsal during an outage": (
+        f"{BALANCER}; prepare d1; rehearse d1 with s1,d2 cut after join d2; clients led to d1; {WITHOUT_A},d2"
+    ),
+    "a load balancer that points to a rehearsal": (
+        f"{BALANCER}; prepare d1; rehearse d1 with s1,d2 cut after join d2; clients led to d1; follow advice"
+    ),
     "a blocked failover, and another DR node that is lost": (
         "prepare d2; no command to redirect clients; follow advice without a1,a2,a3,d1"
     ),

@@ -34,7 +34,9 @@ def _list_goals(command: AnsibleCommand, site: Site, groups: Groups) -> list[Goa
     if command.playbook == "fail_over":
         return [_build_failover_goal(command, host, site, groups)]
     if command.playbook in ("fail_back", "move_production"):
-        return [_build_move_goal(command, groups)]
+        move = _build_move_goal(command, groups)
+        # A timer's inventory does not list the destination.
+        return [move] if move.hosts else []
     if command.playbook == "replace_node":
         broken = _read_text(command, "dsm_broken_node")
         new = _read_text(command, "dsm_new_node") or broken

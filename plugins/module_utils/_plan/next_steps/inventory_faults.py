@@ -78,10 +78,14 @@ def _find_unlisted_move_hosts(situation: Situation) -> Work | None:
         return None
     needed = dict.fromkeys([*move.hosts, *situation.name_hosts(move.leaving)])
     missing = _list_unqueried(tuple(host for host in needed if host not in move.dead), situation)
+    finding = _describe_unlisted(missing)
+    if not missing and not move.target:
+        missing = tuple(host for host in move.hosts if host not in move.dead and not situation.is_listed(host))
+        finding = f"The failback needs {format_hosts(missing)}, which the inventory does not list."
     if not missing:
         return None
     add = ManualStep(Action.ADD_TO_GROUP, missing, "dsm_spare_nodes")
-    return _build_fault(missing, _describe_unlisted(missing), [Way(first=(add,))], situation)
+    return _build_fault(missing, finding, [Way(first=(add,))], situation)
 
 
 def _find_unidentified_production(situation: Situation, has_other_clusters: bool) -> Work | None:

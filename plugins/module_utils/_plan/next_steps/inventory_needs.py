@@ -60,7 +60,7 @@ def list_steps_to_standby(dr_node: str, hosts: t.Sequence[str], situation: Situa
 
 def list_steps_to_query(cluster: ClusterOverview, situation: Situation) -> tuple[ManualStep, ...]:
     """Return the step that adds a former production cluster to the inventory, if only the event log knows its hosts."""
-    if not situation.has_node_groups or any(_is_listed(host, situation) for host in cluster.hosts):
+    if not situation.has_node_groups or any(situation.is_listed(host) for host in cluster.hosts):
         return ()
     group = "dsm_spare_nodes" if situation.groups.home_nodes else "dsm_home_nodes"
     return (ManualStep(Action.ADD_TO_GROUP, tuple(cluster.hosts), group, tuple(cluster.hosts.values())),)
@@ -72,19 +72,14 @@ def _list_steps_for_recovery(host: str, cluster: Cluster | None, situation: Situ
     if host in groups.nodes:
         return []
     hosts = situation.site.hosts_with(cluster.name) if cluster else [host]
-    missing = [other for other in hosts if not _is_listed(other, situation)]
+    missing = [other for other in hosts if not situation.is_listed(other)]
     if not groups.dr_nodes and host not in missing:
         missing.append(host)
     return list_steps_to_standby(host, missing, situation)
 
 
-def _is_listed(host: str, situation: Situation) -> bool:
-    groups = situation.groups
-    return host in (*groups.nodes, *groups.dr_nodes, *groups.spare_nodes, *groups.home_nodes)
-
-
 def _is_known_only_by_address(host: str, situation: Situation) -> bool:
-    return situation.find_address(host) == host and not _is_listed(host, situation)
+    return situation.find_address(host) == host and not situation.is_listed(host)
 
 
 def _choose_inventory_name(host: str, situation: Situation) -> str:

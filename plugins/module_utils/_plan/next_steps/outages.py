@@ -212,7 +212,9 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
     )
     production = site.production_with_quorum()
     running = situation.name_hosts(production.up - production.guests) if production else hosts
-    redirect = Way(first=(build_dns_step(running, situation),))
+    # The inventory's address for an unreachable member may be wrong, so clients are not sent there.
+    reached = [host for host in running if host in site.nodes]
+    redirect = Way(first=(build_dns_step(reached or running, situation),))
     if serving := next((host for host in site.nodes if ways == remedies.declare(host)), ""):
         used = tuple(site.hosts_with(site.nodes[serving].cluster))
         loss = f"You will lose everything that exists only on {join_hosts(hosts)}."

@@ -103,6 +103,11 @@ class Situation:
         """Return a host's address in the inventory, or "" if it has none."""
         return next((listed.address for listed in self._hosts if listed.name == host), "")
 
+    def is_listed(self, host: str) -> bool:
+        """Return whether a host is in one of the node groups. The status also queries hosts that are not."""
+        groups = self.groups
+        return host in (*groups.nodes, *groups.dr_nodes, *groups.spare_nodes, *groups.home_nodes)
+
     def is_unreachable(self, host: str) -> bool:
         """Return whether a host is not responding at all. A host that rejects the login counts as reachable."""
         is_running = host in self.site.nodes or host in self.site.inaccessible

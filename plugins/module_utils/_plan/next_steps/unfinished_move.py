@@ -72,7 +72,7 @@ def _build_stage_way(dead: frozenset[str], situation: Situation) -> Way:
     # ``fail_back`` takes its destination from the inventory, which may have changed since the move began.
     home = set(situation.groups.home_nodes or situation.groups.nodes) - dead
     target = move.target
-    if not target and home and home != set(hosts):
+    if not target and situation.has_node_groups and home != set(hosts):
         target = ":".join(hosts)
     goal = Goal("move", hosts=hosts, move_to=target, dead_nodes=dead)
     sides = find_move_sides(goal, site)
