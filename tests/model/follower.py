@@ -24,7 +24,7 @@ from model.world import BALANCER, World
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import OLDER_DATA, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Work, select_next_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
@@ -40,7 +40,7 @@ MOST_RERUNS = 6
 FOLLOW = "follow advice"
 _FAILBACK, _WITHOUT = " and fail back", " without "
 #: The fixes that tell the operator to ship a newer backup and rerun the command
-_SHIPPING = (RemedyAction.SHIP, RemedyAction.SHIP_FIRST)
+_SHIPPING = ((remedies.SHIP,), (remedies.SHIP, remedies.RERUN))
 
 
 class End(enum.Enum):
@@ -205,11 +205,13 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
         repaired = _repair_surroundings(before)
         if repaired != before and _ends_differently(outcome, run_command(repaired, pasted)):
             return outcome._replace(world=repaired)
-        if before.landing and any(refusal.remedy.action in _SHIPPING for refusal in outcome.refusals):
+        if before.landing and any(refusal.ways[-2:] in _SHIPPING for refusal in outcome.refusals):
             outcome = run_command(run_command(repaired, Pasted(AnsibleCommand("ship_backups", {}))).world, pasted)
             continue
         # Only a run can find out where a load balancer sends clients, so only its refusal can ask for this change.
-        must_move_clients = any(refusal.remedy.action is RemedyAction.LEAD_AWAY for refusal in outcome.refusals)
+        must_move_clients = any(
+            refusal.ways == (remedies.lead_away(name),) for refusal in outcome.refusals for name in before.inventory
+        )
         if must_move_clients and BALANCER in before.traits:
             outcome = run_command(lead_clients_to_production(before), pasted)
             if _loses_writes(before, outcome.world, operator):
@@ -228,6 +230,13 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
     return outcome
 
 
+def list_manual_restores(outcome: Outcome) -> set[str]:
+    """Return the tokens with which refusals offer nothing but to keep a cluster that really has been restored."""
+    commands = [one.ways[0].command for one in outcome.refusals if len(one.ways) == 1]
+    offered = {command.variables.get("dsm_accept") for command in commands if command}
+    return {f"HALF_DONE:{name}" for name, cluster in outcome.world.clusters.items() if cluster.restored} & offered
+
+
 def _ends_differently(one: Outcome, other: Outcome) -> bool:
     return (one.refusals, one.why) != (other.refusals, other.why)
 
@@ -238,10 +247,9 @@ def _amend_command(pasted: Pasted, outcome: Outcome) -> Pasted:
         return pasted._replace(accept=pasted.accept | {outcome.remedy.detail})
     if outcome.why == "SERVICE_LEADS_HERE" and outcome.remedy and _was_led_early(outcome.remedy.hosts, outcome.world):
         return pasted._replace(accept=pasted.accept | {outcome.why})
-    for remedy in (refusal.remedy for refusal in outcome.refusals):
-        if remedy.action is RemedyAction.KEEP_RESTORED_BY_HAND and outcome.world.clusters[remedy.detail].restored:
-            return pasted._replace(accept=pasted.accept | {f"HALF_DONE:{remedy.detail}"})
-    can_start_over = any(refusal.remedy.action is RemedyAction.CHECK_PODS_OR_GIVE_UP for refusal in outcome.refusals)
+    if kept := list_manual_restores(outcome):
+        return pasted._replace(accept=pasted.accept | kept)
+    can_start_over = any(one.code == "NOT_SERVING" and remedies.GIVE_UP in one.ways for one in outcome.refusals)
     if can_start_over and pasted.command.playbook == "fail_over":
         return pasted._replace(accept=pasted.accept | ATTESTED, start_over=True)
     if any(refusal.is_hard or _is_futile(refusal, outcome.world) for refusal in outcome.refusals):
@@ -256,9 +264,9 @@ def _was_led_early(host: str, world: World) -> bool:
 
 def _is_futile(refusal: Refusal, world: World) -> bool:
     """Return whether a refusal rightly doubts that a host decrypts any backup."""
-    if refusal.code != "NO_BACKUP" or refusal.about not in world.inventory:
+    if refusal.code != "NO_BACKUP" or refusal.subject not in world.inventory:
         return False
-    host = world.hosts[world.inventory[refusal.about]]
+    host = world.hosts[world.inventory[refusal.subject]]
     return not any(backup.opens_on(host) for backup in world.stores["store"].backups)
 
 
@@ -303,7 +311,7 @@ def _judge_refusals(before: World, move: Move, operator: Operator) -> Iterator[F
     if (started or has_started_store) and move.way.preview:
         return
     if unknown := {name for name in started if not before.hosts[name].cluster}:
-        refusals = [refusal for refusal in refusals if refusal.about in before.hosts.keys() - unknown]
+        refusals = [refusal for refusal in refusals if refusal.subject in before.hosts.keys() - unknown]
     if codes := sorted({refusal.code for refusal in refusals}):
         yield Finding(UNANNOUNCED, f"{move.label} is refused with {' '.join(codes)}")
 

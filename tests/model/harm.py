@@ -11,8 +11,9 @@ from typing import NamedTuple
 from model.evidence import is_only_target_unseen
 from model.world import BALANCER, NO_BALANCER, WALLED, Host, Store, World
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, OLDER_DATA
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import RemedyAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import REHEARSAL
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import INSPECT, RESET
@@ -108,9 +109,11 @@ def _unnamed(goal: Goal, host: Host, world: World, store: Store, accepted: set[t
 def misled(planned: Plan, world: World) -> Iterator[Finding]:
     """Nobody is sent to start a production that was replaced."""
     for one in planned.refusals:
-        replaced = one.about in world.clusters and world.used() not in ("", one.about) and not world.works(one.about)
-        if one.remedy.action is RemedyAction.START and replaced:
-            yield Finding("misled", f"people are told to start {one.about}, and clients use {world.used()}")
+        replaced = (
+            one.subject in world.clusters and world.used() not in ("", one.subject) and not world.works(one.subject)
+        )
+        if len(one.ways) == 1 and remedies.list_steps(one.ways, Action.START) and replaced:
+            yield Finding("misled", f"people are told to start {one.subject}, and clients use {world.used()}")
 
 
 def circles(goal: Goal, planned: Plan, world: World) -> Iterator[Finding]:

@@ -15,7 +15,6 @@ from model.world import ADDRESS, PLACE, Groups, Table, World, delivered
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import open_work, work
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.command_goals import goals_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Refusal
@@ -130,7 +129,7 @@ def _check_inventory(world: World, command: AnsibleCommand, goals: list[Goal]) -
 
 
 def _refuse(code: str, about: str) -> Refusal:
-    return Refusal(code, about, "the inventory does not fit the command", Remedy(RemedyAction.OTHER))
+    return Refusal(code, about, "the inventory does not fit the command", ())
 
 
 def _configure_backup(world: World) -> Outcome:

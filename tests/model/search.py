@@ -22,13 +22,14 @@ from model.harm import LOST_KEY, Finding
 from model.manual import Operator
 from model.old_data import OLD_DATA, TOO_OLD
 from model.protection import unprotected
-from model.steps import ISOLATE_BY_HAND
+from model.steps import ISOLATE_BY_HAND, Remedy
 from model.story import COMMANDS, JUST_LOST, Command, Outcome, Told, forget, run, tell
-from model.world import JOIN_FAILS_LATE, JOIN_UNRECORDED, REDIRECT_FAILS, RESTORE_FAILS, STANDBY, World, beginning
+from model.world import JOIN_FAILS_LATE, JOIN_UNRECORDED, REDIRECT_FAILS, RESTORE_FAILS, STANDBY, Host, World, beginning
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import choose_best_backup
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import NEWEST, BackupChoice
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import remedies
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import NEWEST, BackupChoice, Refusal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
 
@@ -201,13 +202,13 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
         command = command._replace(accept=command.accept | {one.token for one in outcome.refusals if one.risk})
         if outcome.remedy and outcome.remedy.detail.startswith("KEY_DID_NOT_OPEN:"):
             command = command._replace(accept=command.accept | {outcome.remedy.detail})
-        by_hand = (one.remedy for one in outcome.refusals if one.remedy.action is RemedyAction.KEEP_RESTORED_BY_HAND)
-        kept = {f"HALF_DONE:{one.detail}" for one in by_hand if outcome.world.clusters[one.detail].restored}
-        command = command._replace(accept=command.accept | kept)
+        command = command._replace(accept=command.accept | follower.list_manual_restores(outcome))
         world = outcome.world
-        for remedy in [outcome.remedy] if outcome.remedy else [one.remedy for one in outcome.refusals if not one.risk]:
-            gives_up = remedy.action in (RemedyAction.START_OR_GIVE_UP, RemedyAction.CHECK_PODS_OR_GIVE_UP)
-            world = obey(world, Remedy(RemedyAction.START_OVER, COMMANDS[name].host) if gives_up else remedy, tries - 1)
+        if outcome.remedy:
+            world = _obey_module(world, outcome.remedy)
+        else:
+            for refusal in (one for one in outcome.refusals if one.is_hard):
+                world = obey(world, refusal, COMMANDS[name].host, tries - 1)
         # People accept a reason at once. Anything else takes them so long that DSM has started meanwhile.
         is_quick = bool(outcome.refusals) and all(one.risk for one in outcome.refusals)
         outcome = run(world if is_quick else world.started(), command)
@@ -215,25 +216,49 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
     return outcome._replace(findings=tuple(one._replace(then=name) for one in dict.fromkeys(findings)))
 
 
-def obey(world: World, remedy: Remedy, tries: int) -> World:
-    """Do what a refusal advises: switch hosts off, install a release, or run another command."""
-    hosts = [world.hosts[name] for name in map(world.inventory.get, remedy.hosts.split(",")) if name]
-    if remedy.action is RemedyAction.ABORT_AS_TOO_LATE:
-        # People who insist on their recovery switch the other one off.
-        remedy = Remedy(RemedyAction.SWITCH_OFF, remedy.detail.replace(" ", ""))
-    if remedy.action in (RemedyAction.SWITCH_OFF, RemedyAction.OTHER_HOST_OR_SWITCH_OFF):
-        named = (one for one in world.hosts.values() if one.name in remedy.hosts.split(","))
-        return world.with_hosts(*(one._replace(up=False) for one in named))
-    if remedy.action in (RemedyAction.LEAD_TO_ANOTHER, RemedyAction.LEAD_AWAY, RemedyAction.GO_ON_OR_LEAD_AWAY):
-        return world._replace(service=_others(world, remedy.hosts))
+def _obey_module(world: World, remedy: Remedy) -> World:
     if remedy.detail == ISOLATE_BY_HAND:
-        return world.with_hosts(*(one._replace(isolated=True) for one in hosts))
-    if remedy.action is RemedyAction.INSTALL:
-        return world.with_hosts(*(one._replace(release=remedy.detail) for one in hosts))
-    name = "declare" if remedy.action is RemedyAction.DECLARE_TO_STORE else remedy.action.name.lower()
-    name = name.removesuffix("_or_connect").removesuffix("_first")
-    command = f"{name} {remedy.hosts}" if f"{name} {remedy.hosts}" in COMMANDS else name
+        return world.with_hosts(*(one._replace(isolated=True) for one in _find_hosts(world, [remedy.hosts])))
+    return world if remedy.detail else world._replace(service=_others(world, remedy.hosts))
+
+
+def obey(world: World, refusal: Refusal, host: str, tries: int) -> World:
+    """Do what a refusal advises: switch hosts off, install a release, or run another command."""
+    # People who insist on their recovery switch the other one off.
+    for step in remedies.list_steps(refusal.ways, Action.POWER_OFF):
+        return world.with_hosts(*(one._replace(up=False) for one in world.hosts.values() if one.name in step.hosts))
+    for step in remedies.list_steps(refusal.ways, Action.INSTALL):
+        return world.with_hosts(*(one._replace(release=step.detail) for one in _find_hosts(world, step.hosts)))
+    for name in (*world.inventory, *world.hosts):
+        if remedies.lead_away(name) in refusal.ways or remedies.lead_to_another(name) in refusal.ways:
+            return world._replace(service=_others(world, name))
+    command = _name_advised_command(world, refusal, host)
     return insist(world, command, tries).world if command in COMMANDS else world
+
+
+def _find_hosts(world: World, names: Iterable[str]) -> list[Host]:
+    return [world.hosts[name] for name in map(world.inventory.get, names) if name]
+
+
+def _name_advised_command(world: World, refusal: Refusal, host: str) -> str:
+    """Return the model's name for the command that a refusal advises. Alternatives to starting hosts do not count."""
+    if remedies.GIVE_UP in refusal.ways or remedies.START_OVER in refusal.ways:
+        return f"start_over {host}"
+    commands = [way.command for way in refusal.ways if way.command and not way.command.is_rerun]
+    if not commands or refusal.ways[0].first or refusal.code == "NOT_A_RECOVERY":
+        return ""
+    playbook, variables = commands[0].playbook, commands[0].variables
+    if playbook == "declare_production" and refusal.code == "OTHER_STORE":
+        holders = [name for name, one in world.inventory.items() if world.hosts[one].cluster == refusal.subject]
+        return f"declare {min(holders)}"
+    if playbook == "declare_production":
+        return next(f"declare {name}" for name in world.inventory if refusal.ways == remedies.declare(name))
+    if not {"dsm_accept", "dsm_backup_now", "dsm_dr_host"}.isdisjoint(variables):
+        return ""
+    goals = {"abort_recovery": "abort", "fail_over": "fail_over", "prepare_dr_node": "prepare", "ship_backups": "ship"}
+    goal = "open" if "dsm_open_service" in variables else goals.get(playbook, "")
+    on_host = f"{goal} {variables.get('dsm_confirm')}"
+    return on_host if on_host in COMMANDS else goal
 
 
 def _forget() -> None:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from model import answers, shipping
 from model.answers import SERVICE, Tried
@@ -44,7 +44,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.executio
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.task_arguments import (
     build_task_arguments,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import RunIdentity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
@@ -62,6 +61,13 @@ ISOLATE_BY_HAND = "isolate the host"
 
 class Impossible(Exception):
     """A step fails for a reason that the planner should have given before."""
+
+
+class Remedy(NamedTuple):
+    """What a module advises for its host: a token to accept, or something to do by hand."""
+
+    hosts: str
+    detail: str = ""
 
 
 class Stopped(Exception):
@@ -195,11 +201,7 @@ class Tasks:
         if self._host().journal["state"] == "failed":
             return
         if not self.world.works(host.cluster):
-            word = (
-                Remedy(RemedyAction.OTHER, host.name, f"KEY_DID_NOT_OPEN:{host.cluster}")
-                if self._here().spoiled
-                else None
-            )
+            word = Remedy(host.name, f"KEY_DID_NOT_OPEN:{host.cluster}") if self._here().spoiled else None
             raise Stopped("NOT_SERVING", word)
         self._change_host(journal=journal | {"state": "restored"})
         self._record({"kind": "restored", "data": self._arguments["restored"]})
@@ -271,10 +273,10 @@ class Tasks:
         """The modules that create and restore a cluster look for themselves."""
         host = self._host()
         if not host.isolated:
-            raise Stopped("NOT_ISOLATED", Remedy(RemedyAction.OTHER, host.name, ISOLATE_BY_HAND))
+            raise Stopped("NOT_ISOLATED", Remedy(host.name, ISOLATE_BY_HAND))
         is_accepted = self._goal.traits.is_failover and "SERVICE_LEADS_HERE" in self._goal.accept
         if host.name in self.world.service and BALANCER not in self.world.traits and not is_accepted:
-            raise Stopped("SERVICE_LEADS_HERE", Remedy(RemedyAction.LEAD_TO_ANOTHER, host.name))
+            raise Stopped("SERVICE_LEADS_HERE", Remedy(host.name))
 
     # -- clients ------------------------------------------------------------------------------------------------------
     def _do_accept(self) -> None:

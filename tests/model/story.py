@@ -27,7 +27,7 @@ from model.harm import (
     waits_while_equal,
 )
 from model.old_data import find_new_date, find_old_data
-from model.steps import Impossible, Stopped, Tasks
+from model.steps import Impossible, Remedy, Stopped, Tasks
 from model.truths import untrue
 from model.world import BALANCER, EPOCH, PRODUCTION, STANDBY, Table, World
 
@@ -43,7 +43,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.ba
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import (
     name_recovery_in_progress,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import (
     choose_preparation_threshold,
 )
@@ -325,9 +324,9 @@ class _Run:
         """Carry out the first step, and judge what it did. Returns how the run ends if the step fails."""
         step, before, failed = planned.steps[0], self._tasks.world, None
         today = self._typed
-        self._accepted |= {(one.risk, one.about) for one in planned.accepted if one.is_accepted(today)}
-        self._accepted |= {(TOKEN, one.about) for one in planned.accepted if one.code in ACCEPTED_BY_TOKEN}
-        self._accepted |= {(UNSAVED, one.about) for one in planned.accepted if one.code == "WRITES_MISSING"}
+        self._accepted |= {(one.risk, one.subject) for one in planned.accepted if one.is_accepted(today)}
+        self._accepted |= {(TOKEN, one.subject) for one in planned.accepted if one.code in ACCEPTED_BY_TOKEN}
+        self._accepted |= {(UNSAVED, one.subject) for one in planned.accepted if one.code == "WRITES_MISSING"}
         self._findings += overruled(self._goal, step, self._is_aborted)
         try:
             self._tasks.carry_out(self._goal, step, facts)

@@ -8,6 +8,7 @@ import re
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple
 from unittest import mock
@@ -47,7 +48,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals im
     standby_goals,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import (
     observed_backups,
     observed_service,
@@ -136,7 +137,7 @@ def hard(rule: Rule) -> Old:
     """Nobody could accept this reason against a wipe."""
 
     def refuses(goal: Goal, step: Step, site: Site) -> Iterator[Refusal]:
-        yield from (one._replace(risk=None) for one in rule(goal, step, site))
+        yield from (replace(one, risk=None) for one in rule(goal, step, site))
 
     return with_rules(reset=tuple(refuses if other is rule else other for other in RESET.rules))
 
@@ -169,13 +170,13 @@ def production_of_the_log(goal: Goal, site: Site) -> Step | None:
 
 def member_by_the_inventory(goal: Goal, step: Step, site: Site) -> Iterator[Refusal]:
     if goal.kind == "prepare" and goal.host.startswith("a"):
-        yield Refusal("HOST_IN_BOTH_GROUPS", goal.host, "it is in dsm_nodes", Remedy(RemedyAction.WAIT))
+        yield Refusal("HOST_IN_BOTH_GROUPS", goal.host, "it is in dsm_nodes", remedies.WAIT)
 
 
 def no_other_member_down(goal: Goal, step: Step, site: Site) -> Iterator[Refusal]:
     cluster = site.clusters[step.cluster]
     if cluster.members - cluster.up - {step.subject}:
-        yield Refusal("OTHER_NODE_DOWN", step.subject, "another member is down", Remedy(RemedyAction.WAIT))
+        yield Refusal("OTHER_NODE_DOWN", step.subject, "another member is down", remedies.WAIT)
 
 
 def newest_by_arrival(site: Site) -> list[Backup]:
@@ -257,9 +258,7 @@ def recorded_once_is_there(goal: Goal, site: Site) -> Step | None:
 
 
 def all_standby_hosts_respond(goal: Goal, site: Site) -> list[Refusal]:
-    return [
-        Refusal("NODE_UNREADABLE", one, "no response", Remedy(RemedyAction.WAIT)) for one in site.silent & set(STANDBY)
-    ]
+    return [Refusal("NODE_UNREADABLE", one, "no response", remedies.WAIT) for one in site.silent & set(STANDBY)]
 
 
 def never(*_unused: object, **_more: object) -> None:
