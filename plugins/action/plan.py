@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Runs the module plan in this process, using the hosts' reports from this run."""
+"""Implements the ``plan`` module on the controller, using the hosts' reports from this run."""
 
 from __future__ import annotations
 
@@ -11,12 +11,24 @@ import typing as t
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext, build_module_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import (
+    DsmError,
+    Refused,
+    refuse_unless_accepted,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    ModuleContext,
+    ModuleOutcome,
+    build_module_result,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.awx_launch import AFTER_RESTORE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import parse_accepted_codes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import check_names_and_times
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import build_plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import ACCEPTED_BY_NAME
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import PlannerInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.planner_observations import (
@@ -32,10 +44,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.dura
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
+_REQUIRED_IF = [("goal", goal, [traits.needs]) for goal, traits in GOAL_TRAITS.items() if traits.needs]
+
 
 def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
     """Return the options with their defaults. All errors are reported in a single refusal."""
-    checked = ArgumentSpecValidator(plan.ARGUMENT_SPEC, required_if=plan.REQUIRED_IF).validate(args)
+    checked = ArgumentSpecValidator(plan.ARGUMENT_SPEC, required_if=_REQUIRED_IF).validate(args)
     wrong = [
         *checked.error_messages,
         *(["the option 'seen' is collected from this run and cannot be set"] if "seen" in args else []),
@@ -45,6 +59,25 @@ def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
         reasons = [Problem("BAD_ARGUMENT", text, remedy) for text in wrong]
         raise Refused("The module arguments are invalid. Nothing was planned.", "BAD_ARGUMENTS", reasons=reasons)
     return dict(checked.validated_parameters)
+
+
+def _run_planner(context: ModuleContext, seen: PlannerInput) -> ModuleOutcome:
+    """Return the plan based on the hosts' reports."""
+    if not seen.hosts:
+        raise Refused(
+            "No host has been queried since the last change.",
+            "NOT_OBSERVED",
+            "Import the playbook kmsops.fortanix_dsm.observe before this play.",
+        )
+    params = context.params
+    known = [host.name for host in seen.hosts]
+    named = [name for name in (params["host"], params["peer"], *params["hosts"]) if name]
+    remedy = f"choose one of {', '.join(known)}"
+    unknown = [
+        Problem("HOST_UNKNOWN", f"{name} is not in the inventory", remedy) for name in named if name not in known
+    ]
+    refuse_unless_accepted(unknown + check_names_and_times(params["goal"], seen), (), "Nothing was planned.")
+    return ModuleOutcome(False, **build_plan_result(params, seen))
 
 
 class ActionModule(ActionBase):
@@ -74,7 +107,7 @@ class ActionModule(ActionBase):
             typed = self._task.get_variable_manager().extra_vars
             observations = collect_planner_input(context, known, settings, window=window, places=places, typed=typed)
             expect_new_store(observations, params["goal"], known)
-            result.update(build_module_result(plan.run_planner(context, observations), context))
+            result.update(build_module_result(_run_planner(context, observations), context))
             if known.get("__dsm_plan_is_not_followed"):
                 result["summary"] = {}
             for after in (result["progress"], result["round"]["after"]):

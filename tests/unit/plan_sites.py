@@ -18,8 +18,8 @@ import typing as t
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Risk
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,

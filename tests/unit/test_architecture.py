@@ -90,6 +90,31 @@ def test_imports_go_one_way() -> None:
     assert [f"{name} imports {other}" for name, other in pairs if find_layer(other) < find_layer(name)] == []
 
 
+#: The planner's folders and files. Each may import from those after it.
+PLANNER_LAYERS = """
+    plan_result plan_options planner_input next_steps messages execution planner notes goals steps rules facts observe
+    client_gate plan_types goal_traits host_kinds site node_configs replica_count
+"""
+
+
+def find_planner_layer(name: str) -> int:
+    return PLANNER_LAYERS.split().index(name.split(".")[2])
+
+
+def test_imports_within_the_planner_go_one_way() -> None:
+    planner = {name for name in UTILS if name.split(".")[1] == "_plan"}
+    pairs = [(name, other) for name in planner for other in imports(name) & planner]
+    assert len(pairs) > 300
+    upwards = [(name, other) for name, other in pairs if find_planner_layer(other) < find_planner_layer(name)]
+    assert sorted(upwards) == []
+
+
+def test_no_code_for_hosts_imports_the_planner() -> None:
+    planner = {name for name in UTILS if name.split(".")[1] == "_plan"}
+    for_hosts = {name for name in FILES if not name.startswith("plugin_utils.")} - planner
+    assert sorted(name for name in for_hosts if imports(name) & planner) == []
+
+
 def test_module_utils_has_only_what_runs_on_hosts() -> None:
     """That is what modules import, and the watcher, which role ``quorum_watch`` copies to its host."""
     left = {*(FILES.keys() - UTILS), "module_utils._api.watch"}

@@ -12,9 +12,10 @@ from __future__ import annotations
 import typing as t
 
 from .._base.output.playbook_commands import YOUR_NAME, build_rerun, is_name_placeholder
+from .._base.parsers.entered_times import check_rotation_time
 from .._base.problems import Problem, Way
 from . import planner
-from .facts.backup_requests import check_rotation_time, parse_backup_choice
+from .facts.backup_requests import parse_backup_choice
 from .facts.goal_facts import name_recovery_in_progress
 from .goal_traits import GOAL_TRAITS, GoalKind
 from .observe.host_reports import Result

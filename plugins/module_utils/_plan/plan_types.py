@@ -13,9 +13,8 @@ from dataclasses import dataclass, replace
 from .._base.output.summary_fields import Entry
 from .._base.problems import Fix, Problem, Risk
 from .._base.reasons import TYPED_LENGTH
-from .facts.backup_requests import NEWEST, BackupChoice
 from .goal_traits import GOAL_TRAITS, GoalKind, GoalTraits
-from .site import NONE, UNKNOWN_CLUSTER, Cluster, Purpose, Site
+from .site import NONE, UNKNOWN_CLUSTER, Backup, Cluster, Purpose, Site
 
 #: Refusals that can be overridden only with the full dated token, which old commands and job templates cannot contain
 ACCEPTED_BY_TOKEN = frozenset({"WAS_OPENED"})
@@ -29,6 +28,33 @@ ACCEPTED_BY_NAME = {
     "dsm_fence_attested": ("IS_IT_OFF",),
     "dsm_attested_by": ("NOT_ATTESTED", "RETIRED_MEMBER", "CLIENTS_ELSEWHERE"),
 }
+
+
+class BackupChoice(t.NamedTuple):
+    """The backups that a run may restore. By default, all backups are allowed."""
+
+    too_late: frozenset[int] = frozenset()  # backups that may contain corrupt data
+    before_time: str = ""  # the last good time that the operator specified, in UTC
+    content: str = ""  # the checksum of the backup chosen by ID, or that ID if it is not in the store
+    tried: frozenset[int] = frozenset()  # backups that this run has tried, or knows to have failed
+
+    @property
+    def is_given(self) -> bool:
+        """Whether the operator requested anything other than the newest backup."""
+        return bool(self.too_late or self.before_time or self.content)
+
+    def allows(self, backup: Backup) -> bool:
+        """Return whether a backup matches the operator's request."""
+        if self.content:
+            return backup.content == self.content
+        # A final backup that the plan has yet to take has no ID, and will be later than the requested time.
+        is_only_planned = backup.is_last and not backup.name
+        if self.before_time and is_only_planned:
+            return False
+        return backup.number not in self.too_late
+
+
+NEWEST = BackupChoice()
 
 
 class Goal(t.NamedTuple):

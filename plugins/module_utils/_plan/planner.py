@@ -16,15 +16,16 @@ from dataclasses import replace
 from .._base.manual_steps import Action
 from .._base.output.summary_fields import Entry
 from .facts.goal_facts import find_move_sides
-from .facts.newer_data import warn_of_newer_data
+from .goals.goal_rules import check_goal
 from .goals.registry import choose_next_step
-from .messages import plan_notes, remedies
+from .goals.result_rules import check_result
+from .notes import plan_notes
 from .plan_types import ACCEPTED_BY_TOKEN, Goal, Plan, Refusal, Step
+from .rules import remedies
 from .rules.choice_rules import check_backup_choice
-from .rules.goal_rules import check_goal
 from .rules.host_rules import has_the_expected_hostname, is_the_right_host
 from .rules.join_rules import same_release
-from .rules.result_rules import check_result
+from .rules.newer_data import warn_of_newer_data
 from .rules.service_rules import no_backup_is_newer
 from .rules.setting_rules import goal_can_read_settings, step_can_read_settings
 from .rules.setup_rules import SETUP_RULES, is_set_up

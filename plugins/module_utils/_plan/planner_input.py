@@ -9,10 +9,10 @@ from __future__ import annotations
 import typing as t
 
 from .._base.problems import Problem
+from .._store.backups.stored_backups import TimeSettings
 from .execution.run_facts import RunSettings
 from .facts.readiness_facts import InventoryFacts
 from .observe.host_reports import ModuleReports
-from .observe.observed_backups import TimeSettings
 from .observe.observed_cluster import RunIdentity
 from .site import InventoryHost
 

@@ -40,15 +40,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings
     OPEN_THE_VAULT,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.config_outline import build_outline
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import host_states, node_regions
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.node_configs import NodeConfigs
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import (
-    Keyspace,
-    ReplicaLayout,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.plan_notes import (
-    warn_of_accepted_wipes,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import node_regions
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.result_rules import check_expanded_size
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import host_states
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.node_configs import NodeConfigs
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes.plan_notes import warn_of_accepted_wipes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     BackupChoice,
     Goal,
@@ -56,10 +52,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
     Step,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.replica_count import Keyspace, ReplicaLayout
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.recovery_rules import (
     backup_should_decrypt,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.result_rules import check_expanded_size
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NEVER,
     STARTING,

@@ -17,7 +17,7 @@ from ..._cluster.event_log import EventLog
 from ..._lifecycle.guards.member_responses import find_member_address, is_healthy_member
 from ..client_gate import measure_data_age
 from ..facts.disaster_time import find_current_disaster_note, find_reported_disaster_time
-from ..facts.site_facts import serves_clients
+from ..facts.site_facts import list_recovery_hosts, serves_clients
 from ..observe.host_reports import (
     ClusterView,
     ModuleReports,
@@ -28,7 +28,6 @@ from ..observe.host_reports import (
     read_cluster_view,
 )
 from ..plan_types import Goal, Step
-from ..rules.goal_rules import list_recovery_hosts
 from ..site import NONE, RECOVERY, InventoryHost, Site
 
 

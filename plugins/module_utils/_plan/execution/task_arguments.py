@@ -10,15 +10,14 @@ import typing as t
 
 from ..._base.settings.appliance import ASSUMED
 from ..client_gate import list_newer_backups
-from ..facts import last_copies, move_record
-from ..facts.backup_requests import index_backup_digests
+from ..facts import last_copies
 from ..facts.client_facts import is_seen_to_serve, never_had_clients
 from ..facts.goal_facts import find_move_sides, is_said_not_to_decrypt
 from ..facts.member_serials import list_member_serials
 from ..facts.new_members import is_half_joined
-from ..facts.newer_data import check_rehearsal_fallback
 from ..facts.site_facts import store_takes_backups
-from ..messages import data_loss
+from ..notes import data_loss
+from ..observe import move_record
 from ..observe.host_reports import (
     ReportedMarker,
     ReportedMember,
@@ -27,7 +26,9 @@ from ..observe.host_reports import (
     read_first_address,
     read_restore_journal,
 )
+from ..observe.observed_backups import index_backup_digests
 from ..plan_types import Goal, Step, StepKind
+from ..rules.newer_data import check_rehearsal_fallback
 from ..site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Site, Stage
 from ..steps.host_steps import DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_PODS, JOIN, REMOVE

@@ -10,7 +10,6 @@ show where such copies should exist. They determine the order of attempts, but n
 
 from __future__ import annotations
 
-import functools
 import math
 import typing as t
 
@@ -18,14 +17,12 @@ from ..._base.parsers.json_documents import parse_utc_time
 from ..._store.backups.backup_time import BackupTime
 from ..._store.backups.decryptability import (
     Certainty,
-    DecryptionEvidence,
     DecryptionObstacle,
-    DecryptionVerdict,
-    judge_decryptability,
 )
-from ..site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
-from .backup_requests import NEWEST, BackupChoice
-from .unknown_releases import NOT_SEEN, SeenReleases, select_backups_around_upgrade
+from ..._store.backups.known_backups import judge_backup, list_sealed_releases, sort_newest_first
+from ..._store.retention.needed_backups import list_needed_backups
+from ..plan_types import NEWEST, BackupChoice
+from ..site import NO_TARGETS, Backup, Cluster, Node, Site
 
 #: Obstacles that rest on records alone. Records can be wrong, so an operator may still try such a backup.
 _BY_RECORDS_ONLY = frozenset({DecryptionObstacle.NO_COPY, DecryptionObstacle.SEALED_FOR_OTHER_RELEASE})
@@ -50,47 +47,14 @@ class SkippedBackup(t.NamedTuple):
 # -- can this node decrypt this backup? --------------------------------------------------------------------------------
 
 
-def _judge_decryption(backup: Backup, node: Node) -> DecryptionVerdict:
-    """Return whether a node can decrypt a backup, according to the store's records."""
-    targets = backup.sealed_for, backup.may_open_on, backup.opened_on, backup.failed_on
-    return _judge_records(node.machine, node.release, backup.release, backup.is_damaged, targets)
-
-
-@functools.lru_cache(maxsize=1024)
-def _judge_records(
-    machine: str, node_runs: str, made_by: str, is_damaged: bool, targets: tuple[frozenset[SealTarget], ...]
-) -> DecryptionVerdict:
-    """Return the verdict for one set of records.
-
-    The result is cached because thousands of backups share the same records, and a plan checks each backup many times.
-    """
-    sealed_for, may_open_on, opened_on, failed_on = targets
-    target = SealTarget(machine, node_runs)
-    evidence = DecryptionEvidence(
-        made_by=made_by,
-        node_runs=node_runs,
-        sealed_releases=_list_sealed_releases(may_open_on, machine),
-        copy_is_certain=target.is_in(sealed_for),
-        has_opened=target.is_in(opened_on),
-        has_failed=target.is_in(failed_on),
-        is_damaged=is_damaged,
-    )
-    return judge_decryptability(evidence)
-
-
-def _list_sealed_releases(may_open_on: frozenset[SealTarget], machine: str) -> list[str]:
-    """Return the DSM versions for which a backup may contain a master key copy for a machine."""
-    return [target.release for target in may_open_on if target.machine == machine]
-
-
 def should_decrypt(backup: Backup, node: Node) -> bool:
     """Return whether a backup is expected to decrypt on a node, because no record rules it out."""
-    return not _judge_decryption(backup, node).against
+    return not judge_backup(backup, node.seal_target).against
 
 
 def find_restore_obstacle(backup: Backup, node: Node) -> RestoreObstacle | None:
     """Return the reason why a backup is not expected to decrypt on a node, or None if it is."""
-    against = _judge_decryption(backup, node).against
+    against = judge_backup(backup, node.seal_target).against
     if not against:
         return None
     if DecryptionObstacle.DAMAGED in against:
@@ -100,7 +64,7 @@ def find_restore_obstacle(backup: Backup, node: Node) -> RestoreObstacle | None:
     if DecryptionObstacle.DID_NOT_OPEN in against:
         return _build_decryption_obstacle(node)
     if DecryptionObstacle.SEALED_FOR_OTHER_RELEASE in against:
-        sealed = max(_list_sealed_releases(backup.may_open_on, node.machine))
+        sealed = max(list_sealed_releases(backup.may_open_on, node.machine))
         return RestoreObstacle(
             "VERSION", f"its master key is sealed for DSM {sealed}, and {node.name} now runs {node.release}"
         )
@@ -117,17 +81,17 @@ def _build_decryption_obstacle(node: Node) -> RestoreObstacle:
 
 def rate_decryption_certainty(backup: Backup, node: Node) -> Certainty:
     """Return how certain it is that a backup decrypts on a node."""
-    return _judge_decryption(backup, node).certainty
+    return judge_backup(backup, node.seal_target).certainty
 
 
 def is_worth_a_try(backup: Backup, node: Node) -> bool:
     """Return whether a backup is undamaged, matches a node's DSM version, and has not failed to decrypt there."""
-    return _BY_RECORDS_ONLY.issuperset(_judge_decryption(backup, node).against)
+    return _BY_RECORDS_ONLY.issuperset(judge_backup(backup, node.seal_target).against)
 
 
 def surely_decrypts(backup: Backup, node: Node) -> bool:
     """Return whether a backup was taken while the node was a member, or has been decrypted there before."""
-    return node.seal_target.is_in(backup.sealed_for) or node.seal_target.is_in(backup.opened_on)
+    return backup.surely_opens_on(node.seal_target)
 
 
 def find_golden_backup(backups: t.Iterable[Backup], node: Node, cluster: str) -> Backup | None:
@@ -166,15 +130,8 @@ def find_golden_only_evidence(site: Site, node: Node) -> Backup | None:
 
 
 def list_backups_newest_first(site: Site) -> list[Backup]:
-    """Return the backups of all current and former production clusters, newest first.
-
-    Every backup of a later production cluster counts as newer than every backup of an earlier one.
-    """
-    generation = {accepted.cluster: accepted.generation for accepted in site.accepted()}
-    known = [backup for backup in site.backups if backup.cluster in generation]
-    if len(generation) > 1:
-        known.sort(key=lambda backup: generation[backup.cluster])
-    return known[::-1]
+    """Return the backups of all current and former production clusters, newest first."""
+    return sort_newest_first(site.backups, {accepted.cluster: accepted.generation for accepted in site.accepted()})
 
 
 def choose_best_backup(site: Site, node: Node, choice: BackupChoice = NEWEST, max_tries: int = 0) -> Backup | None:
@@ -229,7 +186,7 @@ def _choose_after_failure(candidates: t.Sequence[Backup], second_tries: t.Contai
 def _has_any_copy(site: Site, node: Node) -> bool:
     """Return whether any backup may contain a master key copy for a node. This is false for a spare node."""
     distinct = {backup.may_open_on for backup in site.backups}
-    return any(_list_sealed_releases(targets, node.machine) for targets in distinct)
+    return any(list_sealed_releases(targets, node.machine) for targets in distinct)
 
 
 def _list_allowed_backups(site: Site, choice: BackupChoice) -> list[Backup]:
@@ -265,7 +222,7 @@ def _is_failure_unexplained(backup: Backup, node: Node) -> bool:
     """Return whether a failure cannot be explained by damage or by a missing master key copy (after a rotation, for
     example).
     """
-    may_have_key_copy = bool(_list_sealed_releases(backup.may_open_on, node.machine))
+    may_have_key_copy = bool(list_sealed_releases(backup.may_open_on, node.machine))
     return may_have_key_copy and not backup.is_damaged
 
 
@@ -393,77 +350,7 @@ def can_be_restored_again(recovery: Cluster, node: Node, site: Site) -> bool:
 
 def list_backups_to_keep(site: Site) -> list[Backup]:
     """Return the backups that must be kept even if they have expired."""
-    return [backup for backup, _target in list_needed_backups(site)]
-
-
-def list_needed_backups(site: Site, seen: SeenReleases = NOT_SEEN) -> t.Iterator[tuple[Backup, SealTarget | None]]:
-    """Yield each backup that must be kept, with the seal target that needs it, or None for the newest backups.
-
-    Each seal target needs the newest backup that may decrypt there, and the newest that is certain to decrypt.
-    """
-    known = [backup for backup in list_backups_newest_first(site) if not backup.suspect]
-    # The newest backup records which nodes have a master key copy, so it is kept even if it is damaged.
-    for backup in known[:1] + _select_dependable(known):
-        yield backup, None
-    # Each upgrade adds a seal target, so the list that is searched for each target is kept short.
-    golden_or_opened = [backup for backup in known if backup.sealed_for or backup.opened_on]
-    for target in _list_seal_targets(known):
-        node = Node(target.machine, target.machine, target.release)
-        with_copy = [backup for backup in known if target in backup.may_open_on]
-        # A damaged backup counts here, because it may be the only one.
-        may_open = [backup for backup in with_copy if _should_decrypt_if_intact(backup, node)]
-        sure = (backup for backup in golden_or_opened if surely_decrypts(backup, node))
-        needed = _select_per_master_key(may_open) + _select_dependable(sure)
-        if target.release:
-            needed += _select_for_known_release(known, may_open, seen)
-        for backup in needed:
-            yield backup, target
-
-
-def _list_seal_targets(backups: t.Sequence[Backup]) -> list[SealTarget]:
-    """Return every seal target for which one of the backups may contain a master key copy."""
-    distinct = {backup.may_open_on for backup in backups} | {backup.sealed_for for backup in backups}
-    return sorted(NO_TARGETS.union(*distinct))
-
-
-def _should_decrypt_if_intact(backup: Backup, node: Node) -> bool:
-    """Return whether nothing but damage would prevent a backup from decrypting on a node."""
-    obstacles = set(_judge_decryption(backup, node).against)
-    return obstacles <= {DecryptionObstacle.DAMAGED}
-
-
-def _select_for_known_release(known: list[Backup], may_open: list[Backup], seen: SeenReleases) -> list[Backup]:
-    """Return the extra backups to keep for a seal target, in case a backup with an unknown DSM version does not
-    decrypt.
-    """
-    of_its_release = _select_dependable(backup for backup in may_open if backup.release)
-    if not of_its_release:
-        return []
-    return [*of_its_release, *select_backups_around_upgrade(known, may_open, of_its_release[0], seen)]
-
-
-def _select_per_master_key(newest: t.Sequence[Backup]) -> list[Backup]:
-    """Return the newest dependable backup, and the last one before each master key rotation."""
-    found = []
-    for rotations in dict.fromkeys(backup.key_rotations for backup in newest):
-        found += _select_dependable(backup for backup in newest if backup.key_rotations == rotations)
-    return found
-
-
-def _select_dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
-    """Return the first verified backup, and the first unverified backup that precedes it.
-
-    Both are needed because the unverified backup may turn out to be damaged. If all candidates are damaged, return the
-    first, because it may be repairable.
-    """
-    first_by_verdict: dict[bool | None, Backup] = {}
-    for backup in candidates:
-        first_by_verdict.setdefault(backup.verified, backup)
-        if backup.verified:
-            break
-    found = list(first_by_verdict.values())
-    undamaged = [backup for backup in found if not backup.is_damaged]
-    return undamaged or found
+    return [backup for backup, _target in list_needed_backups(list_backups_newest_first(site))]
 
 
 def predict_stored_backups(

@@ -12,42 +12,19 @@ import typing as t
 
 from ..._base.errors import Refused, refuse_unless_accepted
 from ..._base.output.playbook_commands import build_rerun
+from ..._base.parsers.entered_times import (
+    TIME_FORM,
+    check_rotation_time,  # noqa: F401  # LEGACY
+    parse_zoned_time,
+)
 from ..._base.problems import Problem, Problems, Way
 from ..._store.backups.manifest import BACKUP_ID
 from ..observe.host_reports import Result
+from ..observe.observed_backups import index_backup_digests
+from ..plan_types import NEWEST, BackupChoice
 from ..site import Backup, Site
 
 _BEFORE = re.compile(r"^before\s*:\s*(.*)$", re.IGNORECASE | re.DOTALL)
-_TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
-#: The time format shown in messages. A real example, if pasted, would be valid and select the wrong backups.
-TIME_FORM = "YYYY-MM-DDTHH:MM:SSZ"
-
-
-class BackupChoice(t.NamedTuple):
-    """The backups that a run may restore. By default, all backups are allowed."""
-
-    too_late: frozenset[int] = frozenset()  # backups that may contain corrupt data
-    before_time: str = ""  # the last good time that the operator specified, in UTC
-    content: str = ""  # the checksum of the backup chosen by ID, or that ID if it is not in the store
-    tried: frozenset[int] = frozenset()  # backups that this run has tried, or knows to have failed
-
-    @property
-    def is_given(self) -> bool:
-        """Whether the operator requested anything other than the newest backup."""
-        return bool(self.too_late or self.before_time or self.content)
-
-    def allows(self, backup: Backup) -> bool:
-        """Return whether a backup matches the operator's request."""
-        if self.content:
-            return backup.content == self.content
-        # A final backup that the plan has yet to take has no ID, and will be later than the requested time.
-        is_only_planned = backup.is_last and not backup.name
-        if self.before_time and is_only_planned:
-            return False
-        return backup.number not in self.too_late
-
-
-NEWEST = BackupChoice()
 
 
 def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupChoice:
@@ -96,11 +73,6 @@ def _select_backups_since(moment: float, oldest_first: t.Sequence[Backup]) -> fr
     return frozenset()
 
 
-def index_backup_digests(catalogue: t.Iterable[Result]) -> dict[str, str]:
-    """Return the checksum of each published backup, keyed by ID. A backup that was fetched twice has two IDs."""
-    return {str(entry["id"]): str(entry["digest"]) for entry in catalogue if entry["published"]}
-
-
 def describe_requested_time(wanted: str) -> list[str]:
     """Return a note that repeats the requested time in UTC, so that the operator can check how it was read."""
     moment = _parse_before_time(wanted)
@@ -129,33 +101,6 @@ def check_backup_request(wanted: str) -> list[Problem]:
         f"dsm_backup_id has an invalid value: '{wanted.strip()}'",
         "specify 'latest', a backup ID from list_backups, or 'before:' followed by a time in UTC",
     )
-
-
-def check_rotation_time(rotated_at: str) -> list[Problem]:
-    """Return the reasons to refuse an invalid ``dsm_master_key_rotated_at``."""
-    if not rotated_at or parse_zoned_time(rotated_at) is not None:
-        return []
-    return Problems.of(
-        "ROTATION_TIME_INVALID",
-        f"dsm_master_key_rotated_at is '{rotated_at}', which is not a valid time with a time zone",
-        f"specify the time in UTC, ending in Z: {TIME_FORM}",
-    )
-
-
-def parse_zoned_time(text: str) -> datetime.datetime | None:
-    """Convert a time with ``Z`` or an offset to UTC. Return None for anything else, rather than assume a time zone."""
-    match = _TIME.match(text.strip())
-    if match is None:
-        return None
-    day, minute, seconds, zone = match.groups()
-    # Before Python 3.11, fromisoformat() accepts neither "Z" nor an offset without a colon.
-    offset = "+00:00" if zone in "Zz" else f"{zone[:3]}:{zone[-2:]}"
-    whole_seconds = (seconds or ":00")[:3]
-    try:
-        moment = datetime.datetime.fromisoformat(f"{day}T{minute}{whole_seconds}{offset}")
-        return moment.astimezone(datetime.timezone.utc)
-    except (ValueError, OverflowError):
-        return None
 
 
 def _parse_before_time(wanted: str) -> datetime.datetime | None:

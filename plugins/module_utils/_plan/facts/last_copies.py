@@ -12,9 +12,8 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..plan_types import Goal, Plan, join_names
+from ..plan_types import Goal
 from ..site import UNACCEPTED, Backup, Cluster, Site, Stage
-from ..steps.host_steps import RESET
 from .client_facts import explain_client_reach
 
 #: Patterns for the names in a node's staging directory
@@ -64,24 +63,6 @@ def match_spare_backups(staged: t.Mapping[str, t.Any], wiped: Cluster | None, si
     if survivor:
         return [_UNFINISHED, _ANY_BACKUP]
     return [_UNFINISHED, re.escape(staged["copy"]["id"])] if staged else [_UNFINISHED]
-
-
-def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
-    """Return a warning if a site without SGX is about to wipe nodes that may hold the only copy of some keys."""
-    wiped = {step.host for step in planned.steps if step.kind is RESET}
-    hosts: set[str] = set()
-    for cluster in site.clusters.values():
-        its_hosts = set(site.hosts_with(cluster.name))
-        lives_on = cluster == site.production_with_quorum() and (goal.kind == "move" or bool(its_hosts - wiped))
-        if not lives_on and not has_nothing_new(cluster, site):
-            hosts |= its_hosts & wiped
-    if not hosts:
-        return ""
-    return (
-        f"The saved database copy from {join_names(hosts)} can only be decrypted with its cluster's Kubernetes "
-        "secrets, which the wipe will delete. If the secrets have changed since you last saved them, save them again "
-        "first (see docs/options/without-sgx.md)."
-    )
 
 
 def _list_good_backups(site: Site) -> list[Backup]:

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import operator
 
-from ..._base.problems import UNCHECKED, Problem
+from ..._base.output.playbook_commands import build_prepare_command
+from ..._base.problems import UNCHECKED, Problem, Way
 from ..._base.settings.appliance import format_appliance_keys
 from ..._lifecycle.survey import config_outline
-from ..messages import remedies
 from ..site import Site
 
 
@@ -61,11 +61,15 @@ def check_recovery_config(host: str, site: Site) -> Problem | None:
     if configs.address and (against := check_config_derivation(host, source, site)):
         return Problem(against.code, f"cannot generate the config.yaml for {host}: {against.message}", against.ways)
     if configs.address and not configs.of_recovery:
-        return Problem("CONFIG_MISSING", f"{host} does not have a recovery config.yaml yet", remedies.prepare(host))
+        return Problem("CONFIG_MISSING", f"{host} does not have a recovery config.yaml yet", _advise_preparing(host))
     if not configs.of_recovery:
         # This case is reported by the failover's own refusal.
         return None
     return check_members_agree(site) or _check_config_is_current(host, source, site)
+
+
+def _advise_preparing(host: str) -> Way:
+    return Way("generate the file", build_prepare_command(host))
 
 
 def _check_config_is_current(host: str, source: str, site: Site) -> Problem | None:
@@ -73,7 +77,7 @@ def _check_config_is_current(host: str, source: str, site: Site) -> Problem | No
         return None
     configs = site.nodes[host].configs
     if configs.lacks_address:
-        return Problem("CONFIG_DIFFERS", _describe_missing_address(host, site), remedies.prepare(host))
+        return Problem("CONFIG_DIFFERS", _describe_missing_address(host, site), _advise_preparing(host))
     sections = ", ".join(configs.differences(site.nodes[source].configs.of_node))
     why = f"the recovery config.yaml on {host} differs from production's current file in {sections}"
     by_hand = (
@@ -81,7 +85,7 @@ def _check_config_is_current(host: str, source: str, site: Site) -> Problem | No
         f"{format_appliance_keys('recovery_address')} and remove {format_appliance_keys('recovery_config_path')}. If "
         "the difference is intentional, declare it in dsm_attested"
     )
-    return Problem("CONFIG_DIFFERS", why, remedies.prepare(host) if configs.address else by_hand)
+    return Problem("CONFIG_DIFFERS", why, _advise_preparing(host) if configs.address else by_hand)
 
 
 def list_config_notes(host: str, site: Site) -> list[str]:

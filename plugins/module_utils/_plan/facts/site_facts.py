@@ -9,6 +9,8 @@ No side effects.
 
 from __future__ import annotations
 
+import typing as t
+
 from ..._cluster.quorum import is_majority
 from ..site import NO_MAJORITY, NONE, RECOVERY, STARTING, UNKNOWN, Cluster, Site, Stage
 from .backup_choice import list_backups_newest_first
@@ -193,4 +195,22 @@ def store_knows_members(site: Site) -> bool:
     production = site.production()
     return (
         site.store is not None and production in site.store.accepted and not site.store.has_missed(production.cluster)
+    )
+
+
+def list_recovery_hosts(site: Site, stages: t.Container[Stage] = (Stage.RESTORED,)) -> list[str]:
+    """Return the hosts whose cluster is in one of ``stages``: by default, restored but not yet production."""
+    recoveries = {cluster.name for cluster in site.clusters.values() if cluster.stage in stages}
+    return [host for host, node in site.nodes.items() if node.cluster in recoveries]
+
+
+def predict_power_loss(site: Site, nodes: frozenset[str]) -> Site:
+    """Return the site as it would be if these nodes and the rest of their clusters lost power."""
+    lost = {node.cluster for node in site.nodes.values() if node.name in nodes} - {""}
+    return site._replace(
+        nodes={host: node for host, node in site.nodes.items() if node.cluster not in lost},
+        clusters={name: cluster for name, cluster in site.clusters.items() if name not in lost},
+        api_responds=site.api_responds - nodes,
+        service_answers=False,
+        served_elsewhere=False,
     )

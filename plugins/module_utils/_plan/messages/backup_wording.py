@@ -9,7 +9,7 @@ from __future__ import annotations
 from ..._base.output.playbook_commands import build_command
 from ..._base.problems import Problem, Way
 from ..facts.missing_backups import BackupCause, BackupObstacle
-from . import remedies
+from ..rules import remedies
 
 _SHIP = build_command("ship_backups")
 CHECK_BACKUP_JOB = remedies.BACK_UP._replace(

@@ -15,12 +15,12 @@ from ..._base.output.playbook_commands import format_person
 from ..._store.backups.freshness import format_age
 from ..client_gate import list_named_times, list_newer_backups, measure_backup_gap, measure_data_age
 from ..facts.disaster_time import find_reported_disaster_time
-from ..facts.newer_data import check_data_loss, read_given_up_time
 from ..facts.site_facts import serves_clients
 from ..plan_types import Goal
+from ..rules.loss_wording import describe_age, format_gap, may_have_diverged
+from ..rules.newer_data import check_data_loss, read_given_up_time
 from ..site import Backup, Cluster, Site
 from .active_cluster import describe_origin_backup
-from .loss_wording import describe_age, format_gap, may_have_diverged
 
 
 def describe_lost_writes(recovery: Cluster, site: Site) -> list[str]:

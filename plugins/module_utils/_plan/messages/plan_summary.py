@@ -15,18 +15,19 @@ from ..execution.run_facts import ObservedRun
 from ..facts.back_out_facts import find_guest
 from ..facts.backup_choice import should_decrypt
 from ..facts.disaster_time import find_reported_disaster_time
-from ..facts.newer_data import warn_of_newer_data
 from ..facts.site_facts import list_guests
+from ..notes import plan_notes
+from ..notes.data_loss import describe_existing_restore
 from ..observe.host_reports import list_reported_endpoints
 from ..plan_types import Goal, Plan
 from ..planner import build_plan, predict_site
+from ..rules.newer_data import warn_of_newer_data
 from ..site import Cluster, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
 from ..steps.service_steps import REDIRECT
-from . import failover_loss, move_wording, plan_notes, plan_wording
+from . import failover_loss, move_wording, plan_wording
 from .active_cluster import build_standing_fields, describe_guest, list_failover_authors
-from .data_loss import describe_existing_restore
 from .goal_results import build_goal_result
 
 _ABOUT_GUESTS = ("prepare", "back_out")

@@ -14,26 +14,22 @@ import typing as t
 from collections import Counter
 
 from ..._base.names import normalise_name, normalise_names
-from ..._cluster.event_log import EventLog, find_membership_at
-from ..._cluster.log_records import MemberRecord, MembershipRecord
+from ..._cluster.event_log import EventLog
+from ..._cluster.recorded_nodes import RecordedNodes
 from ..site import InventoryHost, SealTarget
 from .host_reports import NodeReport, ReportedIdentity, Result, read_cluster_view, read_listed_members
 
 
-class NodeIdentities:
+class NodeIdentities(RecordedNodes):
     """An index of every node mentioned in this run.
 
     :param reports: ``cluster_info`` results, keyed by inventory host name
     """
 
     def __init__(self, hosts: t.Iterable[InventoryHost], reports: t.Mapping[str, NodeReport], log: EventLog) -> None:
-        self._log = log
-        self._by_alias: dict[str, str] = {}
+        super().__init__(log)
         self._by_host: dict[str, str] = {}
         self._by_serial: dict[str, str] = {}
-        self._seal_targets: dict[str, SealTarget] = {}
-        #: The nodes whose host reports that it is a member of production
-        self._confirmed_members: set[str] = set()
         #: Inventory hosts that have a member's name but are a different node, mapped to that member
         self.confused: dict[str, str] = {}
 
@@ -41,23 +37,13 @@ class NodeIdentities:
         for report in reports.values():
             for member in read_listed_members(report):
                 self._learn(str(member["name"]), *(member.get("addresses") or ()))
-        self._learn_recorded([*log.members(), *log.members(log.newest)], _find_shared_addresses(reports.values()))
+        self._learn_recorded(_find_shared_addresses(reports.values()))
         self._members = frozenset(self._by_alias.values())
         for host in hosts:
             self._learn_host(host, reports.get(host.name) or NodeReport())
         self._current_aliases = frozenset(self._by_alias)
-        self._learn_former_addresses(reports)
-
-    def _learn_recorded(self, nodes: t.Iterable[MemberRecord], shared: frozenset[str]) -> None:
-        """Register nodes from the event log. Old entries list all of a host's addresses, including bridge addresses."""
-        listed = set(self._by_alias.values())
-        for node in nodes:
-            name = str(node["name"])
-            addresses = [
-                address for address in node.get("addresses") or () if normalise_name(str(address)) not in shared
-            ]
-            is_superseded = name in listed and len(addresses) > 1
-            self._learn(name, *([] if is_superseded else addresses))
+        holders = self._find_address_holders(reports)
+        self._learn_former_addresses(holders, self._members.union(*holders.values()))
 
     def _learn_host(self, host: InventoryHost, report: NodeReport) -> None:
         """Register the node behind an inventory host. Two hosts with the same serial number are the same node."""
@@ -78,25 +64,12 @@ class NodeIdentities:
         if serial:
             self._by_serial[serial] = name
 
-    def _learn_former_addresses(self, reports: t.Mapping[str, NodeReport]) -> None:
-        """Register the addresses of former production nodes, which may be running even if the inventory lacks them.
-
-        Addresses and names get reused. This method runs last, so that their present owners keep them.
-        """
+    def _find_address_holders(self, reports: t.Mapping[str, NodeReport]) -> dict[str, set[str]]:
         holders: dict[str, set[str]] = {}
         for host, report in reports.items():
             for address in normalise_names((report.get("host") or {}).get("addresses") or ()):
                 holders.setdefault(address, set()).add(self.name_node_of_host(host))
-        located = self._members.union(*holders.values())
-        for _cluster, members in reversed(self._log.list_other_clusters()):
-            for member in members:
-                name = self.name(member["name"])
-                for address in normalise_names(member.get("addresses") or ()):
-                    if address not in holders:
-                        # A present node that has the same name at another address is a different node.
-                        self._by_alias.setdefault(address, f"former {name}" if name in located else name)
-                    elif holders[address] == {name}:
-                        self._by_alias.setdefault(address, name)
+        return holders
 
     def _node_of(self, host: InventoryHost, own: ReportedIdentity) -> str:
         """Return a host's node. The name that the host reports overrides the inventory, whose address may be wrong."""
@@ -106,10 +79,6 @@ class NodeIdentities:
         # Many hosts share the same bridge addresses, so these are used for the lookup but not stored as aliases.
         return self.name(host.node, host.name, host.address, own_name, *(own.get("addresses") or ()))
 
-    def _learn(self, name: str, *aliases: str) -> None:
-        for alias in filter(None, (name, *aliases)):
-            self._by_alias.setdefault(normalise_name(str(alias)), name)
-
     def knows(self, text: str) -> bool:
         """Return whether a name or an address belongs to a node."""
         return normalise_name(text) in self._by_alias
@@ -118,14 +87,6 @@ class NodeIdentities:
         """Return whether a name or an address belongs to a node in the inventory or in a current cluster."""
         return normalise_name(text) in self._current_aliases
 
-    def name(self, *texts: str) -> str:
-        """Return the Kubernetes name of the node that has one of these names or addresses.
-
-        For an unknown node, return the first argument, normalised as a Kubernetes name.
-        """
-        given = [normalise_name(text) for text in texts if text]
-        return next((self._by_alias[text] for text in given if text in self._by_alias), given[0])
-
     def name_node_of_host(self, host: str) -> str:
         """Return the Kubernetes name of the node behind an inventory host."""
         return self._by_host.get(host) or self.name(host)
@@ -133,36 +94,6 @@ class NodeIdentities:
     def names(self, nodes: t.Iterable[Result]) -> frozenset[str]:
         """Return the names of nodes that a result lists with their ``name`` and ``addresses``."""
         return frozenset(self.name(str(node["name"]), *map(str, node.get("addresses") or ())) for node in nodes)
-
-    def seal_target(self, node: str, machine: str = "", release: str = "") -> SealTarget:
-        """Return a node's machine and DSM version, from the arguments, its report or the event log, in that order.
-
-        If no serial number is known, the node name identifies the machine.
-        """
-        name = self.name(node)
-        reported = self._seal_targets.get(name, SealTarget(""))
-        recorded = self._log.find_last_join(node) or self._log.find_last_removal(node)
-        return SealTarget(
-            machine or reported.machine or str(recorded.get("platform_id") or name),
-            release or reported.release or str(recorded.get("version") or ""),
-        )
-
-    def find_member_machine(self, node: str, time: str) -> str:
-        """Return the machine that was a member under a node's name at the given time (UTC).
-
-        The host that has the name today may be a replacement, which has no copy of the master key. If the machine is
-        unknown, the result is therefore a description that matches no host. Retention still protects its backups.
-        """
-        membership = find_membership_at(self._log.list_memberships(node), time)
-        if machine := membership.get("platform_id"):
-            return machine
-        is_still_a_member = membership == self._find_open_membership(node) and node in self._confirmed_members
-        return self.seal_target(node).machine if membership and is_still_a_member else f"member {node}"
-
-    def _find_open_membership(self, node: str) -> MembershipRecord:
-        """Return a node's latest membership if it has not ended, or an empty record."""
-        memberships = self._log.list_memberships(node)
-        return memberships[-1] if memberships and not memberships[-1]["until"] else {}
 
 
 def _find_shared_addresses(reports: t.Iterable[NodeReport]) -> frozenset[str]:

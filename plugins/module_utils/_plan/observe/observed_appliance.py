@@ -14,7 +14,7 @@ from ..._base.problems import Problem, Way
 from ..._base.settings.appliance import format_appliance_keys
 from ..._lifecycle.guards import virtual_address
 from ..._lifecycle.survey import config_outline
-from ..facts.node_configs import NodeConfigs
+from ..node_configs import NodeConfigs
 from ..site import InventoryHost
 from .host_reports import NodeReport, ReportedEndpoint, ReportedIdentity, Result, read_cluster_marker
 from .node_identities import NodeIdentities

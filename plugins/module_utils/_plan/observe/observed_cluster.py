@@ -10,6 +10,7 @@ import math
 import typing as t
 
 from ..._base.names import normalise_names
+from ..._base.parsers.entered_times import parse_zoned_time
 from ..._base.problems import Problem
 from ..._cluster.event_log import EventLog
 from ..._cluster.quorum import is_majority
@@ -18,8 +19,8 @@ from ..._lifecycle.guards.member_responses import is_healthy_member, list_changi
 from ..._store.backups import backup_time
 from ..._store.backups.backup_time import BackupTime
 from ..._store.backups.manifest import BACKUP_ID
-from ..facts.backup_requests import parse_zoned_time
-from ..facts.replica_count import Keyspace, ReplicaLayout
+from ..._store.backups.stored_backups import TimeSettings, count_key_rotations
+from ..replica_count import Keyspace, ReplicaLayout
 from ..site import (
     NO_MAJORITY,
     NONE,
@@ -49,7 +50,6 @@ from .host_reports import (
     read_restore_journal,
 )
 from .node_identities import NodeIdentities
-from .observed_backups import TimeSettings, count_key_rotations
 from .observed_service import READS, WRITES
 from .unrecorded_joins import list_unrecorded_joins
 

@@ -13,14 +13,14 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.playbook_commands import format_person
+from ..._base.parsers.entered_times import parse_zoned_time
 from ..._base.problems import Problem
 from ..._base.reasons import read_failure_reasons
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import FoldedLog
 from ..._store.backups.backup_time import BackupTime
+from ..._store.backups.stored_backups import NO_TIMES, TimeSettings, read_stored_backups
 from ..._store.rehearsal_progress import RunningRehearsal
-from ..facts import move_record
-from ..facts.backup_requests import index_backup_digests, parse_zoned_time
 from ..site import (
     CONFIG,
     NEVER,
@@ -36,7 +36,7 @@ from ..site import (
     Stage,
     Store,
 )
-from . import observed_appliance
+from . import move_record, observed_appliance
 from .host_reports import (
     ModuleReports,
     NodeReport,
@@ -47,13 +47,7 @@ from .host_reports import (
     read_store_problem,
 )
 from .node_identities import NodeIdentities, read_reported_release
-from .observed_backups import (
-    NO_TIMES,
-    TimeSettings,
-    read_delivery_problems,
-    read_stored_backups,
-    read_unshipped_backups,
-)
+from .observed_backups import index_backup_digests, read_delivery_problems, read_unshipped_backups
 from .observed_cluster import NO_RUN, ObservationSources, ObservedCluster, RunIdentity
 from .observed_service import (
     ObservedServiceName,

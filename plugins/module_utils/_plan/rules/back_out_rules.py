@@ -9,9 +9,9 @@ from __future__ import annotations
 import typing as t
 
 from ..facts.back_out_facts import find_guest, is_store_unread
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step
 from ..site import Site
+from . import remedies
 
 
 def removes_unreachable_guest(goal: Goal, site: Site) -> bool:

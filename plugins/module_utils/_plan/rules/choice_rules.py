@@ -9,9 +9,10 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.playbook_commands import build_rerun
+from ..._base.parsers.entered_times import TIME_FORM
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ..._base.problems import Way
-from ..facts.backup_requests import TIME_FORM, asks_for_older_backup, check_backup_request
+from ..facts.backup_requests import asks_for_older_backup, check_backup_request
 from ..facts.goal_facts import is_said_to_be_restored
 from ..facts.inventory_choices import BACKUP
 from ..facts.site_facts import serves_clients

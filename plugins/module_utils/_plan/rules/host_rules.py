@@ -12,9 +12,9 @@ from ..._base.hostnames import check_hostname
 from ..._base.names import may_be_same_node, normalise_name
 from ..._base.problems import DELAY
 from ..facts.site_facts import production_works
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step
 from ..site import Site
+from . import remedies
 from .shared_refusals import build_module_refusals, check_cluster_was_asked, refuse_untrusted_certificate
 
 _FIND_OUT_WHY = remedies.check_status("find out why")

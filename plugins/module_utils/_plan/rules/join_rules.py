@@ -15,9 +15,9 @@ from ..._cluster.parsers import versions
 from ..._cluster.quorum import is_majority
 from ..._lifecycle.guards.membership_guards import NO_REMOVAL_WITHOUT_QUORUM
 from ..facts.goal_facts import find_move_sides
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NONE, REHEARSAL, Cluster, Node, Site
+from . import remedies
 from .shared_refusals import (
     advise_regaining_quorum,
     build_module_refusals,

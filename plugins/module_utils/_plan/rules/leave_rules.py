@@ -11,9 +11,9 @@ import typing as t
 from ..._base.problems import DATA_LOSS, DELAY
 from ..._cluster.quorum import ENOUGH, is_majority, survives_removal
 from ..facts.new_members import is_half_joined
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import Cluster, Site
+from . import remedies
 
 
 def clients_keep_a_node(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

@@ -12,9 +12,9 @@ from ..._base.output.playbook_commands import build_rerun
 from ..._base.problems import DELAY, Risk, Way
 from ..facts.goal_facts import find_move_sides
 from ..facts.new_members import is_half_joined, list_new_members, list_starting_members
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import Cluster, Site
+from . import remedies
 
 
 def failed_join_may_be_undone(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

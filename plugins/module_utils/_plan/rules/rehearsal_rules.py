@@ -10,9 +10,9 @@ import typing as t
 
 from ..._base.problems import Way
 from ..facts.new_members import list_joined_members
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NONE, Site
+from . import remedies
 
 _FIND_OUT_MORE = remedies.check_status("find out what the host holds")
 

@@ -12,12 +12,12 @@ from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.problems import DATA_LOSS, OLDER_DATA, Way
 from ..facts.backup_choice import is_newer_backup
 from ..facts.client_facts import ClientUse, judge_client_use
-from ..facts.newer_data import check_data_loss
 from ..facts.site_facts import any_cluster_serves_clients, serves_clients
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names, name_origin
 from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, RECOVERING, Cluster, Site, Stage
+from . import remedies
 from .host_rules import commands_are_for_the_host
+from .newer_data import check_data_loss
 from .shared_refusals import advise_on_unusable_store
 
 # -- no second cluster serves ------------------------------------------------------------------------------------------

@@ -18,9 +18,9 @@ from ..._base.parsers.json_documents import format_utc_time
 from ..._base.problems import DELAY, OLDER_DATA, UNCHECKED, Fix, Risk, Way
 from ..._base.settings.unreadable_variables import OPEN_THE_VAULT
 from ..facts import recovery_config
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
+from . import remedies
 from .shared_refusals import build_module_refusals
 
 _BACKUP = "dsm_recovery_backup"

@@ -11,9 +11,9 @@ import typing as t
 from ..._base.output.playbook_commands import build_rerun
 from ..._base.problems import DELAY, Fix, Problem, Risk, Way, list_ways
 from ..facts.site_facts import can_serve_again, is_production_inaccessible, list_known_members
-from ..messages import remedies
 from ..plan_types import Refusal, join_names
 from ..site import Cluster, Site
+from . import remedies
 
 
 def build_module_refusals(subject: str, reasons: t.Iterable[Problem]) -> t.Iterator[Refusal]:

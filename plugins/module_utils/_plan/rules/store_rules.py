@@ -14,9 +14,9 @@ import typing as t
 from ..._base.output.playbook_commands import build_command
 from ..._base.problems import OLDER_DATA, Way
 from ..facts.goal_facts import has_tried_last_backup
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step
 from ..site import Site
+from . import remedies
 from .join_rules import cluster_has_quorum
 from .shared_refusals import (
     advise_enabling_last_backup,

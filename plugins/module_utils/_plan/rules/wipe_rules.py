@@ -25,9 +25,9 @@ from ..facts.goal_facts import (
     may_be_restored_by_hand,
 )
 from ..facts.site_facts import has_last_backup, list_nodes_clients_reach, list_writers_without_login, production_works
-from ..messages import remedies
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Backup, Cluster, Node, Site, Stage
+from . import remedies
 from .shared_refusals import (
     advise_enabling_last_backup,
     advise_on_unusable_store,

@@ -8,9 +8,8 @@ from __future__ import annotations
 
 from ..._base.output.playbook_commands import build_rerun
 from ..._base.problems import Way
-from ..messages import remedies
 from ..plan_types import ObservationScope, Refusal, Step, StepKind
-from ..rules import host_rules, recovery_rules, setup_rules, store_rules
+from ..rules import host_rules, recovery_rules, remedies, setup_rules, store_rules
 from ..site import CONFIG, NONE, PLANNED_CLUSTER, SERVING, Cluster, Site
 from .common import CHECK_DISK, build_no_progress_refusal, update_site_backups, update_site_cluster, update_site_node
 

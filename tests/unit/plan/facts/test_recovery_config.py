@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.config_outline import build_outline
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import recovery_config
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.node_configs import NodeConfigs
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.node_configs import NodeConfigs
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_appliance
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import NodeIdentities
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal

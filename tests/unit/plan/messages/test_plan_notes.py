@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from plan_sites import backup, production, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.plan_notes import list_site_notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes.plan_notes import list_site_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import CHECK_KEYS, RESTORE
 

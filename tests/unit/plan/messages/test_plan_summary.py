@@ -13,12 +13,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.executio
     ObservedRun,
     RunSettings,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import BackupChoice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.newer_data import check_data_loss
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.move_wording import warn_of_equal_sites
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.plan_summary import build_plan_summary
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice, Goal, Plan, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.newer_data import check_data_loss
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     InventoryHost,
     Move,

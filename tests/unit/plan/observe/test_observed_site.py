@@ -13,7 +13,6 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import parse_backup_choice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_backups import TimeSettings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import build_observed_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
@@ -23,6 +22,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Site,
     Stage,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.stored_backups import TimeSettings
 
 OLD, NEW = "a" * 64, "b" * 64
 ADDRESSES = {"n1": "192.0.2.1", "n2": "192.0.2.2", "n3": "192.0.2.3", "dr1": "203.0.113.1"}

@@ -25,11 +25,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.unreadable_variables import (
     build_unreadable_reason,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.newer_data import check_data_loss
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import (
-    RemedyAction,
-    build_remedy,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     BackupChoice,
     Goal,
@@ -43,6 +38,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules im
     setting_rules,
     setup_rules,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.newer_data import check_data_loss
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import RemedyAction, build_remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     UNKNOWN_CLUSTER,
     NotedLimit,

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 from plan_sites import backup, cases, recovery, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import BackupChoice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice, Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.choice_rules import check_backup_choice
 

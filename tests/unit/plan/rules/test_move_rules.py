@@ -10,18 +10,15 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import node_regions
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.replica_count import (
-    Keyspace,
-    ReplicaLayout,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import move_wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     Goal,
     Plan,
     Step,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.replica_count import Keyspace, ReplicaLayout
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,

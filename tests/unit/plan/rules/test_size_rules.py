@@ -7,11 +7,11 @@ from __future__ import annotations
 from plan_sites import HARD, IN_WORDS, Refused, cases, names, production, site, verdict, with_host, words
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DELAY
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.goal_rules import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_rules import (
     move_is_meant,
     replacement_keeps_the_size,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import JOIN
 
 TOO_FEW = Refused("BELOW_MINIMUM", "prod", DELAY, IN_WORDS)

@@ -25,8 +25,8 @@ from plan_sites import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, DELAY
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice, Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.wipe_rules import (
     a_person_allows_it,
     a_token_names_the_recovery,

@@ -15,12 +15,12 @@ from ..._base.problems import DELAY, Fix, Way
 from ..facts.back_out_facts import is_absent_guest, is_store_unread
 from ..facts.new_members import list_joined_members
 from ..facts.site_facts import find_current_recovery, serves_clients
-from ..messages import remedies
 from ..plan_types import Goal, Refusal
+from ..rules import remedies
+from ..rules.rehearsal_rules import spares_are_seen_empty
+from ..rules.setup_rules import goes_without_backups
 from ..site import Site
 from ..steps.service_steps import ACCEPT
-from .rehearsal_rules import spares_are_seen_empty
-from .setup_rules import goes_without_backups
 
 
 def check_result(goal: Goal, site: Site) -> list[Refusal]:

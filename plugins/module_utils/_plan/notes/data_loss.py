@@ -22,12 +22,11 @@ from ..facts.backup_choice import (
     list_skipped_backups,
     should_decrypt,
 )
-from ..facts.backup_requests import BackupChoice
-from ..facts.newer_data import find_data_loss
-from ..plan_types import Goal
+from ..plan_types import BackupChoice, Goal
+from ..rules import remedies
+from ..rules.loss_wording import describe_unread_places, may_have_diverged
+from ..rules.newer_data import find_data_loss
 from ..site import Backup, Cluster, Node, Site
-from . import remedies
-from .loss_wording import describe_unread_places, may_have_diverged
 
 
 def build_loss_record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict[str, t.Any]:

@@ -14,7 +14,7 @@ import math
 import typing as t
 
 from ..._cluster.parsers import versions
-from ..site import Backup
+from ..backups.known_backups import Backup
 
 #: The number of backups kept per node at each end of the period in which the upgrade happened
 UNKNOWN_KEPT = 48

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.problems import Problem
-from ..._base.settings.appliance import format_appliance_keys
-from ..._cluster.config.config_addresses import build_replacement_address, strip_prefix_length
-from ..._lifecycle.guards.virtual_address import CODE
-from ..._lifecycle.survey import config_outline
-from ..._lifecycle.survey.config_outline import Outline
+from .._base.problems import Problem
+from .._base.settings.appliance import format_appliance_keys
+from .._cluster.config.config_addresses import build_replacement_address, strip_prefix_length
+from .._lifecycle.guards.virtual_address import CODE
+from .._lifecycle.survey import config_outline
+from .._lifecycle.survey.config_outline import Outline
 
 _SETTING = format_appliance_keys("recovery_address")
 _BY_HAND = (

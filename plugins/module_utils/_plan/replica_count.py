@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._cluster import quorum
+from .._cluster import quorum
 
 #: The data centre name for a keyspace that spreads its replicas over all nodes (SimpleStrategy)
 ANYWHERE = "*"

@@ -10,14 +10,7 @@ import math
 
 from ..._base.parsers.json_documents import format_utc_time
 from ..._store.backups.freshness import format_age
-from ..client_gate import (
-    SETTINGS,
-    DataAge,
-    NewerData,
-    UnapprovedLoss,
-    measure_backup_gap,
-    read_allowed_loss,
-)
+from ..client_gate import SETTINGS, DataAge, NewerData, UnapprovedLoss, measure_backup_gap, read_allowed_loss
 from ..facts.backup_choice import find_restore_obstacle
 from ..facts.disaster_time import find_reported_disaster_time
 from ..site import Backup, Cluster, Node, Site

@@ -12,15 +12,17 @@ from ..._base.output.summary_fields import Entry
 from ..._base.problems import Problem
 from ..facts import recovery_config
 from ..facts.goal_facts import find_move_sides, holds_last_writes
+from ..facts.last_copies import has_nothing_new
 from ..facts.site_facts import find_current_recovery, has_last_backup, lacks_last_backup, store_takes_backups
-from ..plan_types import QUESTIONS, Goal, Plan, Refusal, Step
+from ..plan_types import QUESTIONS, Goal, Plan, Refusal, Step, join_names
+from ..rules import remedies
 from ..rules.setup_rules import goes_without_backups, list_ways_to_enable_backups
 from ..site import NO_MAJORITY, Site, Stage
 from ..steps.host_steps import RESET
 from ..steps.member_steps import JOIN, JOIN_AS_GUEST
 from ..steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from ..steps.service_steps import ENABLE_BACKUPS
-from . import data_loss, remedies
+from . import data_loss
 
 
 def describe_silent_hosts(site: Site) -> list[str]:
@@ -151,6 +153,24 @@ def warn_of_accepted_wipes(planned: Plan) -> list[str]:
     # A refusal that concerns a whole cluster is reported only for its first host.
     hosts = dict.fromkeys([*refused, *(step.host for step in planned.steps if step.kind is RESET)])
     return [f"If you override or confirm the errors, this run will wipe {', '.join(hosts)}."] if refused else []
+
+
+def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
+    """Return a warning if a site without SGX is about to wipe nodes that may hold the only copy of some keys."""
+    wiped = {step.host for step in planned.steps if step.kind is RESET}
+    hosts: set[str] = set()
+    for cluster in site.clusters.values():
+        its_hosts = set(site.hosts_with(cluster.name))
+        lives_on = cluster == site.production_with_quorum() and (goal.kind == "move" or bool(its_hosts - wiped))
+        if not lives_on and not has_nothing_new(cluster, site):
+            hosts |= its_hosts & wiped
+    if not hosts:
+        return ""
+    return (
+        f"The saved database copy from {join_names(hosts)} can only be decrypted with its cluster's Kubernetes "
+        "secrets, which the wipe will delete. If the secrets have changed since you last saved them, save them again "
+        "first (see docs/options/without-sgx.md)."
+    )
 
 
 def _warn_of_living_production(goal: Goal, site: Site) -> str:
