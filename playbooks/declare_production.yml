@@ -31,8 +31,7 @@
             - refuse: "{{ 'dsm_attested_by' | kmsops.fortanix_dsm._setting | string | length == 0 }}"
               code: NOT_ATTESTED
               message: correcting the event log requires the name of the operator who confirms the correction
-              remedy: &by_name add -e "dsm_attested_by='YOUR-NAME'"
-              offers: [{text: *by_name, variables: {dsm_attested_by: YOUR-NAME}}]
+              ways: [{text: to confirm it in your name, command: {playbook: THIS_RUN, variables: {dsm_attested_by: YOUR-NAME}}}]
 
     - name: Show the result
       kmsops.fortanix_dsm.show:

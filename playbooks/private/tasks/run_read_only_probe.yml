@@ -6,10 +6,9 @@
     reasons:
       - code: PHASE_MISSING
         message: none of the probe's three phases was specified
-        remedy: >-
-          run the phases in order: prepare while writes work, probe once the cluster is read-only, and clean afterwards.
-          To start, add -e dsm_probe_phase=prepare
-        offers: [{text: 'To start, add -e dsm_probe_phase=prepare', variables: {dsm_probe_phase: prepare}}]
+        ways:
+          - text: "run the phases in order: prepare while writes work, probe once the cluster is read-only, and clean afterwards. To start"
+            command: {playbook: THIS_RUN, variables: {dsm_probe_phase: prepare}}
   no_log: false
   when: "'dsm_probe_phase' | kmsops.fortanix_dsm._setting | length == 0"
 
