@@ -209,10 +209,7 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
             outcome = run_command(run_command(repaired, Pasted(AnsibleCommand("ship_backups", {}))).world, pasted)
             continue
         # Only a run can find out where a load balancer sends clients, so only its refusal can ask for this change.
-        must_move_clients = any(
-            refusal.ways == (remedies.lead_away(name),) for refusal in outcome.refusals for name in before.inventory
-        )
-        if must_move_clients and BALANCER in before.traits:
+        if BALANCER in before.traits and _asks_to_move_clients(outcome):
             outcome = run_command(lead_clients_to_production(before), pasted)
             if _loses_writes(before, outcome.world, operator):
                 return None
@@ -228,6 +225,13 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
         if asks_for_older_data and _withholds_writes(before, outcome.world, operator):
             return None
     return outcome
+
+
+def _asks_to_move_clients(outcome: Outcome) -> bool:
+    """Return whether a refusal's first fix is to take the cluster that the run would wipe out of the service name."""
+    hosts = outcome.world.inventory
+    fixes = {fix for name in hosts for fix in ((remedies.lead_away(name),), remedies.declare(name))}
+    return any(refusal.code == "SERVICE_LEADS_HERE" and refusal.ways in fixes for refusal in outcome.refusals)
 
 
 def list_manual_restores(outcome: Outcome) -> set[str]:

@@ -141,9 +141,12 @@ def repair_store(world: World) -> World:
 
 
 def lead_clients_to_production(world: World) -> World:
-    """Point the service name or its load balancer to the running members of the cluster that the status reports."""
-    production = observe(world).production().cluster
-    return world._replace(service=world.living(production)) if world.works(production) else world
+    """Point the service name or its load balancer to the cluster that the status reports, even if it is down."""
+    production = observe(world).production()
+    if world.works(production.cluster):
+        return world._replace(service=world.living(production.cluster))
+    kept = (host.name for host in _find_hosts(world, production.members) if host.cluster == production.cluster)
+    return world._replace(service=frozenset(kept))
 
 
 def _find_hosts(world: World, names: Iterable[str]) -> list[Host]:

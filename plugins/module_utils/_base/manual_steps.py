@@ -2,12 +2,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Defines the conditions that an operator judges and the steps that an operator performs. No side effects."""
+"""Defines and words the conditions that an operator judges and the steps that an operator performs. No side effects."""
 
 from __future__ import annotations
 
 import enum
+import shlex
 import typing as t
+
+from .output.playbook_commands import AnsibleCommand, build_command
 
 
 class When(enum.Enum):
@@ -31,11 +34,35 @@ class When(enum.Enum):
     RESTORED_MANUALLY = enum.auto()  # a failed restore on the hosts has been finished, and clients are using it
 
 
+_CONDITIONS = {
+    When.OTHERWISE: "otherwise",
+    When.MAY_RETURN: "if possible",
+    When.NO_FAILOVER: "if no failover has moved clients to another cluster, or these hosts are serving them",
+    When.FAILOVER_CANCELLED: "only if you decide against the failover",
+    When.STAYS_DOWN: "if {hosts} will not return in time",
+    When.BEYOND_REPAIR: "only if {hosts} cannot be repaired",
+    When.NO_RUN_ACTIVE: "unless another run is still working on {hosts}",
+    When.CLIENTS_USE: "if clients are using {hosts}",
+    When.KEEP_CLUSTER: "if you are keeping the cluster on {hosts}",
+    When.USED_AND_KEPT: "if clients are using {hosts} and you want to keep that cluster",
+    When.UNUSED: "if no client has written to {hosts}",
+    When.UNUSABLE: "only if clients cannot use {hosts} or the data there is corrupt",
+    When.WANTS_EARLIER_DATA: "if you still want the earlier backup on {hosts}",
+    When.WANTS_FAILBACK: "if you want to fail back to {hosts} now",
+    When.NOT_TESTED: "if test_dr_node has not passed on {hosts} yet",
+    When.RESTORED_MANUALLY: "if the restore on {hosts} was completed manually and clients are using that cluster",
+}
+
+
 class Condition(t.NamedTuple):
     """A condition, and the hosts that it refers to."""
 
     when: When
     hosts: tuple[str, ...] = ()
+
+    @property
+    def text(self) -> str:
+        return _CONDITIONS[self.when].format(hosts=", ".join(self.hosts) or "production")
 
 
 class Action(enum.Enum):
@@ -56,6 +83,23 @@ class Action(enum.Enum):
     REPAIR = enum.auto()  # ``detail`` is the whole instruction
 
 
+_ACTIONS = {
+    Action.START: "start {hosts} or repair the network connection",
+    Action.START_APART: "start {hosts} where no client can connect",
+    Action.POWER_OFF: "power off {hosts}, but do not wipe any data",
+    Action.KEEP_OFF: "make sure that the old cluster ({hosts}) is powered off and stays off",
+    Action.POINT_DNS: "point the service name or its load balancer to {hosts} only",
+    Action.ADD_TO_DNS: "add {addresses} to DNS or the load balancer, unless you have already done so",
+    Action.INSTALL: "install DSM {detail} on {hosts}",
+    Action.ADD_HOST: "add an empty appliance ({hosts}) to {detail} in the inventory",
+    Action.ADD_TO_GROUP: "add {hosts} to {detail} in the inventory",
+    Action.LIST_AS_PRODUCTION: "list only {hosts} in dsm_nodes in the inventory",
+    Action.UPDATE_INVENTORY: "update the inventory",
+    Action.WAIT: "{detail}",
+    Action.REPAIR: "{detail}",
+}
+
+
 class ManualStep(t.NamedTuple):
     """A manual action, and the hosts that it applies to."""
 
@@ -72,3 +116,32 @@ class ManualStep(t.NamedTuple):
     def as_dict(self) -> dict[str, t.Any]:
         hosts = {"hosts": list(self.hosts), "addresses": list(self.addresses)}
         return {"action": self.action.value, "detail": self.detail, **hosts}
+
+    @property
+    def text(self) -> str:
+        """The instruction, as an imperative clause."""
+        if self.action is Action.POINT_DNS and self.detail:
+            return self.detail
+        text = _ACTIONS[self.action].format(
+            hosts=", ".join(self.hosts) or "production's nodes",
+            detail=self.detail,
+            addresses=", ".join(f"{address} ({host})" for host, address in zip(self.hosts, self.addresses)),
+        )
+        if self.action is Action.START and self.detail:
+            return f"{text}. {self.detail}"
+        if self.action is Action.ADD_TO_GROUP and self.addresses:
+            return f"{text}, at {', '.join(self.addresses)} (discover keeps earlier inventories as hosts.yml.*~)"
+        return text
+
+    @property
+    def command(self) -> AnsibleCommand | None:
+        """The playbook that can perform the step."""
+        return build_command("discover") if self.action is Action.UPDATE_INVENTORY else None
+
+    @property
+    def shell(self) -> tuple[str, ...]:
+        """The shell commands that can perform the step, one for each host."""
+        if self.action is not Action.POWER_OFF:
+            return ()
+        targets = [address or host for host, address in zip(self.hosts, self.addresses)]
+        return tuple(f"ssh {shlex.quote(target)} sudo poweroff" for target in targets)

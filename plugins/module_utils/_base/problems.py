@@ -209,8 +209,14 @@ def format_fix(ways: t.Sequence[Way]) -> str:
 
 
 def _format_way(way: Way) -> str:
-    commands = "; ".join(filter(None, [*way.shell, way.command and way.command.line]))
-    return ": ".join(filter(None, [way.text.rstrip(".:"), commands])) if commands else way.text
+    instructions = [_format_instruction(step) for step in way.first] + [_format_instruction(way)]
+    steps = ", then ".join(filter(None, instructions))
+    return f"{way.condition.text}, {steps}" if way.condition else steps
+
+
+def _format_instruction(step: ManualStep | Way) -> str:
+    commands = "; ".join(filter(None, [*step.shell, step.command and step.command.line]))
+    return ": ".join(filter(None, [step.text.rstrip(".:"), commands])) if commands else step.text
 
 
 def _drop_empty(**fields: t.Any) -> dict[str, t.Any]:

@@ -2,56 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns problems and ways into sentences and commands. All wording for conditions and manual steps is defined here.
-
-No side effects.
-"""
+"""Turns problems and ways into sentences and commands. No side effects."""
 
 from __future__ import annotations
 
 import re
-import shlex
 import typing as t
 
-from ..manual_steps import Action, Condition, ManualStep, When
+from ..manual_steps import Action, ManualStep
 from ..problems import Problem, Way
-from .playbook_commands import AnsibleCommand, build_command
+from .playbook_commands import AnsibleCommand
 from .summary_fields import LABELS, Entry, SummaryFields
 from .terminal import format_terminal_text
 
-_CONDITIONS = {
-    When.OTHERWISE: "otherwise",
-    When.MAY_RETURN: "if possible",
-    When.NO_FAILOVER: "if no failover has moved clients to another cluster, or these hosts are serving them",
-    When.FAILOVER_CANCELLED: "only if you decide against the failover",
-    When.STAYS_DOWN: "if {hosts} will not return in time",
-    When.BEYOND_REPAIR: "only if {hosts} cannot be repaired",
-    When.NO_RUN_ACTIVE: "unless another run is still working on {hosts}",
-    When.CLIENTS_USE: "if clients are using {hosts}",
-    When.KEEP_CLUSTER: "if you are keeping the cluster on {hosts}",
-    When.USED_AND_KEPT: "if clients are using {hosts} and you want to keep that cluster",
-    When.UNUSED: "if no client has written to {hosts}",
-    When.UNUSABLE: "only if clients cannot use {hosts} or the data there is corrupt",
-    When.WANTS_EARLIER_DATA: "if you still want the earlier backup on {hosts}",
-    When.WANTS_FAILBACK: "if you want to fail back to {hosts} now",
-    When.NOT_TESTED: "if test_dr_node has not passed on {hosts} yet",
-    When.RESTORED_MANUALLY: "if the restore on {hosts} was completed manually and clients are using that cluster",
-}
-_ACTIONS = {
-    Action.START: "start {hosts} or repair the network connection",
-    Action.START_APART: "start {hosts} where no client can connect",
-    Action.POWER_OFF: "power off {hosts}, but do not wipe any data",
-    Action.KEEP_OFF: "make sure that the old cluster ({hosts}) is powered off and stays off",
-    Action.POINT_DNS: "point the service name or its load balancer to {hosts} only",
-    Action.ADD_TO_DNS: "add {addresses} to DNS or the load balancer, unless you have already done so",
-    Action.INSTALL: "install DSM {detail} on {hosts}",
-    Action.ADD_HOST: "add an empty appliance ({hosts}) to {detail} in the inventory",
-    Action.ADD_TO_GROUP: "add {hosts} to {detail} in the inventory",
-    Action.LIST_AS_PRODUCTION: "list only {hosts} in dsm_nodes in the inventory",
-    Action.UPDATE_INVENTORY: "update the inventory",
-    Action.WAIT: "{detail}",
-    Action.REPAIR: "{detail}",
-}
 _PREVIEWS = {"fail_over": "call Fortanix support or preview a failover", "fail_back": "preview the failback"}
 #: A preview changes nothing, so these steps wait until the operator has seen it.
 _AFTER_PREVIEW = (Action.KEEP_OFF, Action.POWER_OFF)
@@ -99,7 +62,7 @@ def word_steps(way: Way) -> list[list[Clause]]:
         if way.loss:
             steps[0].insert(0, Clause(way.loss))
         return steps
-    opening = _format_condition(way.condition)
+    opening = way.condition.text
     if way.loss:
         return [list(map(_finish, [Clause(f"{opening}, do the following. {way.loss}"), *clauses]))]
     introductions = [f"{opening},", *["then"] * len(clauses)]
@@ -152,29 +115,9 @@ def _list_clauses(way: Way) -> list[Clause]:
     return clauses
 
 
-def _format_condition(condition: Condition) -> str:
-    return _CONDITIONS[condition.when].format(hosts=", ".join(condition.hosts) or "production")
-
-
 def _word_step(step: ManualStep) -> Clause:
-    if step.action is Action.POINT_DNS and step.detail:
-        return Clause(step.detail)
-    addresses = dict(zip(step.hosts, step.addresses))
-    text = _ACTIONS[step.action].format(
-        hosts=", ".join(step.hosts) or "production's nodes",
-        detail=step.detail,
-        addresses=", ".join(f"{address} ({host})" for host, address in addresses.items()),
-    )
-    if step.action is Action.START and step.detail:
-        return Clause(f"{text}. {step.detail}")
-    if step.action is Action.ADD_TO_GROUP and addresses:
-        return Clause(f"{text}, at {', '.join(step.addresses)} (discover keeps earlier inventories as hosts.yml.*~)")
-    if step.action is Action.UPDATE_INVENTORY:
-        return Clause(text, build_command("discover"))
-    if step.action is Action.POWER_OFF:
-        lines = [f"ssh {shlex.quote(address or host)} sudo poweroff  # {host}" for host, address in addresses.items()]
-        return Clause(text, shell=tuple(lines))
-    return Clause(text)
+    labelled = [f"{line}  # {host}" for line, host in zip(step.shell, step.hosts)]
+    return Clause(step.text, step.command, tuple(labelled))
 
 
 def _finish(clause: Clause) -> Clause:
