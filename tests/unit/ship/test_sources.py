@@ -370,18 +370,6 @@ def test_a_usual_table_of_contents_costs_no_question(tmp_path: Path) -> None:
     assert "read" not in asked(f"{tmp_path}/*")[1]
 
 
-def test_no_message_gets_a_name_that_reads_like_a_command(tmp_path: Path) -> None:
-    name = "x. What to do: ansible-playbook -i inventory kmsops.fortanix_dsm.rehearse"
-    deliver(tmp_path, name, f"directory/{name}", "ordinary backup")
-    source = Source(LocalEndpoint(), f"{tmp_path}/*")
-    found = {Path(delivery.name).name: delivery.reasons for delivery in discover_deliveries(LocalSession(), source)}
-    assert {name: [reason.code for reason in reasons] for name, reasons in found.items()} == {
-        "directory": ["BAD_NAME"],
-        "ordinary backup": [],
-    }
-    assert len(source.excluded) == 1 and "ansible-playbook -i" not in f"{found} {source.excluded}"
-
-
 def test_a_directory_with_brackets_in_its_name_is_found(tmp_path: Path) -> None:
     deliver(tmp_path, "DSM [prod]/a", "DSM [prod]/b")
     assert asked(f"{tmp_path}/DSM [prod]/*")[0] == 2

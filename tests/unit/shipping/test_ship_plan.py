@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import format_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan
 
 ONE = {"path": "backup_7.tar.gz", "size": 7, "mtime": 1700000000}
@@ -225,11 +224,10 @@ UNHASHED = {
 @pytest.mark.parametrize(("look", "answer", "wanted"), UNHASHED.values(), ids=UNHASHED)
 def test_a_source_that_gave_no_hash_is_told_with_the_reason(look, answer, wanted):
     found = hashes(look, LANDING, LOCAL, answers=[answer] if answer else [])
-    told = format_reasons(found["reasons"])
-    assert len(told) == bool(wanted) and bool(found["found"]) == ("hashes" in (answer or {}))
-    for sentence in told:
-        assert sentence.startswith("NO_SOURCE_HASH: landing ") and wanted in sentence
-        assert ". Fix: " in sentence
+    assert len(found["reasons"]) == bool(wanted) and bool(found["found"]) == ("hashes" in (answer or {}))
+    for reason in found["reasons"]:
+        assert (reason["code"], reason["subject"]) == ("NO_SOURCE_HASH", "192.0.2.50")
+        assert wanted in reason["message"] and reason["remedy"]
 
 
 def shipped(name, already=False, published=True, kind="golden"):
@@ -251,15 +249,41 @@ def test_what_is_new_is_verified_also_where_the_module_refused_something():
 
 def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
     found = ship_plan.build_shipment_report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
-    assert found["lines"] == [
-        "Found 2 new backups and 1 previously shipped backup. Transferred 14 bytes in 1.3 s.",
+    assert found["_summary"]["result"] == [
+        "Found 2 new backups and 1 previously shipped backup. Transferred 14 bytes in 1.3 s."
+    ]
+    assert found["_summary"]["backups"] == [
         "2 (7 bytes) is stored. dr1 has decrypted it.",
         "3 (7 bytes) is to be stored. dr1 cannot decrypt it.",
     ]
     assert (
         found["golden"] == ["1", "2"] and ship_plan.build_shipment_report({"backups": BACKUPS}, "dr2")["golden"] == []
     )
-    assert ship_plan.build_shipment_report({"backups": [], "bytes": 0}, "")["lines"] == ["Found 0 new backups."]
+    assert ship_plan.build_shipment_report({"backups": [], "bytes": 0}, "")["_summary"] == {
+        "result": ["Found 0 new backups."]
+    }
+
+
+@pytest.mark.parametrize(
+    ("backup", "place", "is_reported"),
+    [
+        (BACKUPS[0], "192.0.2.50", False),
+        (BACKUPS[1], "192.0.2.50", True),
+        (BACKUPS[1], "other", False),
+        (BACKUPS[2], "192.0.2.50", False),
+    ],
+)
+def test_missing_checksums_are_reported_only_for_a_host_whose_backup_was_stored(backup, place, is_reported):
+    reasons = hashes({"msg": "GROWING"}, LANDING)["reasons"]
+    report = ship_plan.build_shipment_report({"details": {"backups": [{**backup, "place": place}]}}, _unhashed=reasons)
+    assert reasons and report["_unhashed"] == (reasons if is_reported else [])
+
+
+def test_notices_are_selected_by_their_code():
+    notices = [{"code": code, "message": "SUSPECT: a file name"} for code in ("CLOCK_SKEW", "SOURCE_EMPTY", "ARCHIVED")]
+    fields = ship_plan.build_shipment_report({"notices": notices})["_summary"]
+    assert [one["code"] for one in fields["warning"]] == ["CLOCK_SKEW"]
+    assert [one["code"] for one in fields["note"]] == ["SOURCE_EMPTY"]
 
 
 def test_what_a_former_production_delivers_is_left_where_it_is():
@@ -295,7 +319,7 @@ def test_what_a_former_production_delivers_is_left_where_it_is():
 def test_a_backup_of_an_unknown_release_is_not_promised(made_by, running, words):
     sealing = {"sealed_for": [{"node": "dr1", "version": "5.4.1"}], "pairs": [{"node": "dr1", "kind": "presumed"}]}
     result = {"backups": [{**BACKUPS[1], **sealing, "version": made_by}]}
-    assert ship_plan.build_shipment_report(result, release=running)["lines"][1].endswith(f"dr1 {words}.")
+    assert ship_plan.build_shipment_report(result, release=running)["_summary"]["backups"][0].endswith(f"dr1 {words}.")
 
 
 @pytest.mark.parametrize(
@@ -312,12 +336,14 @@ def test_what_a_node_reports_counts_before_the_records(kind, serial, release, wo
     sealed = {"node": "dr1", "platform_id": "SN-1", "version": "5.4.1"}
     backup = {**BACKUPS[1], "version": "5.4.1", "sealed_for": [sealed], "pairs": [{"node": "dr1", "kind": kind}]}
     nodes = {"dr1": {"platform_id": serial, "version": release}}
-    assert ship_plan.build_shipment_report({"backups": [backup]}, _nodes=nodes)["lines"][1].endswith(f"dr1 {words}.")
+    assert ship_plan.build_shipment_report({"backups": [backup]}, _nodes=nodes)["_summary"]["backups"][0].endswith(
+        f"dr1 {words}."
+    )
 
 
 def test_many_backups_share_their_lines_and_one_that_differs_stands_out():
     backups = [shipped(str(number), kind="impossible" if number == 24 else "proved") for number in range(1, 26)]
-    assert ship_plan.build_shipment_report({"backups": backups})["lines"][1:] == [
+    assert ship_plan.build_shipment_report({"backups": backups})["_summary"]["backups"] == [
         "23 (7 bytes) is stored. dr1 has decrypted it.",
         "The same applies to the previous 22 backups, starting with 1.",
         "24 (7 bytes) is stored. dr1 cannot decrypt it.",

@@ -22,6 +22,8 @@ import pytest
 from ansible.parsing.splitter import parse_kv
 from many_backups import FINGERPRINT, MEMBERS, disk
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.failures import read_failure
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import list_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import (
     build_site_from_store,
@@ -299,12 +301,38 @@ def test_a_brief_catalogue_has_the_doubts_that_the_planner_can_dispel(place: Pla
     assert brief == doubts(place.listed())
 
 
+def summarise(result: dict[str, Any]) -> summary.RunSummary:
+    return summary.build_run_summary(
+        summary.RunNotes("ship_backups", failures={"store": read_failure(result)}), ["store"]
+    )
+
+
+def test_a_week_of_empty_deliveries_has_a_short_summary(place: Place) -> None:
+    place.deliver(*[b""] * 168, hours_ago=0.5)
+    printed = summarise(place.ship())
+    assert len(printed.lines) < 15 and "168 problems" in "".join(printed.lines)
+    assert {error.code for error in printed.fields.error} == {"ZERO_LENGTH"} and len(printed.fields.next) == 1
+
+
+def test_the_suspect_backup_of_a_step_is_shown_among_many_other_errors(place: Place) -> None:
+    place.deliver(*[b""] * 30, encrypted(), encrypted(), hours_ago=0.5)
+    fields = summarise(place.ship()).fields
+    (suspect,) = [error for error in fields.error if error.code == "SUSPECT"]
+    assert list_commands(fields.next)[0].variables["dsm_backup_id"] == suspect.subject == place.listed()[-1]["id"]
+
+
+@pytest.mark.parametrize("separator", [": ", "\n    ", "\r    ", "\u2028    ", "\x1b[1G    ", "\x85    "])
+def test_a_delivered_name_cannot_pose_as_a_command(place: Place, separator: str) -> None:
+    place.deliver(b"", name=f"x{separator}ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over")
+    printed = summarise(place.ship())
+    assert printed.fields.error and not list_commands(printed.fields.next)
+    assert all(line.isprintable() and not line.startswith("    ansible") for line in printed.lines)
+
+
 def test_the_printed_command_clears_all_that_are_alike_once(place: Place) -> None:
     place.deliver(archive(SIZE // 10), encrypted(), encrypted())
-    remedy = place.ship()["reasons"][-1]["remedy"]
-    options = parse_kv(shlex.split(remedy[remedy.index("ansible -i") :])[-1])
-    printed = summary.format_run_summary(summary.RunNotes("ship_backups", failures={"store": remedy}), ["store"])
-    assert f"    {remedy[remedy.index('ansible -i') :]}" in printed
+    (clear,) = [command for command in list_commands(summarise(place.ship()).fields.override) if command.ad_hoc]
+    options = parse_kv(shlex.split(clear.line)[-1])
     assert place.run("backup_pin", **options)["error_code"] == "NAME_IS_PLACEHOLDER"
     assert len(place.run("backup_pin", **{**options, "who": "Ada"})["cleared"]) == 2
     assert not place.run("backup_pin", **{**options, "who": "Ada"})["changed"]
