@@ -200,7 +200,7 @@ def test_a_long_line_of_an_older_release_stays_readable_and_no_new_one_is_writte
 
     lines = Path(log.path).read_bytes().splitlines(keepends=True)
     Path(log.path).write_bytes(b"".join([*lines[:-2], bytes(5000), b"\n", *lines[-2:]]))
-    assert "events=false" in log.remedy
+    assert "events=false" in log.ways[0].command.ad_hoc
     repaired = call("ledger", filler, state="repaired", events=False)
     assert (repaired["changed"], repaired["kept"], repaired["lost"], repaired["events"]) == (True, 17, [], [])
     assert Path(log.path).read_bytes() == b"".join(lines)

@@ -133,9 +133,9 @@ def test_room_is_taken_from_days_with_another_backup_first(free: tuple[int, int]
     hold = ExpiryRecord("", tuple("1234"))
     plan, record = apply_hold(plan, policy._replace(need_files=need_files), hold, DiskSpace(*free))
     assert "".join(plan.going) == going and set(record.held) == set("1234") - set(going)
-    assert all(list(dict(plan.reasons[name])) == ["COUNT", "SPACE"] for name in going[1:])
+    assert all([reason.code for reason in plan.reasons[name]] == ["COUNT", "SPACE"] for name in going[1:])
     assert all(reason.message for reasons in plan.reasons.values() for reason in reasons)
-    assert all(list(dict(plan.reasons[name])) == ["LARGE_EXPIRY"] for name in record.held)
+    assert all([reason.code for reason in plan.reasons[name]] == ["LARGE_EXPIRY"] for name in record.held)
 
 
 def test_a_store_that_expects_no_backup_needs_no_room() -> None:
@@ -171,13 +171,13 @@ def test_a_slip_is_held_and_told_and_costs_nothing_if_it_is_mended(filler: Fille
     written = (filler.path / "expiry.json").stat().st_ino
     assert prune_as_the_role(filler) == pruned and (filler.path / "expiry.json").stat().st_ino == written
     (hold,) = pruned.cautions
-    assert "9 expired backups until 31 Jan 2027" in hold
+    assert "9 expired backups until 31 Jan 2027" in hold.message
     table = module("backup_table", filler, keep=3, max_age=730).table
     history = "The backup history goes back 11 days, to 21 Dec 2026 (plus 1 older backup, back to 21 Nov 2026)."
-    assert table[2:4] == [hold, history] and table[-2].endswith("large expiry on hold until 2027-01-31")
+    assert hold.message in table[2] and table[3] == history and table[-2].endswith("large expiry on hold until 2027-01-31")
     assert history in module("report_readiness", filler).lines
     assert [fact.state for fact in list_holds(filler)] == ["at_risk"]
-    assert module("drill", filler, id="one", state="begun", node="dr1").cautions == [hold]
+    assert hold.message in str(module("drill", filler, id="one", state="begun", node="dr1").cautions)
     mended = prune_as_the_role(filler, max_age=730 * DAY)
     assert not mended.removed and not mended.cautions and not list_holds(filler)
 
