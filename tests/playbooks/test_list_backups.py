@@ -23,14 +23,14 @@ def test_it_asks_the_store_alone_while_all_nodes_are_down(prepared: Site) -> Non
         host.alive = name in ("localhost", "store1")
     played = prepared.play("list_backups")
     kept = "known to decrypt, among the newest, a node may need it"
-    assert cells(played) == [[prepared.production[:16], "not checked", "standby (golden)", kept]]
+    assert cells(played) == [[prepared.production[:16], "checksums only", "standby (golden)", kept]]
     assert [(call.module, call.host) for call in played.calls] == [("backup_table", "store1")]
 
 
 def test_after_a_failover_it_tells_the_clusters_apart(replaced: Site) -> None:
     newest, golden = cells(replaced.play("list_backups"))
     assert newest[0] == replaced.cluster_on("dr1")[:16]
-    assert golden[:3] == [f"{replaced.production[:16]} (replaced)", "not checked", "dr1 (proved)"]
+    assert golden[:3] == [f"{replaced.production[:16]} (replaced)", "checksums only", "dr1 (proved)"]
 
 
 def test_a_store_that_is_empty_or_missing_is_explained(site: Site) -> None:

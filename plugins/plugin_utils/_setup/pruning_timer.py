@@ -12,7 +12,6 @@ from dataclasses import replace
 from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import UsedBy, Variable
-from ...module_utils._report.retention_notes import format_warnings
 from .._settings import retention_mistakes, value_checks
 from .._settings.removed_option_table import find_removed_options
 
@@ -64,6 +63,7 @@ def check_pruning_timer(
         found += [option.as_reason() for option in find_removed_options(all_names, ["backup_prune"])]
         for name in VARIABLES:
             found += value_checks.check_variable_value(name, given.get(name))
+    warnings = [reason.as_dict() for reason in found]
     if any(reason.is_hard for reason in found):
-        return {"timers": others, "is_stopped": True, "warnings": [_STOPPED, *format_warnings(found)]}
-    return {"timers": list(timers), "is_stopped": False, "warnings": format_warnings(found)}
+        return {"timers": others, "is_stopped": True, "warnings": [_STOPPED, *warnings]}
+    return {"timers": list(timers), "is_stopped": False, "warnings": warnings}

@@ -37,7 +37,7 @@ SHIP, PRUNE = {"job": "ship"}, {"job": "prune"}
 def test_a_slip_stops_only_the_pruning_timer(given: dict[str, Any], names: list[str]) -> None:
     checked = check_pruning_timer([SHIP, PRUNE], given, names)
     assert checked["timers"] == [SHIP] and checked["is_stopped"]
-    assert "stopped" in checked["warnings"][0] and [*given, *names][0] in checked["warnings"][1]
+    assert "stopped" in checked["warnings"][0] and [*given, *names][0] in str(checked["warnings"][1])
     assert check_pruning_timer([SHIP], given, names) == {"timers": [SHIP], "is_stopped": False, "warnings": []}
 
 

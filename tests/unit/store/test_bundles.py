@@ -49,7 +49,7 @@ def listed(filler: Filler, require: list[str]) -> list[tuple[bool, list[str]]]:
 
 def verified(filler: Filler, require: list[str]) -> list[str]:
     reasons = verify(filler, require=require, newest=True).reasons
-    assert not any(reason.is_hard for reason in reasons)
+    assert not any(reason.hard for reason in reasons)
     return [reason.code for reason in reasons]
 
 

@@ -114,7 +114,7 @@ class BackupVerdict:
     def row(self) -> tables.BackupTableRow:
         cells = (
             "whole" if self.files else "nothing",
-            "not checked" if self.not_checked and not self.reasons else self.verdict,
+            "checksums only" if self.not_checked and not self.reasons else self.verdict,
             "; ".join(reason.message for reason in self.reasons) or self.not_checked,
         )
         return tables.BackupTableRow(self.id, self.bytes, cells, alone=bool(self.reasons))

@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 from ..._base.output.formatting import format_count, format_seconds, format_time
-from ..._base.output.playbook_commands import format_command
+from ..._base.output.playbook_commands import build_command
 from ..._base.parsers.json_documents import format_utc_time
-from ..._base.problems import UNCHECKED, Problem
+from ..._base.problems import UNCHECKED, Problem, Way
 from .large_expiry import LARGE_EXPIRY, ExpiryRecord
 from .retention_policy import RetentionPlan
 
@@ -35,17 +35,18 @@ def explain_hold(record: ExpiryRecord, second_store_group: str = "") -> list[Pro
     if not record.held:
         return []
     store = "the second store" if second_store_group else "the store"
-    where = {"dsm_store_group": second_store_group} if second_store_group else {}
-    delete = format_command("prune_backups", **where, dsm_accept=LARGE_EXPIRY)
+    delete = build_command("prune_backups", dsm_store_group=second_store_group, dsm_accept=LARGE_EXPIRY)
     message = (
         f"{store} is holding {format_count(len(record.held), 'expired backup')} until {_format_day(record.until)}, "
         "because pruning would have deleted most of the history at once"
     )
-    remedy = (
-        "Check dsm_max_age, dsm_max_copies and dsm_keep_history before that date. If a setting is wrong, correct it "
-        "and prune again. Timers pick up the change at the next ship_backups or replicate_backups run. If the "
-        f"settings are correct, you can delete the held backups now: {delete}"
-    )
+    remedy = [
+        Way(
+            "Check dsm_max_age, dsm_max_copies and dsm_keep_history before that date. If a setting is wrong, correct "
+            "it and prune again. Timers pick up the change at the next ship_backups or replicate_backups run."
+        ),
+        Way("If the settings are correct, you can delete the held backups now", delete, is_override=True),
+    ]
     return [Problem(LARGE_EXPIRY, message, remedy, risk=UNCHECKED)]
 
 

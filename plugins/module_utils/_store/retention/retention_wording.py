@@ -35,7 +35,7 @@ _IN_SHORT = {
 
 def describe_verification(item: RetentionItem) -> str:
     """Return the result of the last verification, and whether the backup is suspect or lacks a required part."""
-    words = ["not checked" if item.not_checked and item.verdict == "ok" else _VERIFIED[item.verdict]]
+    words = ["checksums only" if item.not_checked and item.verdict == "ok" else _VERIFIED[item.verdict]]
     if item.suspect:
         words.append("SUSPECT")
     if not item.complete:

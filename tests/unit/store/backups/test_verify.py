@@ -93,13 +93,13 @@ def test_a_backup_that_cannot_be_read_to_its_end_is_not_checked_and_still_counts
     catalogue = module("backup_info", filler)
     assert [(item.verified, bool(item.not_checked)) for item in catalogue.backups] == [(True, False), (True, True)]
     for table in (result.table, catalogue.table):
-        assert ["not checked" in row for row in table[1:]] == [False, True]
+        assert ["checksums only" in row for row in table[1:]] == [False, True]
     count, warning, _history, _heading, newest, oldest = module(
         "backup_table", filler, keep=2, dr_nodes={"dr1": ""}
     ).table
     assert count.endswith("2 verified (1 by checksums only).")
     assert warning.startswith(sentence)
-    assert (" not checked " in newest, " yes " in oldest) == (True, True)
+    assert (" checksums only " in newest, " yes " in oldest) == (True, True)
     assert metrics(filler)["verified_copies"] == 2
     assert all(sentence in verify(filler, slice=f"{turn}/2").summary for turn in (1, 2))
 
@@ -251,14 +251,14 @@ def test_what_the_ledger_does_not_know_or_misses_is_said(filler: Filler) -> None
     assert doubts(result) == ["LOST", "UNRECORDED"]
     assert filler.ids[0] in result.reasons[0].message and filler.ids[1] in result.reasons[0].message
     assert filler.ids[3] in result.reasons[1].message
-    assert not any(reason.is_hard for reason in result.reasons)
+    assert not any(reason.hard for reason in result.reasons)
     assert [one.code for one in verify(filler, accept=["LOST", "UNRECORDED"]).accepted] == ["LOST", "UNRECORDED"]
     verify(filler, fails=True, accept=["LOST"])
 
 
 def test_an_empty_store_fails(filler: Filler) -> None:
     result = verify(filler)
-    assert doubts(result) == ["NO_BACKUP"] and result.reasons[0].is_hard
+    assert doubts(result) == ["NO_BACKUP"] and result.reasons[0].hard
     error = verify(filler, fails=True, accept=["NO_BACKUP"])
     assert error.error_code == "NO_BACKUP" and error.msg.startswith("Verification failed: no backup was read.")
 
@@ -273,10 +273,10 @@ def test_a_ledger_that_cannot_be_trusted_is_said_and_nothing_else_is_asked_of_it
     shutil.rmtree(filler.backups / filler.ids[0])
     path.write_bytes(lines[0])
     rolled = verify(filler)
-    assert doubts(rolled) == ["LEDGER_ROLLED_BACK"] and not rolled.reasons[0].is_hard
+    assert doubts(rolled) == ["LEDGER_ROLLED_BACK"] and not rolled.reasons[0].hard
     path.write_bytes(lines[0].replace(b"5.4", b"5.5") + b"".join(lines[1:]))
     broken = verify(filler)
-    assert doubts(broken) == ["LEDGER_BROKEN"] and not broken.reasons[0].is_hard
+    assert doubts(broken) == ["LEDGER_BROKEN"] and not broken.reasons[0].hard
     assert path.read_bytes().startswith(lines[0].replace(b"5.4", b"5.5")) and len(path.read_bytes().splitlines()) == 4
 
 
@@ -377,7 +377,7 @@ def test_provenance(filler: Filler) -> None:
     fill(filler, "ok")
     result = verify(filler, provenance="by_template")
     assert doubts(result) == ["PROVENANCE"] and result.verdicts[0].provenance == "by_source"
-    assert not result.reasons[0].is_hard
+    assert not result.reasons[0].hard
     filler.event("proved", "dr1", {"backup": filler.ids[0]}, time.time())
     filler.close()
     result = verify(filler, provenance="by_template")
@@ -651,7 +651,7 @@ def test_verdicts_that_cannot_be_recorded_are_told_and_end_nothing(
     monkeypatch.setattr(os, "pwrite", failing)
     (filler.backups / filler.ids[1] / "data" / "backup.bin").write_bytes(b"9876543210")
     result = verify(filler)
-    assert codes(result) == [[], ["CORRUPT"], []] and doubts(result) == [code] and result.reasons[0].is_hard
+    assert codes(result) == [[], ["CORRUPT"], []] and doubts(result) == [code] and result.reasons[0].hard
 
 
 def test_a_directory_that_the_kernel_does_not_open_fails_and_stops_nothing(

@@ -174,7 +174,9 @@ def test_a_slip_is_held_and_told_and_costs_nothing_if_it_is_mended(filler: Fille
     assert "9 expired backups until 31 Jan 2027" in hold.message
     table = module("backup_table", filler, keep=3, max_age=730).table
     history = "The backup history goes back 11 days, to 21 Dec 2026 (plus 1 older backup, back to 21 Nov 2026)."
-    assert hold.message in table[2] and table[3] == history and table[-2].endswith("large expiry on hold until 2027-01-31")
+    assert (
+        hold.message in table[2] and table[3] == history and table[-2].endswith("large expiry on hold until 2027-01-31")
+    )
     assert history in module("report_readiness", filler).lines
     assert [fact.state for fact in list_holds(filler)] == ["at_risk"]
     assert hold.message in str(module("drill", filler, id="one", state="begun", node="dr1").cautions)
