@@ -131,5 +131,5 @@ def _format_row(item: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     problems = [reason["message"] for reason in (*item["reasons"], *item["suspect"])]
     remarks = "; ".join(filter(None, (worth, *problems, item["not_checked"])))
     state = "suspect" if item["suspect"] else state
-    verdict = "not checked" if item["not_checked"] else item["verdict"]
+    verdict = "checksums only" if item["not_checked"] else item["verdict"]
     return item["id"], str(item.get("bytes", "-")), state, verdict, started, pin, remarks

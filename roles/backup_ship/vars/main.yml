@@ -49,7 +49,7 @@ __backup_ship_ahead: >-
 __backup_ship_report: >-
   {{ __backup_ship_result | kmsops.fortanix_dsm._build_shipment_report(
        backup_ship_golden_for, __backup_ship_started.snapshot_started | default(''), __backup_ship_seen.version | default(''),
-       __backup_ship_around.nodes | default({}), __backup_ship_hash_problems) }}
+       __backup_ship_around.nodes | default({}), __backup_ship_hash_problems | default([])) }}
 # Two backups resolve any doubt about which cluster made them. A scheduled start in between can invalidate up to two more.
 __backup_ship_most_attempts: 4
 __backup_ship_alone_reasons: "{{ (__backup_ship_book.folded | default({}) | kmsops.fortanix_dsm._build_cluster_options).reasons }}"
