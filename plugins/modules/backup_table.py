@@ -119,9 +119,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
-    list_reasons_to_keep,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import packed_catalogue
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_listing import (
     ListedBackup,
@@ -140,6 +137,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retenti
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import plan_pruning
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.reasons_to_keep import (
+    list_reasons_to_keep,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
     RetentionItem,
     RetentionPlan,
@@ -189,7 +189,7 @@ def read_cluster_backups(store: ClusterStore, policy: RetentionPolicy | None) ->
     problems = retention_notes.explain_hold(record)
     if store.ledger.chain().problems:
         message = f"the event log for {cluster_id} is damaged, so no backup counts as verified"
-        problems.insert(0, Problem("LEDGER_BROKEN", message, store.ledger.remedy, subject=cluster_id))
+        problems.insert(0, Problem("LEDGER_BROKEN", message, store.ledger.ways, subject=cluster_id))
     return ListedCluster(
         cluster_id=cluster_id,
         backups=[read_backup(store, entries[item.id], item, plan if policy else None) for item in plan.items],

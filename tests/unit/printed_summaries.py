@@ -23,14 +23,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.time_t
     RunTime,
     record_run_time,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import host_states
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import (
     active_cluster,
     failover_loss,
     goal_results,
+    host_states,
     move_wording,
-    plan_notes,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes import plan_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
@@ -118,7 +118,7 @@ def outdated_inventory() -> Lines:
     observed = ("observed_members", {"fingerprint": recorded.NEW, "members": members})
     log = recorded.log(recorded.FIRST, recorded.RESTORED, recorded.ACCEPTED, observed)
     found = recorded.asked(log, then="follow", names={name: [] for name in ("a", "b", *ALL.split())})
-    return _render(warning=found["told_briefly"])
+    return _render(warning=found["told"])
 
 
 def _describe_clients(seen: Site, log: dict[str, Any] | None = None) -> Lines:

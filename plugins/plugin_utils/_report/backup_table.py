@@ -21,17 +21,17 @@ from ...module_utils._base.output.entry_wording import format_cause, format_entr
 from ...module_utils._base.output.formatting import UNKNOWN, Record, format_count, format_size
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.output.summary_fields import Entry, SummaryFields
+from ...module_utils._base.parsers.entered_times import check_rotation_time
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.parsers import versions
 from ...module_utils._plan.facts.backup_choice import list_backups_newest_first, rate_decryption_certainty
-from ...module_utils._plan.facts.backup_requests import check_rotation_time
 from ...module_utils._plan.observe.node_identities import NodeIdentities
-from ...module_utils._plan.observe.observed_backups import TimeSettings
 from ...module_utils._plan.observe.observed_site import build_site_from_store
 from ...module_utils._plan.site import Backup, Node, SealTarget, Site
 from ...module_utils._store.backups.backup_listing import ListedBackup, ListedCluster
 from ...module_utils._store.backups.backup_status import describe_unchecked_backups
+from ...module_utils._store.backups.stored_backups import TimeSettings
 from ...module_utils._store.packed_catalogue import unpack_backups
 
 HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "DECRYPTS ON", "KEPT BECAUSE")

@@ -29,6 +29,7 @@ PAIRS = {
     "impossible": ("bad", "cannot decrypt the newest backup"),
 }
 ROLES = {"production": "production", "dr": "DR node", "spare": "spare", "former": "former production"}
+_OUTSIDE = "Outside production"
 
 
 class DecryptingNode(t.NamedTuple):
@@ -60,6 +61,13 @@ class NodeMap(t.NamedTuple):
     nodes: list[PlacedNode]
     intro: str = ""
     differences: t.Sequence[str] = ()
+
+    def group_by_datacenter(self, most: int) -> dict[str, list[PlacedNode]]:
+        """Return the first nodes in groups: the data centres by name, and then a rehearsal's node."""
+        groups: dict[str, list[PlacedNode]] = {}
+        for node in sorted(self.nodes[:most], key=lambda node: (node.datacenter == _OUTSIDE, node.datacenter)):
+            groups.setdefault(node.datacenter, []).append(node)
+        return groups
 
 
 def list_decrypting_nodes(document: Record) -> list[DecryptingNode]:
@@ -136,7 +144,7 @@ def build_node_map(document: Record) -> NodeMap | None:
 def _place_rehearsing_node(rehearsal: Record) -> PlacedNode:
     """Return the rehearsal node, which is drawn in a separate box."""
     version = coerce_record(rehearsal.get("versions")).get("node")
-    node = {"name": rehearsal.get("node"), "role": "dr", "version": version, "datacenter": "Outside production"}
+    node = {"name": rehearsal.get("node"), "role": "dr", "version": version, "datacenter": _OUTSIDE}
     if was_isolated(rehearsal):
         return _place_node(node, "good", "isolated")
     return _place_node(node, "unknown", "isolation not proved")

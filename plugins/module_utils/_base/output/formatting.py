@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats values from records. Missing or wrongly typed values become ``unknown`` instead of raising. No side effects."""
+"""Formats recorded values. Missing or wrongly typed values become ``unknown`` instead of raising. No side effects."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ UNKNOWN = "unknown"
 Record = t.Mapping[str, t.Any]
 #: First words that are safe to capitalise. Any other word may be a host or variable name.
 _ORDINARY_BEGINNING = re.compile(
-    r"(after|all|an?|backups|canary|cannot|check|clients|could|each|every|from|if|its?|no|nothing|one|only"
-    r"|production|pruning|retention|some|that|the|there|this|too|without)\s"
+    r"(after|all|an?|backup delivery|backups|canary|cannot|check|clients|could|each|every|from|if|its?|no|nothing"
+    r"|one|only|production|pruning|retention|some|that|the|there|this|too|without)\s"
 )
 
 
