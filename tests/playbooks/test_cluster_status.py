@@ -62,7 +62,7 @@ def test_what_works_in_production_is_told_while_most_nodes_are_down(prepared: Si
     assert reading == "The service name and 1 of 3 nodes: only reads work."
     assert unreachable.startswith(f"2 of 3 nodes: {NO_RESPONSE}")
     assert "No failover to dr1 has been detected." in played.field("Clients")
-    assert played.field("Result").startswith("READ-ONLY.") and "madrid" in played.field("Result")
+    assert played.field("Result").startswith("READ-ONLY.") and "dc3-n1" in played.field("Result")
     assert "2 of 3 production nodes are down" in played.field("Error")
     # Each call waits for the silent nodes. The controller needs none.
     assert sorted(host for _module, host in played.ran("health_info")) == ["dc3-n1", "store1"]

@@ -465,7 +465,7 @@ def _judge_response(endpoint: Result) -> tuple[str, str]:
     if state == "read_only" and endpoint["confirmed_by"] == "login":
         return READ_ONLY, "no global quorum; a login works"
     if state == "read_only" or reading == "refused":
-        known = "the API key was refused" if reading == "refused" else "no API key to test reads"
+        known = "the API key was refused" if reading == "refused" else "no API key was sent"
         return LIKELY, f"no global quorum; {known}"
     if reading == "blocked":
         return LIKELY, "no global quorum; a firewall or a proxy refused the read test"
@@ -487,7 +487,7 @@ def _apply_local_quorum(node: NodeStatus, nodes: t.Sequence[NodeStatus]) -> Node
     if node.label == "":
         return replace(node, works=UNKNOWN, why="no global quorum; reads need a data centre label")
     if not node.place:
-        return replace(node, works=UNKNOWN, why=f"{node.why}; its label is unknown")
+        return replace(node, works=UNKNOWN)
     fellows = [other for other in nodes if other.place == node.place]
     up = sum(fellow.works in (LIKELY, READ_ONLY) for fellow in fellows)
     if not quorum.is_majority(up, len(fellows)):

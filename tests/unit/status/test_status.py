@@ -133,7 +133,7 @@ LATE = (
 @pytest.mark.parametrize(
     ("said", "seen", "labels", "works", "why"),
     [
-        ("...LL", {}, "", "??", "its label is unknown"),
+        ("...LL", {}, "", "??", "no API key"),
         ("...LL", {"nodes": kubernetes(), "ring": ring("p1 p2 p3")}, "", "LL", "no API key"),
         ("...LL", {"nodes": kubernetes(*SITES)}, BARE, "??", "reads need a data centre label"),
         ("...EE", {"nodes": kubernetes(*SITES)}, BARE, "XX", "a login fails"),
