@@ -89,7 +89,7 @@ def completed(replaced: Site) -> Site:
 
 def test_the_inventory_follows_a_recovery(completed: Site) -> None:
     played = completed.play("discover", "-v", "--diff")
-    assert played.code == 0 and "Do not start: dc1-n1, dc2-n1, dc3-n1" in played.output, played.output
+    assert played.code == 0 and "Do not start dc1-n1, dc2-n1, dc3-n1" in played.field("Warning"), played.output
     assert "hunter2" not in played.output
     text = (completed.top / "inventory" / "hosts.yml").read_text()
     groups = {name: list(group["hosts"]) for name, group in yaml.safe_load(text)["all"]["children"].items()}
