@@ -18,15 +18,16 @@ from model.answers import observe
 from model.harm import Finding
 from model.manual import Operator, lead_clients_to_production, repair_store
 from model.playbooks import WAITS, Pasted, list_open_work, list_outright_refusals, run_command
+from model.steps import ISOLATE_BY_HAND
 from model.story import ATTESTED, Outcome
 from model.world import BALANCER, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import OLDER_DATA, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Work, select_next_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
 
 #: The rules that advice can break
@@ -213,6 +214,10 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
             outcome = run_command(lead_clients_to_production(before), pasted)
             if _loses_writes(before, outcome.world, operator):
                 return None
+            continue
+        if outcome.remedy and outcome.remedy.detail == ISOLATE_BY_HAND:
+            host = before.hosts[outcome.remedy.hosts]
+            outcome = run_command(before.with_hosts(host._replace(isolated=True)), pasted)
             continue
         amended = _amend_command(pasted, outcome)
         if amended == pasted:

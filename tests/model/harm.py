@@ -13,8 +13,8 @@ from model.world import BALANCER, NO_BALANCER, WALLED, Host, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, OLDER_DATA
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import REHEARSAL
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import INSPECT, RESET
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import CREATE, RESTORE

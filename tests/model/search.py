@@ -28,8 +28,8 @@ from model.world import JOIN_FAILS_LATE, JOIN_UNRECORDED, REDIRECT_FAILS, RESTOR
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import choose_best_backup
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import NEWEST, BackupChoice, Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
 

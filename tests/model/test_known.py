@@ -32,23 +32,19 @@ from model.world import (
     beginning,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate, planner, site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate, planner, replica_count, site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import next_observation
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import (
-    backup_choice,
-    last_copies,
-    replica_count,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice, last_copies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import MoveSides
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import (
+    goal_rules,
     member_goals,
     move_goal,
     recovery_goals,
     standby_goals,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import (
     observed_backups,
     observed_service,
@@ -61,10 +57,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
     Step,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import (
-    goal_rules,
     join_rules,
     leave_rules,
     recovery_rules,
+    remedies,
     service_rules,
     store_rules,
     wipe_rules,

@@ -19,11 +19,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.s
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.host_states import build_host_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
     build_standing_fields,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.goal_results import build_goal_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.host_states import build_host_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import advance_plans, open_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.common_ways import (
     build_dns_step,
@@ -646,7 +646,7 @@ def test_what_a_node_or_the_canary_has_against_it_is_a_reason() -> None:
         described(changed(site(OLD), "dr1", inventory=InventoryHost("dr1", identity_problems=wrong)))["lost"]["reasons"]
     ) == ["WRONG"]
     (reason,) = described(site(OLD)._replace(canary_problems=wrong))["lost"]["reasons"]
-    assert (reason["code"], reason["remedy"]) == ("CANARY_NOT_PROVED", "Check dsm_api_key now.")
+    assert (reason["code"], reason["remedy"]) == ("CANARY_NOT_PROVED", "check dsm_api_key now")
 
 
 def test_a_spare_with_another_release_could_not_join() -> None:

@@ -9,14 +9,21 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.output.playbook_commands import format_person
+from ..._base.output.tables import format_hosts
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import ReplacementRecord
 from ..observe.host_reports import ModuleReports, ReportedEndpoint, list_reported_endpoints
 from ..observe.node_identities import NodeIdentities
-from ..rules.goal_rules import list_recovery_hosts
 from ..site import NONE, RECOVERING, RECOVERY, Cluster, InventoryHost, Site, Stage
 from .membership import Membership, ProductionHosts
-from .site_facts import find_current_recovery, has_last_backup, is_abandoned, production_works, was_taken_back
+from .site_facts import (
+    find_current_recovery,
+    has_last_backup,
+    is_abandoned,
+    list_recovery_hosts,
+    production_works,
+    was_taken_back,
+)
 
 #: Kinds of clusters, other than a restored cluster that has not been approved
 PRODUCTION = "production"
@@ -44,6 +51,11 @@ class ClusterOverview(t.NamedTuple):
     @property
     def names(self) -> str:
         return ", ".join(self.hosts)
+
+    @property
+    def short_names(self) -> str:
+        """The hosts for a finding. A step or a caution lists all of them."""
+        return format_hosts(self.hosts)
 
 
 class SiteOverview(t.NamedTuple):

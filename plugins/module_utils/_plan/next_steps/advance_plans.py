@@ -14,10 +14,10 @@ from __future__ import annotations
 from ..._base.manual_steps import Action, ManualStep, When
 from ..._base.problems import Problem, Way
 from ..._cluster.parsers import versions
-from ..facts.host_states import predict_power_loss
-from ..messages import remedies
+from ..facts.site_facts import predict_power_loss
 from ..plan_types import Goal, Refusal
 from ..planner import build_plan
+from ..rules import remedies
 from ..site import NONE, Site
 from .command_goals import goals_of
 from .situation import Situation

@@ -7,8 +7,8 @@
 from __future__ import annotations
 
 from ..._base.output.playbook_commands import AnsibleCommand
-from ..facts.backup_requests import NEWEST, BackupChoice, parse_backup_choice
-from ..plan_types import ACCEPTED_BY_NAME, Goal
+from ..facts.backup_requests import parse_backup_choice
+from ..plan_types import ACCEPTED_BY_NAME, NEWEST, BackupChoice, Goal
 from ..site import Site
 from .work import Groups
 

@@ -69,7 +69,7 @@ def _build_doubt_work(situation: Situation) -> Work:
     listed = tuple(situation.groups.nodes)
     finding = (
         f"Cannot tell which cluster is production: the inventory lists {format_hosts(listed)}, but only the cluster on "
-        f"{format_hosts(situation.production.hosts)} is responding."
+        f"{situation.production.short_names} is responding."
     )
     unreachable = tuple(filter(situation.is_unreachable, listed))
     store = (situation.groups.store,) if situation.groups.store and not situation.site.store else ()

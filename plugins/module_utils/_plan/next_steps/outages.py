@@ -17,9 +17,9 @@ from ..._base.problems import Way
 from ..._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
 from ..facts.cluster_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, ClusterOverview
-from ..messages import remedies
 from ..plan_types import Goal
 from ..planner import build_plan
+from ..rules import remedies
 from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
 from .common_ways import (

@@ -16,11 +16,11 @@ from ..._base.output.summary_fields import SummaryFields
 from ..._base.problems import Way
 from ..facts.cluster_overview import BEGUN, ClusterOverview
 from ..facts.goal_facts import find_move_sides
-from ..facts.newer_data import omits_noted_choice, warn_of_newer_data
 from ..facts.site_facts import find_current_recovery, production_works, serves_clients
 from ..messages.goal_results import warn_of_replaced_hosts
 from ..messages.move_wording import format_run_result
 from ..plan_types import Goal, Plan
+from ..rules.newer_data import omits_noted_choice, warn_of_newer_data
 from ..site import Site, Stage
 from .open_work import list_work_for_summary
 from .recoveries import build_failover_way

@@ -57,7 +57,7 @@ def build_failover_way(target: ClusterOverview, situation: Situation, is_restore
 
 def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a failover that has not restored a backup yet."""
-    finding = f"A failover to {begun.names} has begun, but has not restored a backup yet."
+    finding = f"A failover to {begun.short_names} has begun, but has not restored a backup yet."
     work = build_work(Kind.BEGUN_RECOVERY, Harm.NO_SERVICE, begun.hosts, finding)
     if not situation.production.works:
         return _add_ways_during_outage(work, begun, situation)
@@ -84,7 +84,7 @@ def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situa
     """Add the steps to resume an unfinished failover, or to clear it so that a new one can start."""
     keep = _list_ways_to_keep_manual_restore(begun, situation)
     if _has_chosen_wrong_host(begun, situation):
-        message = f"{work.message} {begun.names} cannot decrypt any backup, but another DR node can."
+        message = f"{work.message} {begun.short_names} cannot decrypt any backup, but another DR node can."
         blocks_other_hosts = _is_mistaken_for_production(begun, situation) or begun.led
         ways = (_build_clearing_way(begun, situation),) if blocks_other_hosts else ()
         return replace(work, message=message, ways=(*keep, *ways))
@@ -165,7 +165,7 @@ def _has_chosen_wrong_host(begun: ClusterOverview, situation: Situation) -> bool
 
 def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a second recovery, which is left alone unless it blocks the first one."""
-    finding = f"{second.names} holds a second recovery."
+    finding = f"{second.short_names} holds a second recovery."
     work = build_work(Kind.LEFTOVER_RECOVERY, Harm.NO_SERVICE, second.hosts, finding)
     if second.kind == BEGUN and _is_mistaken_for_production(second, situation):
         return replace(work, ways=(_build_clearing_way(second, situation),))
@@ -175,9 +175,10 @@ def build_second_recovery_work(second: ClusterOverview, first: ClusterOverview, 
 def build_leftover_work(leftover: ClusterOverview, situation: Situation) -> Work:
     """Return the work item for a recovery that was cancelled or has been superseded by another cluster."""
     production = format_hosts(situation.production_hosts)
-    finding = f"A failover was cancelled, but {leftover.names} still holds the restored cluster."
+    names = leftover.short_names
+    finding = f"A failover was cancelled, but {names} still holds the restored cluster."
     if leftover.kind == ABANDONED:
-        finding = f"The restored cluster on {leftover.names} is no longer needed: production now runs on {production}."
+        finding = f"The restored cluster on {names} is no longer needed: production now runs on {production}."
     is_reachable = leftover.led or (leftover.works and not leftover.is_isolated)
     harm = Harm.TWO_CLUSTERS if is_reachable else Harm.NO_DR_NODE
     work = build_work(Kind.LEFTOVER_RECOVERY, harm, leftover.hosts, finding)
@@ -202,17 +203,19 @@ def build_restored_work(restored: ClusterOverview, situation: Situation, is_use_
     hosts = tuple(restored.hosts)
     wipe = _build_wiping_way(restored, situation)
     if not restored.works:
-        finding = f"The restored cluster on {restored.names} is not operational."
+        finding = f"The restored cluster on {restored.short_names} is not operational."
         return build_work(Kind.OPEN_RECOVERY, Harm.NO_DR_NODE, hosts, finding, wipe)
 
     production = format_hosts(situation.production_hosts)
     is_cut_off = restored.is_isolated and not restored.led
     finding = (
         f"TWO CLUSTERS RUN: production ({production}) is operational, and so is the restored cluster on "
-        f"{restored.names}, which has not been approved."
+        f"{restored.short_names}, which has not been approved."
     )
     if is_cut_off:
-        finding = f"Production ({production}) is operational. The restored cluster on {restored.names} is isolated."
+        finding = (
+            f"Production ({production}) is operational. The restored cluster on {restored.short_names} is isolated."
+        )
     work = build_work(Kind.OPEN_RECOVERY, Harm.TWO_CLUSTERS, hosts, " ".join([finding, *_describe_choice(restored)]))
     if restored.led:
         return replace(work, ways=tuple(_list_ways_while_used(restored, wipe, situation)), forbids_start=True)
@@ -244,7 +247,7 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
     # The restored cluster may run on a host that production still lists as a member.
     others = [host for host in situation.production_hosts if host not in restored.hosts]
     old_nodes = join_hosts(others) or "the old production cluster"
-    findings = [f"The restored cluster on {restored.names} has not been approved as production."]
+    findings = [f"The restored cluster on {restored.short_names} has not been approved as production."]
     findings += _describe_choice(restored)
     cautions = []
     if restored.choice:
@@ -262,7 +265,7 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
     ways = [finish]
     approve = finish._replace(text=f"approve {restored.names} as production and enable its backups")
     if restored.led:
-        findings.append(f"The service name points to {restored.names}, which is not making backups.")
+        findings.append(f"The service name points to {restored.short_names}, which is not making backups.")
         cautions.append(f"Do not start {old_nodes}.")
         ways = [approve._replace(condition=None)]
     elif is_use_unknown and not restored.is_isolated:
@@ -343,4 +346,4 @@ def _describe_choice(restored: ClusterOverview) -> list[str]:
     if not restored.choice:
         return []
     operator = restored.chosen_by or "An operator"
-    return [f"{operator} chose the backup on {restored.names} ({restored.choice}), which lacks all later keys."]
+    return [f"{operator} chose the backup on {restored.short_names} ({restored.choice}), which lacks all later keys."]

@@ -15,7 +15,6 @@ from dataclasses import replace
 from ..._base.harm import Harm
 from ..._base.manual_steps import Action, Condition, ManualStep, When
 from ..._base.output.playbook_commands import build_command
-from ..._base.output.tables import format_hosts
 from ..._base.problems import Way
 from ..facts.cluster_overview import RECOVERED, ClusterOverview
 from ..facts.site_facts import can_serve_again
@@ -66,7 +65,7 @@ def build_replaced_cluster_work(old: ClusterOverview, situation: Situation, is_u
 
 
 def _describe_replaced_cluster(old: ClusterOverview, situation: Situation) -> str:
-    hosts = format_hosts(old.hosts)
+    hosts = old.short_names
     if not old.works:
         return f"Hosts of the replaced cluster are powered on ({hosts}), so it may start serving again."
     danger = "Some clients may still be writing to the old cluster."

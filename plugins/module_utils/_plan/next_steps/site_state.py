@@ -76,8 +76,9 @@ def _list_inventory_warnings(situation: Situation) -> list[str]:
     warnings = []
     if overview.former:
         warnings.append(
-            f"Production is {overview.production.names}, according to its own nodes. The backup store does not confirm "
-            f"this. The inventory still lists the former production cluster ({format_hosts(overview.former)})."
+            f"Production is {overview.production.short_names}, according to its own nodes. "
+            "The backup store does not confirm this. "
+            f"The inventory still lists the former production cluster ({format_hosts(overview.former)})."
         )
     has_predecessor = situation.site.production().generation > 1
     is_replaced = has_predecessor and overview.is_outdated and not situation.has_moved

@@ -50,7 +50,7 @@ def find_unfinished_failover(situation: Situation) -> Work | None:
         "confirm client redirection" if step.kind is REDIRECT and has_clients else step.summary(site) for step in steps
     ]
     findings = [
-        f"The failover to {situation.production.names} is unfinished. Remaining steps: {'; '.join(descriptions)}."
+        f"The failover to {situation.production.short_names} is unfinished. Remaining steps: {'; '.join(descriptions)}."
     ]
     harm = Harm.NO_MARGIN
     if LIFT_ISOLATION in kinds:
