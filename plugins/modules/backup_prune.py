@@ -253,10 +253,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     build_accept_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import check_rotation_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
-    list_reasons_to_keep,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.entered_times import check_rotation_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import attach_fix
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.upgrades import record_upgrade
@@ -267,6 +264,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import retention_notes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import PruneRun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.reasons_to_keep import (
+    list_reasons_to_keep,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
     RetentionPolicy,
 )

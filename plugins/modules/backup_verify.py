@@ -222,9 +222,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     parse_cron_schedule,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problems
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
-    list_reasons_to_keep,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.verify import (
     Verification,
     VerifyOptions,
@@ -237,6 +234,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
     ONE_NAME,
     build_store_spec,
     open_chosen_store,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.reasons_to_keep import (
+    list_reasons_to_keep,
 )
 
 

@@ -433,7 +433,8 @@ class DeliveryCollector:
                 "NO_NEW_BACKUP",
                 "No backup has been delivered since {snapshot_started} (waited {patience:g} s).".format(**self.options),
                 "The backup job started but did not deliver a backup. Check the job's log, and the delivery host's "
-                "disk and credentials. If the cluster is large, increase backup_ship_wait (module option: patience).",
+                "disk and credentials. If the cluster is large, increase backup_ship_wait in the inventory (for "
+                "prepare_dr_node: dr_node_backup_wait; module option: patience).",
             )
 
     def _read_clock(self, requested: Delivery) -> None:

@@ -143,9 +143,6 @@ def attach_fix(found: t.Iterable[Problem], fix: Fix) -> list[Problem]:
     return [replace(problem, ways=list_ways(fix)) for problem in found]
 
 
-convert_to_reasons = attach_fix  # LEGACY
-
-
 class DocumentFormat(t.NamedTuple):
     """A type of JSON file that records its kind, its schema version and its own checksum."""
 

@@ -16,16 +16,18 @@ from typing import Callable, NamedTuple
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import list_backups_to_keep
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_store import (
-    build_site_from_manifests,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_status import BackupEntry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
     BackupNodePair,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import retention_policy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.needed_backups import (
+    list_needed_backups,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.reasons_to_keep import (
+    read_backups_from_manifests,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
     RetentionPlan,
     RetentionPolicy,
@@ -87,7 +89,10 @@ class Store:
             BackupEntry(one.id, "", None, [], verdict=one.verdict, pairs=[BackupNodePair("dr1", one.kind, ())])
             for one in copies
         ]
-        needed = {one.name: PINNED for one in list_backups_to_keep(build_site_from_manifests(entries))}
+        needed = {
+            one.name: PINNED
+            for one in (one for one, _target in list_needed_backups(read_backups_from_manifests(entries)[::-1]))
+        }
         items = []
         for one in copies:
             holds = PINNED if one.kind == "golden" and not (one.released or self.member) else one.holds
