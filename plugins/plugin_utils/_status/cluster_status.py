@@ -15,6 +15,7 @@ from ...module_utils._base.harm import Harm
 from ...module_utils._base.output.entry_wording import format_entry
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, Entry, SummaryFields
+from ...module_utils._base.output.tables import format_hosts
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._plan.next_steps.work import (
     Kind,
@@ -127,7 +128,8 @@ def _describe_result(found: ClusterStatus, items: t.Sequence[Problem]) -> list[s
     emergency = _find_emergency(items)
     if not emergency or not found.is_writable:
         return [of_nodes]
-    return [f"ACTION NEEDED. {_EMERGENCIES[emergency.harm]}", f"Production itself is {of_nodes}"]
+    hosts = format_hosts(node.name for node in found.nodes)
+    return [f"ACTION NEEDED. {_EMERGENCIES[emergency.harm]}", f"The cluster on {hosts} is {of_nodes}"]
 
 
 def _rate_status(found: ClusterStatus, items: t.Sequence[Problem]) -> str:

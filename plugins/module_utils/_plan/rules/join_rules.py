@@ -96,7 +96,7 @@ def _refuse_production_without_quorum(cluster: Cluster | None, site: Site) -> Re
 
 
 def _describe_lost_majority(name: str, members: str, cluster: Cluster | None) -> str:
-    can_read = " and is read-only" if cluster and cluster.serves_reads else ""
+    can_read = " and may be read-only" if cluster and cluster.serves_reads else ""
     return f"{name} ({members or 'unknown'}) has no quorum{can_read}"
 
 
