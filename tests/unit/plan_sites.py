@@ -14,12 +14,14 @@ Several names are written in one text, with blanks between them.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import dataclass
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Risk
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Risk, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import Remedy, RemedyAction
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
@@ -143,31 +145,60 @@ def cases(columns: str, rows: dict[str, tuple[t.Any, ...]]) -> pytest.MarkDecora
     return pytest.mark.parametrize(tuple(columns.split()), list(rows.values()), ids=list(rows))
 
 
-class Refused(t.NamedTuple):
-    """A refusal without its wording."""
+@dataclass(eq=False)
+class Refused:
+    """A refusal without its wording. An expected one lists only the ways or commands that the test is about."""
 
     code: str
-    about: str
+    subject: str
     risk: Risk | None
-    action: RemedyAction
-    hosts: str = ""
+    offers: t.Any = ()
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, Refused):
+            return NotImplemented
+        actual, expected = (self, other) if isinstance(self.offers, _AllWays) else (other, self)
+        is_same = (self.code, self.subject, self.risk) == (other.code, other.subject, other.risk)
+        return is_same and offers(actual.offers, expected.offers)
+
+    __hash__ = None  # type: ignore[assignment]
+
+
+class _AllWays(tuple[Way, ...]):
+    """The whole fix of an actual refusal."""
 
 
 HARD = None
-IN_WORDS = RemedyAction.OTHER
+IN_WORDS = ()
+
+
+def offers(ways: t.Sequence[Way], expected: t.Any) -> bool:
+    """Return whether a fix has each expected way, manual step or command. ``IN_WORDS`` expects only text."""
+    if expected == IN_WORDS:
+        return not any(way.first or (way.command and way.command.variables) for way in ways)
+    parts = [part for way in ways for part in (way, way.command, *way.first)]
+    return all(one in parts for one in ([expected] if hasattr(expected, "_fields") else expected))
+
+
+def list_reruns(refusal: Refusal) -> list[t.Mapping[str, str]]:
+    """Return the variables that each offered rerun adds."""
+    return [way.command.variables for way in refusal.ways if way.command and way.command.is_rerun]
+
+
+def start(*hosts: str) -> ManualStep:
+    return ManualStep(Action.START, hosts)
 
 
 def words(refusals: t.Iterable[Refusal]) -> str:
     """Return all that people read."""
-    return " ".join(f"{refusal.why}. {refusal.remedy.text}." for refusal in refusals)
+    return " ".join(map(format_entry, refusals))
 
 
 def verdict(refusals: t.Iterable[Refusal]) -> list[Refused]:
     """Return refusals without their wording, which only has to be there."""
     found = []
     for refusal in refusals:
-        remedy: Remedy = refusal.remedy
-        assert refusal.why and remedy.text
+        assert refusal.message and refusal.ways
         assert "None" not in words([refusal])
-        found.append(Refused(refusal.code, refusal.about, refusal.risk, remedy.action, remedy.hosts))
+        found.append(Refused(refusal.code, refusal.subject, refusal.risk, _AllWays(refusal.ways)))
     return found

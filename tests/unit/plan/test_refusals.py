@@ -642,8 +642,8 @@ TABLE = [
 
 def find_refusal(row: Row) -> Refusal:
     refusals = build_plan(row.goal, row.site).refusals
-    meant = [refusal for refusal in refusals if refusal.code == row.code and row.words in refusal.why]
-    assert meant, f"the plan lacks {row.code}, and has {[(refusal.code, refusal.why) for refusal in refusals]}"
+    meant = [refusal for refusal in refusals if refusal.code == row.code and row.words in refusal.message]
+    assert meant, f"the plan lacks {row.code}, and has {[(refusal.code, refusal.message) for refusal in refusals]}"
     return meant[0]
 
 
@@ -651,7 +651,7 @@ def find_refusal(row: Row) -> Refusal:
 def test_the_plan_is_refused(row: Row) -> None:
     refusal = find_refusal(row)
     assert refusal.risk == row.risk
-    assert refusal.remedy.text
+    assert refusal.remedy
 
 
 @pytest.mark.parametrize(
@@ -680,7 +680,7 @@ def test_each_line_that_refuses_has_a_row() -> None:
     for row in TABLE:
         with refusal_places.trace_refusals() as traced:
             refusal = find_refusal(row)
-        places -= traced[refusal.code, refusal.why]
+        places -= traced[refusal.code, refusal.message]
     # No goal has this one: role node_state asks whether a host could take over if production were lost.
     with refusal_places.trace_refusals() as traced:
         takeover = host_states._plan_takeover(Goal("status", "p1"), running(), "p1")

@@ -41,15 +41,15 @@ def refusals(step, given, reports=STORE_IS_SILENT, stores=("store1",)):
 )
 def test_the_refusal_names_the_variable_that_has_chosen_the_host(step, given, variables):
     found = refusals(step, given)
-    assert {refusal.about for refusal in found} == variables
+    assert {refusal.subject for refusal in found} == variables
     for refusal in found:
         assert refusal.is_hard
-        assert refusal.remedy.text.endswith(f"add -e {refusal.about}=OTHER-HOST")
+        assert refusal.remedy.endswith(f"add -e {refusal.subject}=OTHER-HOST")
 
 
 def test_a_second_store_is_proposed():
     (refusal,) = refusals("isolate", ON_THE_STORE, stores=["store1", "store2"])
-    assert refusal.remedy.text.endswith("add -e dsm_control_host=store2")
+    assert refusal.remedy.endswith("add -e dsm_control_host=store2")
 
 
 def test_a_host_that_has_missed_one_question_is_not_given_up():

@@ -115,7 +115,7 @@ def test_an_address_that_cannot_be_replaced_is_refused_before_the_day(changes: d
     assert said in reported(site)
     for goal in (PREPARE, REHEARSE, TEST):
         (refusal,) = build_plan(goal, site).refusals
-        assert (refusal.code, refusal.is_hard) == (CODE, True) and said in refusal.why
+        assert (refusal.code, refusal.is_hard) == (CODE, True) and said in refusal.message
     assert [refusal.code for refusal in build_plan(FAIL_OVER, lost(site)).refusals] == [CODE]
     assert not build_plan(FAIL_OVER._replace(accept=frozenset({CODE})), lost(site)).refusals
 

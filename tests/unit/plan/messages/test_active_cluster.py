@@ -20,7 +20,6 @@ from plan_sites import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
     build_standing_fields,
     list_failover_authors,
@@ -115,7 +114,7 @@ def test_a_node_that_joined_later_is_not_reported_as_the_target_of_the_failover(
 
 def remedy(goal, seen):
     (refusal,) = build_plan(goal, seen).refusals
-    return plan_wording.build_refusal_reason(refusal).remedy
+    return refusal.remedy
 
 
 @cases(

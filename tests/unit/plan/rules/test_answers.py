@@ -7,12 +7,12 @@ from __future__ import annotations
 import pytest
 from plan_sites import (
     HARD,
-    IN_WORDS,
     Refused,
     accepted_recovery,
     backup,
     cases,
     empty_recovery,
+    list_reruns,
     names,
     recovery,
     site,
@@ -21,7 +21,8 @@ from plan_sites import (
     words,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import OLDER_DATA, Problem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import OLDER_DATA, Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.unreadable_variables import (
     build_unreadable_reason,
 )
@@ -34,12 +35,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import (
     recovery_rules,
+    remedies,
     service_rules,
     setting_rules,
     setup_rules,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.newer_data import check_data_loss
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import RemedyAction, build_remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     UNKNOWN_CLUSTER,
     NotedLimit,
@@ -156,7 +157,7 @@ def test_the_token_of_a_loss_names_only_the_time_of_this_command():
     noted = old_data(noted_limits=(NotedLimit("disaster_at", 5 * DAY, 30 * DAY),))
     left_out = check_data_loss(OPEN, "d1", recovery(), noted)
     assert not left_out.is_accepted(names(given.token))
-    assert "dsm_disaster_at=1970-01-06T00:00:00Z" in left_out.why and "dsm_disaster_at" in left_out.remedy.text
+    assert "dsm_disaster_at=1970-01-06T00:00:00Z" in left_out.message and "dsm_disaster_at" in left_out.remedy
 
 
 @cases(
@@ -169,12 +170,12 @@ def test_the_token_of_a_loss_names_only_the_time_of_this_command():
     },
 )
 def test_the_parts_of_a_token(fields, token):
-    assert Refusal("CODE", "d1", "why", build_remedy("do"), OLDER_DATA, **fields).token == token
+    assert Refusal("CODE", "d1", "why", "do", OLDER_DATA, **fields).token == token
 
 
 def test_which_spellings_accept_a_reason():
     long, typed = "f" * 64, "f" * 32
-    refusal = Refusal("CODE", long, "why", build_remedy("do"), OLDER_DATA, seen=("a",))
+    refusal = Refusal("CODE", long, "why", "do", OLDER_DATA, seen=("a",))
     for spelling in ("CODE", f"CODE:{long}", f"CODE:{typed}", f"CODE:{typed}:a"):
         assert refusal.is_accepted(names(spelling))
         assert not refusal._replace(risk=HARD).is_accepted(names(spelling))
@@ -198,7 +199,7 @@ def test_which_spellings_accept_a_reason():
 )
 def test_only_the_failure_of_this_cluster_is_asked_about(goal, problems, is_asked):
     found = setup_rules.canary_can_be_checked(goal, step("check_keys"), site(recovery(), canary_problems=problems))
-    asked = Refused("CANARY_NOT_PROVED", "dsm_api_key", OLDER_DATA, RemedyAction.VOUCH_FOR_KEYS, "d1")
+    asked = Refused("CANARY_NOT_PROVED", "dsm_api_key", OLDER_DATA, remedies.vouch_for_keys("d1"))
     assert verdict(found) == [asked] * is_asked
 
 
@@ -227,10 +228,12 @@ def choosing(**choice):
 )
 def test_starting_over_asks_before_old_data_gets_a_new_date(newer, facts, offered):
     (refusal,) = start_over(newer, **facts)
-    assert verdict([refusal]) == [Refused("NEWER_BACKUP", "d1", OLDER_DATA, IN_WORDS)]
-    assert [dict(offer.variables)["dsm_backup_id"] for offer in refusal.remedy.offers] == offered
-    assert "restored from backup 1-id" in refusal.why
-    assert refusal.remedy.text.startswith("either") and "Or keep" in refusal.remedy.text
+    assert verdict([refusal]) == [
+        Refused("NEWER_BACKUP", "d1", OLDER_DATA, [build_rerun(dsm_backup_id=one) for one in offered])
+    ]
+    assert [added["dsm_backup_id"] for added in list_reruns(refusal)] == offered
+    assert "restored from backup 1-id" in refusal.message
+    assert refusal.remedy.startswith("either") and "Or keep" in refusal.remedy
 
 
 @cases(
@@ -263,8 +266,10 @@ def unreadable(text, error="'gone' is undefined"):
 def test_a_step_stops_only_for_its_own_settings_on_its_own_host():
     seen = with_host(site(empty="d1 d2"), "d1", unreadable=unreadable("dsm_keep_wiped_days dsm_prefix"))
     (refusal,) = setting_rules.step_can_read_settings(OPEN, step("reset"), seen)
-    assert verdict([refusal]) == [Refused("VARIABLE_UNREADABLE", "dsm_keep_wiped_days", HARD, IN_WORDS)]
-    assert refusal.remedy.text == "define gone. To continue with the default, add -e dsm_keep_wiped_days=30"
+    assert verdict([refusal]) == [
+        Refused("VARIABLE_UNREADABLE", "dsm_keep_wiped_days", HARD, build_rerun(dsm_keep_wiped_days="30"))
+    ]
+    assert refusal.ways[0] == Way("define gone")
     for other in (step("restore"), step("accept"), step("reset")._replace(host="d2"), step("reset")._replace(host="")):
         assert not list(setting_rules.step_can_read_settings(OPEN, other, seen))
 
@@ -273,7 +278,7 @@ def test_a_step_stops_only_for_its_own_settings_on_its_own_host():
 def test_no_command_is_offered_that_drops_a_choice_or_a_check(name):
     seen = site(unreadable=unreadable(f"{name} dsm_backup_max_age"))
     (refusal,) = setting_rules.goal_can_read_settings(OPEN, seen)
-    assert f"-e {name}=VALUE" in words([refusal]) and not refusal.remedy.offers
+    assert name in refusal.ways[-1].text and not list_reruns(refusal)
     assert not list(setting_rules.goal_can_read_settings(Goal("status"), seen))
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from plan_sites import backup, cases, recovery, site
+from plan_sites import backup, cases, list_reruns, recovery, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice, Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
@@ -40,7 +40,7 @@ def test_a_backup_in_the_inventory_stops_the_run_before_its_first_step(ignored, 
     goal = Goal("open", "d1", ignored_backup=ignored, accept=frozenset({"CHOICE_IN_INVENTORY"}))
     planned = build_plan(goal, site(backups=[backup()], empty="d1"))
     (refusal,) = planned.refusals
-    assert [dict(offer.variables)["dsm_backup_id"] for offer in refusal.remedy.offers] == offered
+    assert [added["dsm_backup_id"] for added in list_reruns(refusal)] == offered
     assert planned.steps == ()
 
 

@@ -351,9 +351,7 @@ def test_a_step_without_a_visible_effect_says_what_was_expected_and_seen() -> No
     assert "should point only to dr, but it points to a1,a2,a3" in text
     assert "rerun" not in text.partition("Fix:")[2]
     for kind in STEP_KINDS.values():
-        assert (
-            "{" not in plan_wording.build_refusal_reason(kind.no_progress(Step(kind, "dr", cluster="new"), site)).remedy
-        )
+        assert "{" not in kind.no_progress(Step(kind, "dr", cluster="new"), site).remedy
 
 
 # -- there is a way back -----------------------------------------------------------------------------------------------
@@ -374,7 +372,7 @@ def test_a_restore_by_hand_is_only_suggested_if_clients_can_have_come(is_seen_is
     site = plan_sites.site(plan_sites.empty_recovery(), service="d1", isolated="d1")
     site = site._replace(seen_isolated=frozenset({"d1"} if is_seen_isolated else ()))
     (refusal,) = (one for one in build_plan(Goal("fail_over", "d1"), site).refusals if one.code == "WAS_OPENED")
-    assert ("HALF_DONE" in refusal.remedy.text) is not is_seen_isolated
+    assert ("HALF_DONE" in refusal.remedy) is not is_seen_isolated
 
 
 def test_people_who_go_on_with_a_chosen_backup_are_told_of_a_newer_one() -> None:
@@ -451,7 +449,7 @@ def test_old_data_is_announced_and_restored_and_only_clients_are_kept_out() -> N
         assert not planned.refusals and question in planned.warning
     restored = lost(on_dr=RECOVERED, **late)
     (refusal,) = build_plan(OPEN, restored).refusals
-    assert refusal.code == "NEWER_BACKUP" and question in refusal.why
+    assert refusal.code == "NEWER_BACKUP" and question in refusal.message
     assert refused(accepting(OPEN, refusal.token), restored) == {}
     delivered = restored._replace(unshipped=(backup(4)._replace(number=0),))
     assert "ship_backups" in told(accepting(OPEN, refusal.token), delivered)

@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-from plan_sites import HARD, Refused, cases, names, production, site, verdict, with_host, words
+from plan_sites import HARD, Refused, cases, names, production, site, start, verdict, with_host, words
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, DELAY
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.replica_count import Keyspace, ReplicaLayout
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import leave_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import RemedyAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import leave_rules, remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import REMOVE
 
 FOUR, FIVE = "p1 p2 p3 p4", "p1 p2 p3 p4 p5"
@@ -23,7 +22,7 @@ def against_removing_p1(rule, cluster, service=""):
 @cases(
     "service expected",
     {
-        "to it alone": ("p1", [Refused("SERVICE_LEADS_HERE", "p1", HARD, RemedyAction.LEAD_TO_ANOTHER, "p1")]),
+        "to it alone": ("p1", [Refused("SERVICE_LEADS_HERE", "p1", HARD, remedies.lead_to_another("p1"))]),
         "also to another": ("p1 p2", []),
         "to another": ("p2", []),
         "nowhere": ("", []),
@@ -52,12 +51,12 @@ P2_IS_DOWN = site(production(FIVE, down="p2"))
 )
 def test_a_member_that_is_down_replaces_no_other(goal, seen, is_refused):
     refusals = list(leave_rules.replacement_is_up(goal, Step(REMOVE, node="p1", cluster="prod"), seen))
-    assert verdict(refusals) == [Refused("NOT_SERVING", "p2", HARD, RemedyAction.CHECK_PODS, "p2")] * is_refused
+    assert verdict(refusals) == [Refused("NOT_SERVING", "p2", HARD, remedies.check_pods("p2"))] * is_refused
     assert ("p2 cannot replace p1" in words(refusals)) is is_refused
 
 
-def quorum_lost(start):
-    return [Refused("QUORUM_LOST", "prod", HARD, RemedyAction.START, start)]
+def quorum_lost(hosts):
+    return [Refused("QUORUM_LOST", "prod", HARD, start(*filter(None, hosts.split(","))))]
 
 
 @cases(
@@ -90,7 +89,7 @@ def test_the_refusal_counts_the_majority_that_is_missing(cluster, says):
     assert says in words(against_removing_p1(leave_rules.majority_stays, cluster))
 
 
-TOO_SMALL = [Refused("BELOW_MINIMUM", "prod", DELAY, RemedyAction.EXPAND)]
+TOO_SMALL = [Refused("BELOW_MINIMUM", "prod", DELAY, remedies.EXPAND)]
 
 
 @cases(
@@ -112,7 +111,7 @@ def test_a_running_member_only_leaves_three_others(cluster, expected):
     {
         "a running member": (
             production(),
-            [Refused("COPIES_UNKNOWN", "prod", DATA_LOSS, RemedyAction.ASK_DATABASE_AGAIN)],
+            [Refused("COPIES_UNKNOWN", "prod", DATA_LOSS, remedies.RERUN)],
         ),
         "one that is down": (production(down="p1"), []),
         "a guest": (production(guests="p1"), []),
@@ -129,7 +128,7 @@ def with_copies(members, *holders, **fields):
     return production(members, copies=ReplicaLayout(dict.fromkeys(names(members), "dc"), keyspaces), **fields)
 
 
-TOO_FEW = [Refused("TOO_FEW_COPIES", "p1", DATA_LOSS, RemedyAction.CHANGE_COPIES)]
+TOO_FEW = [Refused("TOO_FEW_COPIES", "p1", DATA_LOSS, remedies.CHANGE_COPIES)]
 
 
 @cases(

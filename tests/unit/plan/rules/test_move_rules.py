@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from plan_sites import HARD, Refused, offers, start, verdict
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import node_regions
@@ -18,7 +19,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.replica_count import Keyspace, ReplicaLayout
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import Remedy, RemedyAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
@@ -153,7 +154,7 @@ def test_clients_can_be_redirected_without_the_dr_node() -> None:
     site = away(frozenset())
     del site.nodes["d1"]
     (refusal,) = build_plan(Goal("open", "d1"), site).refusals
-    assert refusal.remedy == Remedy(RemedyAction.START_OR_OPEN, "d1", "d2")
+    assert offers(refusal.ways, [start("d1"), remedies.open_service("d2", dsm_dr_host="d2").command])
 
 
 def test_a_survivor_is_not_wiped_for_a_recovery_while_another_one_lists_it() -> None:
@@ -162,7 +163,9 @@ def test_a_survivor_is_not_wiped_for_a_recovery_while_another_one_lists_it() -> 
     site.clusters["new"] = site.clusters["new"]._replace(state=NO_MAJORITY, listed=AWAY)
     overrides = frozenset({"STRANDED_MEMBER", "NO_BACKUP", "WAS_OPENED:new", "WRITES_MISSING:new"})
     planned = build_plan(Goal("fail_over", "d1", accept=overrides), site._replace(service=frozenset()))
-    assert [(one.code, one.remedy.hosts) for one in planned.refusals] == [("STILL_LISTED", "d2")]
+    assert verdict(planned.refusals) == [
+        Refused("STILL_LISTED", "d1", HARD, remedies.power_off("d2", remedies.OTHERWISE))
+    ]
 
 
 # -- the release of a node that joins ----------------------------------------------------------------------------------
@@ -176,7 +179,7 @@ def with_empty_home() -> Site:
 
 
 def unknown_releases(goal: Goal, site: Site) -> set[str]:
-    return {one.about for one in build_plan(goal, site).refusals if one.code == "VERSION_UNKNOWN" and not one.is_hard}
+    return {one.subject for one in build_plan(goal, site).refusals if one.code == "VERSION_UNKNOWN" and not one.is_hard}
 
 
 def test_a_move_asks_about_each_unknown_release_before_its_first_stage() -> None:

@@ -156,7 +156,7 @@ def test_a_backup_without_the_canary_is_not_rehearsed(since: str, refused: bool)
 def test_a_rehearsal_names_everything_that_is_missing_at_once() -> None:
     unset = {"dsm_isolate_argv", "dsm_unisolate_argv", "dsm_restore_steps", "dsm_api_key", "config.yaml"}
     planned = build_plan(Goal("rehearse", "d1"), after("prepare d1")._replace(unset=frozenset(unset)))
-    assert {one.about for one in planned.refusals} == unset
+    assert {one.subject for one in planned.refusals} == unset
 
 
 def test_without_the_canary_a_person_has_to_know_where_clients_arrive() -> None:
@@ -185,7 +185,7 @@ def test_every_rule_says_its_reason_and_every_remedy_has_words() -> None:
         planned = build_plan(goal, site)
         assert planned.refusals
         assert all("{" not in line for line in plan_wording.format_plan(planned, site))
-        assert all(plan_wording.build_refusal_reason(one).remedy for one in planned.refusals)
+        assert all(one.remedy for one in planned.refusals)
 
 
 def test_clients_are_not_led_to_nodes_without_data_whatever_the_goal_thinks(monkeypatch) -> None:
@@ -194,4 +194,4 @@ def test_clients_are_not_led_to_nodes_without_data_whatever_the_goal_thinks(monk
     assert codes(goal, site) == []
     monkeypatch.setattr(ReplicaLayout, "lacks", lambda self, node: False)
     (refusal,) = (one for one in build_plan(goal, site).refusals if one.step and one.step.kind.name == "redirect")
-    assert (refusal.code, refusal.risk) == ("TOO_FEW_COPIES", None) and refusal.why.endswith(" on d1")
+    assert (refusal.code, refusal.risk) == ("TOO_FEW_COPIES", None) and refusal.message.endswith(" on d1")

@@ -11,6 +11,7 @@ from plan_sites import (
     Refused,
     accepted_recovery,
     cases,
+    list_reruns,
     names,
     production,
     recovery,
@@ -26,7 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.re
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import RemedyAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Store
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import ENABLE_BACKUPS
 
@@ -47,7 +48,7 @@ def test_a_failover_whose_first_backup_is_not_stored_fails(store, code, advice):
     planned = build_plan(OPENED, seen)
     assert not planned.steps and [one[:3] for one in verdict(planned.refusals)] == [(code, "store", DELAY)]
     assert advice in words(planned.refusals)
-    assert [offer.text for offer in planned.refusals[0].remedy.offers] == ["rerun the playbook"]
+    assert list_reruns(planned.refusals[0]) == [{}]
     assert not build_plan(OPENED._replace(accept=names(code)), seen).refusals
 
 
@@ -75,7 +76,7 @@ def test_a_declaration_has_to_be_in_the_event_log():
 def test_a_wanted_member_that_is_down_is_no_success(goal):
     assert check_result(goal, site(production())) == []
     refusals = check_result(goal, site(production(down="p2")))
-    assert verdict(refusals) == [Refused("NOT_SERVING", "p2", HARD, RemedyAction.CHECK_PODS, "p2")]
+    assert verdict(refusals) == [Refused("NOT_SERVING", "p2", HARD, remedies.check_pods("p2"))]
     assert check_result(goal._replace(kind="prepare"), site(production(down="p2"))) == []
 
 
@@ -114,8 +115,8 @@ def test_a_cluster_that_is_missing_is_left_to_the_goal():
 def test_an_expansion_does_not_end_below_its_target_unasked():
     goal, serving = Goal("expand", "d1"), site(accepted_recovery(), service="d1")
     (refusal,) = check_expanded_size(goal, serving)
-    assert (refusal.code, refusal.about, refusal.risk) == ("TOO_FEW_NODES", accepted_recovery().name, DELAY)
-    assert "1 of 3 nodes" in refusal.why and "fortanix_dsm.expand_cluster" in refusal.remedy.text
+    assert (refusal.code, refusal.subject, refusal.risk) == ("TOO_FEW_NODES", accepted_recovery().name, DELAY)
+    assert "1 of 3 nodes" in refusal.message and "fortanix_dsm.expand_cluster" in refusal.remedy
     for same in ({"only_if_served": True}, {"accept": names("TOO_FEW_NODES:other")}):
         assert check_expanded_size(goal._replace(**same), serving) == [refusal]
     for other in (

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from plan_sites import HARD, IN_WORDS, Refused, cases, names, production, site, verdict, with_host, words
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DELAY
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_rules import (
     move_is_meant,
@@ -15,8 +16,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import JOIN
 
 TOO_FEW = Refused("BELOW_MINIMUM", "prod", DELAY, IN_WORDS)
-NOT_CONFIRMED = Refused("CONFIRM_MISSING", "", HARD, IN_WORDS)
-WRONGLY_CONFIRMED = Refused("CONFIRM_OTHER_HOST", "", HARD, IN_WORDS)
+NOT_CONFIRMED = Refused("CONFIRM_MISSING", "", HARD, build_rerun(dsm_confirm="p1,p2,p3"))
+WRONGLY_CONFIRMED = Refused("CONFIRM_OTHER_HOST", "", HARD, build_rerun(dsm_confirm="p1,p2,p3"))
 HEALTHY = site(production(), empty="n1 n2 n3")
 P2_FOR_P3 = Goal("replace", "p2", broken_node="p3")
 
@@ -48,7 +49,7 @@ def test_a_move_is_meant(goal, seen, expected):
 @cases("move_to variable", {"a failback": ("", "dsm_home_nodes"), "another move": ("n1,n2", "dsm_move_to")})
 def test_the_fix_for_too_few_nodes_names_the_variable_that_lists_them(move_to, variable):
     (refusal,) = move_is_meant(move("n1 n2")._replace(move_to=move_to), HEALTHY)
-    assert variable in refusal.remedy.text.split()
+    assert variable in refusal.remedy.split()
 
 
 def test_the_remedy_confirms_all_nodes_that_a_move_wipes():

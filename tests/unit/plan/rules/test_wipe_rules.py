@@ -18,15 +18,17 @@ from plan_sites import (
     recovery,
     rehearsal,
     site,
+    start,
     unknown,
     verdict,
     with_host,
     words,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, DELAY
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, DELAY, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice, Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import Remedy, RemedyAction
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.wipe_rules import (
     a_person_allows_it,
     a_token_names_the_recovery,
@@ -60,7 +62,7 @@ def against(rule, goal, seen, host="d1"):
 
 
 def in_use(code):
-    return [Refused(code, "d1", HARD, RemedyAction.OTHER_HOST, "d1")]
+    return [Refused(code, "d1", HARD, remedies.choose_other_host("d1"))]
 
 
 @cases(
@@ -87,8 +89,11 @@ def test_no_member_of_a_cluster_that_clients_reach_is_wiped(seen, expected):
     assert verdict(against(serves_nobody, PREPARE, seen)) == expected
 
 
-def led_here(action=RemedyAction.LEAD_AWAY, hosts="d1", about="rec", code="SERVICE_LEADS_HERE"):
-    return [Refused(code, about, HARD, action, hosts)]
+LEAD_AWAY = remedies.lead_away("d1")
+
+
+def led_here(ways=LEAD_AWAY, about="rec", code="SERVICE_LEADS_HERE"):
+    return [Refused(code, about, HARD, ways)]
 
 
 @cases(
@@ -99,7 +104,7 @@ def led_here(action=RemedyAction.LEAD_AWAY, hosts="d1", about="rec", code="SERVI
         "even a rehearsal": (
             PREPARE,
             site(rehearsal(), service="d1", isolated="d1"),
-            led_here(RemedyAction.DECLARE, about="trial"),
+            led_here(remedies.declare("d1"), about="trial"),
         ),
         "nobody is to keep one whose isolation is seen to hold": (
             PREPARE,
@@ -117,7 +122,7 @@ def led_here(action=RemedyAction.LEAD_AWAY, hosts="d1", about="rec", code="SERVI
         "who starts over may also go on": (
             START_OVER,
             site(recovery(), service="d1"),
-            led_here(RemedyAction.GO_ON_OR_LEAD_AWAY),
+            led_here(),
         ),
         "the remedy names the confirmed host": (
             Goal("abort", "d2"),
@@ -147,7 +152,7 @@ FAILED = empty_recovery(has_failed=True, restored_on="d1")
 )
 def test_people_are_told_how_to_keep_what_was_restored_by_hand(goal, cluster, offered):
     (refusal,) = against(serves_nobody, goal, site(cluster, service="d1"))
-    assert (refusal.remedy == Remedy(RemedyAction.KEEP_RESTORED_BY_HAND, "d1", "rec")) is offered
+    assert (refusal.ways == (remedies.keep_manual_restore("d1", cluster),)) is offered
 
 
 def by_records(*clusters, answers=True, assumed=True, **fields):
@@ -179,7 +184,11 @@ def test_a_person_may_know_better_than_the_records_that_clients_have_left(seen, 
 @cases(
     "goal seen expected",
     {
-        "DSM is down there": (ABORT, by_records(recovery(THREE, down="d1"), production()), led_here(IN_WORDS, "")),
+        "DSM is down there": (
+            ABORT,
+            by_records(recovery(THREE, down="d1"), production()),
+            led_here(build_rerun(dsm_dr_host="d2", dsm_confirm="d2")),
+        ),
         "DSM runs there": (ABORT, by_records(recovery(THREE, down="d2"), production()), MAY_HAVE_LEFT),
         "the host is silent": (
             Goal("abort", "d2"),
@@ -239,7 +248,8 @@ def test_a_recovery_without_data_needs_no_name(goal, cluster, is_free):
     assert (against(a_person_allows_it, goal, site(cluster)) == []) is is_free
 
 
-RETIRED = Refused("RETIRED_MEMBER", "d1", DATA_LOSS, IN_WORDS)
+ATTEST = build_rerun(dsm_attested_by="YOUR-NAME")
+RETIRED = Refused("RETIRED_MEMBER", "d1", DATA_LOSS, ATTEST)
 
 
 @cases(
@@ -247,11 +257,11 @@ RETIRED = Refused("RETIRED_MEMBER", "d1", DATA_LOSS, IN_WORDS)
     {
         "a member of production": (
             site(production(WITH_D1)),
-            Refused("NODE_IN_PRODUCTION", "d1", HARD, RemedyAction.OTHER_HOST, "d1"),
+            Refused("NODE_IN_PRODUCTION", "d1", HARD, remedies.choose_other_host("d1")),
         ),
         "its guest": (
             site(production(WITH_D1, guests="d1")),
-            Refused("NODE_IN_PRODUCTION", "d1", HARD, RemedyAction.PREPARE, "d1"),
+            Refused("NODE_IN_PRODUCTION", "d1", HARD, remedies.prepare("d1")),
         ),
         "a recovery that became production": (
             site(accepted_recovery()),
@@ -259,13 +269,13 @@ RETIRED = Refused("RETIRED_MEMBER", "d1", DATA_LOSS, IN_WORDS)
         ),
         "production without a quorum": (
             site(production("d1", quorum=False, missing=names("p2 p3"))),
-            Refused("STRANDED_MEMBER", "d1", DATA_LOSS, RemedyAction.START, "p2,p3"),
+            Refused("STRANDED_MEMBER", "d1", DATA_LOSS, start("p2", "p3")),
         ),
         "a former production": (site(former(OLD_WITH_D1)), RETIRED),
         "what a removal from that has left": (with_host(site(former()), "d1", cluster="old"), RETIRED),
         "an unknown cluster": (
             site(unknown()),
-            Refused("NODE_UNKNOWN", "d1", DATA_LOSS, RemedyAction.FIND_CLIENTS, "d1"),
+            Refused("NODE_UNKNOWN", "d1", DATA_LOSS, remedies.FIND_CLIENTS),
         ),
     },
 )
@@ -289,36 +299,36 @@ def test_the_refusal_says_what_the_host_has(seen, says):
 @cases(
     "goal cluster action",
     {
-        "a preparation": (PREPARE, recovery(), RemedyAction.ABORT),
-        "a rehearsal": (Goal("rehearse", "d1"), recovery(), RemedyAction.ABORT),
-        "an expansion": (Goal("expand", hosts=("d1",)), recovery(), RemedyAction.ABORT_ON_SPARE),
-        "while its restore can go on": (PREPARE, empty_recovery(restoring="b1"), RemedyAction.ABORT),
+        "a preparation": (PREPARE, recovery(), remedies.abort("d1")),
+        "a rehearsal": (Goal("rehearse", "d1"), recovery(), remedies.abort("d1")),
+        "an expansion": (Goal("expand", hosts=("d1",)), recovery(), remedies.abort("d1", dsm_dr_host="d1")),
+        "while its restore can go on": (PREPARE, empty_recovery(restoring="b1"), remedies.abort("d1")),
     },
 )
 def test_only_a_failover_or_a_cancellation_wipes_a_recovery(goal, cluster, action):
-    expected = Refused("NODE_HOLDS_RECOVERY", "d1", HARD, action, "d1")
+    expected = Refused("NODE_HOLDS_RECOVERY", "d1", HARD, action.command)
     assert verdict(against(a_person_allows_it, goal, site(cluster))) == [expected]
 
 
 @cases(
     "clusters first",
     {
-        "production works": ([production()], ""),
-        "it does not": ([], "let the failover finish. Only if it is no longer needed, abort it: "),
+        "production works": ([production()], "abort the recovery"),
+        "it does not": ([], "let the failover finish. Only if it is no longer needed, abort it"),
     },
 )
 def test_a_recovery_that_may_be_needed_is_finished_rather_than_cancelled(clusters, first):
     (refusal,) = against(a_person_allows_it, PREPARE, site(recovery(), *clusters))
-    assert refusal.remedy.first == first
+    assert refusal.ways == (remedies.abort("d1", first),)
 
 
 def test_a_chosen_backup_may_be_needed_while_production_works():
     (refusal,) = against(a_person_allows_it, PREPARE, site(recovery(chosen="b1"), production()))
-    assert refusal.remedy.first.startswith("let the failover finish")
+    assert refusal.ways[0].text.startswith("let the failover finish")
 
 
-NOT_ATTESTED = Refused("NOT_ATTESTED", "d1", DATA_LOSS, RemedyAction.ATTEST, "d1")
-OTHER_BACKUP = Refused("OTHER_BACKUP_RESTORED", "d1", DATA_LOSS, RemedyAction.START_OVER, "d1")
+NOT_ATTESTED = Refused("NOT_ATTESTED", "d1", DATA_LOSS, ATTEST)
+OTHER_BACKUP = Refused("OTHER_BACKUP_RESTORED", "d1", DATA_LOSS, remedies.START_OVER)
 BOTH = [backup(1), backup(2)]
 
 
@@ -358,7 +368,7 @@ def test_the_refusal_names_the_backup_that_a_recovery_has(backups, says):
     assert says in words(against(a_person_allows_it, ANOTHER_BACKUP, site(recovery(), backups=backups)))
 
 
-PRODUCTION_SILENT = Refused("PRODUCTION_SILENT", "d1", HARD, RemedyAction.FAIL_OVER_OR_CONNECT, "d1")
+PRODUCTION_SILENT = Refused("PRODUCTION_SILENT", "d1", HARD, [build_rerun(), remedies.fail_over("d1").command])
 
 
 @cases(
@@ -383,7 +393,7 @@ def test_a_production_that_only_the_store_reaches_could_serve():
     assert verdict(against(a_person_allows_it, ABORT, seen)) == [NOT_ATTESTED]
 
 
-ONLY_COPY = Refused("ONLY_COPY", "d1", DATA_LOSS, RemedyAction.SHIP)
+ONLY_COPY = Refused("ONLY_COPY", "d1", DATA_LOSS, remedies.SHIP)
 LAST_KEYS = Refused("ONLY_COPY", "d1", DATA_LOSS, IN_WORDS)
 
 
@@ -460,7 +470,14 @@ def test_the_refusal_warns_if_all_keys_are_at_stake():
 
 
 def token(host="d1"):
-    return [Refused("WAS_OPENED", "rec", DATA_LOSS, RemedyAction.FIND_WRITES, host)]
+    return [
+        Refused(
+            "WAS_OPENED",
+            "rec",
+            DATA_LOSS,
+            Way(f"find out whether clients are using the cluster on {host} or have written to it. If so, keep it"),
+        )
+    ]
 
 
 @cases(
@@ -504,8 +521,8 @@ def test_only_the_token_accepts_it(accepted, passes):
 TRIED = ABORT._replace(last_backups=(Step(TAKE_LAST_BACKUP, cluster="rec", after_backup=1),))
 
 
-def unsaved(action, hosts=""):
-    return [Refused("WRITES_MISSING", "rec", DATA_LOSS, action, hosts)]
+def unsaved(ways):
+    return [Refused("WRITES_MISSING", "rec", DATA_LOSS, ways)]
 
 
 def with_final_backup(number):
@@ -516,15 +533,19 @@ def with_final_backup(number):
     "goal seen expected",
     {
         "this run has saved it": (TRIED, with_final_backup(2), []),
-        "only an earlier run has": (TRIED, with_final_backup(1), unsaved(RemedyAction.REPAIR_LAST_BACKUP, "d1")),
-        "the backup has failed": (TRIED, site(recovery()), unsaved(RemedyAction.REPAIR_LAST_BACKUP, "d1")),
+        "only an earlier run has": (TRIED, with_final_backup(1), unsaved(remedies.RERUN)),
+        "the backup has failed": (TRIED, site(recovery()), unsaved(remedies.RERUN)),
         "no client can have reached it": (ABORT, site(recovery(), production(), service="p1", isolated="d1"), []),
-        "the store is silent": (ABORT, site(recovery(), store=None), unsaved(RemedyAction.OTHER_STORE)),
-        "it has no quorum": (ABORT, site(recovery(quorum=False)), unsaved(RemedyAction.CHECK_PODS, "d1")),
+        "the store is silent": (
+            ABORT,
+            site(recovery(), store=None),
+            unsaved(build_rerun(dsm_store_group="dsm_second_store")),
+        ),
+        "it has no quorum": (ABORT, site(recovery(quorum=False)), unsaved(remedies.check_pods("d1"))),
         "no command starts a backup": (
             ABORT,
             site(recovery(), unset=names("dsm_backup_now_argv")),
-            unsaved(RemedyAction.SET),
+            unsaved(remedies.set_variable("dsm_backup_now_argv")),
         ),
         "its restore has failed": (START_OVER, site(FAILED), unsaved(IN_WORDS)),
         "and the operator may still keep it": (FAIL_OVER, site(FAILED), []),
@@ -537,7 +558,9 @@ def test_the_loss_of_a_final_backup_needs_an_answer_of_its_own(goal, seen, expec
 
 # -- failed_restore_was_not_finished -----------------------------------------------------------------------------------
 
-KEEP_OR_WIPE = [Refused("HALF_DONE", "rec", DATA_LOSS, RemedyAction.KEEP_OR_RESTORE_AGAIN, "d1")]
+KEEP_OR_WIPE = [
+    Refused("HALF_DONE", "rec", DATA_LOSS, [remedies.keep_manual_restore("d1", FAILED), remedies.START_OVER.command])
+]
 NOT_RUNNING = FAILED._replace(state=STARTING)
 
 
@@ -589,8 +612,8 @@ def test_a_run_leaves_alone_what_another_has_created_since_it_began(goal, seen, 
 # -- last_writes_are_saved ---------------------------------------------------------------------------------------------
 
 
-def writes_missing(action, hosts=""):
-    return [Refused("WRITES_MISSING", "old", DATA_LOSS, action, hosts)]
+def writes_missing(ways):
+    return [Refused("WRITES_MISSING", "old", DATA_LOSS, ways)]
 
 
 @cases(
@@ -604,11 +627,11 @@ def writes_missing(action, hosts=""):
         ),
         "it is alone, and the store is silent": (
             site(former("d1"), production(), store=None),
-            writes_missing(RemedyAction.OTHER_STORE),
+            writes_missing(build_rerun(dsm_store_group="dsm_second_store")),
         ),
         "it has no quorum": (
             site(former(OLD_WITH_D1, quorum=False)),
-            writes_missing(RemedyAction.START_FORMER, "its other nodes"),
+            writes_missing([remedies.start_apart("its other nodes"), remedies.RERUN]),
         ),
         "an earlier run has taken a last backup": (
             site(former("d1"), backups=[backup(of="old", is_last=True)]),
@@ -629,24 +652,24 @@ def test_a_former_production_keeps_a_majority_until_its_last_backup_is_stored(se
 @cases(
     "cluster backups action first",
     {
-        "it has no last backup": (former(OLD_WITH_D1, quorum=False), [], RemedyAction.SAVE_FORMER_APART, ""),
+        "it has no last backup": (former(OLD_WITH_D1, quorum=False), [], remedies.SAVE_FORMER, ""),
         "it has one from an earlier run": (
             former(OLD_WITH_D1, quorum=False),
             [backup(of="old", is_last=True)],
-            RemedyAction.SAVE_FORMER_APART,
-            "if no client has used that cluster since its final backup, override this refusal. Otherwise, ",
+            remedies.SAVE_FORMER,
+            "if no client has used that cluster since its final backup, override this refusal",
         ),
         "starting its nodes would not help": (
             former(OLD_WITH_D1, quorum=False, certificate_problem="expired"),
             [],
-            RemedyAction.TRUST_CERTIFICATE,
-            "",
+            remedies.TRUST_CERTIFICATE,
+            remedies.TRUST_CERTIFICATE.text,
         ),
     },
 )
 def test_a_failover_leaves_the_last_backup_to_a_run_of_its_own(cluster, backups, action, first):
     (refusal,) = against(last_writes_are_saved, FAIL_OVER, site(cluster, backups=backups))
-    assert (refusal.remedy.action, refusal.remedy.first) == (action, first)
+    assert action in refusal.ways and refusal.ways[0].text == first
 
 
 def test_a_recovery_that_was_taken_back_needs_no_last_backup_to_be_cancelled():
@@ -682,7 +705,7 @@ def test_the_refusal_says_since_when_writes_would_be_lost(backups, since):
         "members are silent": (
             ABORT,
             site(recovery(THREE), silent="d2 d3"),
-            [Refused("MEMBER_SILENT", "rec", DELAY, RemedyAction.START, "d2,d3")],
+            [Refused("MEMBER_SILENT", "rec", DELAY, start("d2", "d3"))],
         ),
         "all respond, even without DSM": (ABORT, site(recovery(THREE, down="d3")), []),
         "in another goal": (START_OVER, site(recovery(THREE), silent="d3"), []),
