@@ -93,7 +93,7 @@ def _build_plan_fields(run: RunNotes) -> SummaryFields:
     fields = last.fields.extended(
         SummaryFields(
             error=[last.alarm] if run.has_failed else [],
-            warning=[last.accepted_loss, last.warning, *last.choice_warnings],
+            warning=[last.accepted_loss, *last.warning],
             plan=_list_planned_steps(run),
             note=_list_plan_notes(run),
         )

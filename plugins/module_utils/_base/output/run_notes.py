@@ -38,10 +38,8 @@ class PlanDigest(t.NamedTuple):
     standing_meanwhile: t.Sequence[Entry] = ()
     #: What the operator must do immediately if the run ends during that step
     alarm: Entry = ""
-    #: A warning about the current state of the site
-    warning: Entry = ""
-    #: Warnings about failover choices that come from the inventory
-    choice_warnings: t.Sequence[Entry] = ()
+    #: Warnings about the current state of the site, and about failover choices that come from the inventory
+    warning: t.Sequence[Entry] = ()
     steps: t.Sequence[str] = ()
     notes: t.Sequence[Entry] = ()
     #: Which backup is restored, followed by the data that it lacks

@@ -17,14 +17,16 @@ from ..facts.backup_choice import should_decrypt
 from ..facts.disaster_time import find_reported_disaster_time
 from ..facts.site_facts import list_guests
 from ..notes import plan_notes
-from ..notes.data_loss import describe_existing_restore
+from ..notes.data_loss import describe_existing_restore, describe_newer_data, describe_selection
 from ..observe.host_reports import list_reported_endpoints
 from ..plan_types import Goal, Plan
 from ..planner import build_plan, predict_site
+from ..rules.loss_wording import describe_unread_places
 from ..rules.newer_data import warn_of_newer_data
 from ..site import Cluster, Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
+from ..steps.recovery_steps import RESTORE
 from ..steps.service_steps import REDIRECT
 from . import failover_loss, move_wording, plan_wording
 from .active_cluster import build_standing_fields, describe_guest, list_failover_authors
@@ -56,8 +58,7 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         standing_meanwhile=_format_state_during_step(goal, planned, site),
         alarm=move_wording.warn_of_equal_sites(goal, site, planned)
         or plan_notes.warn_before_first_backup(goal, planned),
-        warning=planned.warning[0] if planned.warning else "",
-        choice_warnings=planned.warning[1:],
+        warning=planned.warning,
         data_loss=loss.describe_in_full(),
         unneeded=_list_unneeded_acceptances(goal, planned, site),
         accepted_loss=loss.describe_acceptance(),
@@ -217,9 +218,26 @@ class _FailoverLoss:
             # The first note only identifies the backup, unless it warns that decryption may fail.
             if should_decrypt(origin, self._site.nodes[self._goal.host]):
                 notes = notes[1:]
-        # The client gate's refusal gives the same facts about the backup and the newer data.
-        is_loss_refused = any(refusal.code == "NEWER_BACKUP" for refusal in planned.refusals)
-        return [note for note in notes if isinstance(note, Way) or not is_loss_refused]
+        reported = self._list_reported_notes()
+        return [note for note in notes if note not in reported]
+
+    def _list_reported_notes(self) -> list[str]:
+        """Return the notes whose facts the client gate already states in a refusal or a warning."""
+        goal = self._goal
+        planned = self._planned
+        site = self._run.site
+        restore = next((step for step in reversed(planned.steps) if step.kind is RESTORE), None)
+        chosen = site.find_numbered_backup(restore.backup) if restore else None
+        if not restore or not chosen:
+            return []
+        node = site.nodes[restore.host]
+        if any(refusal.code == "NEWER_BACKUP" for refusal in planned.refusals):
+            selection = [describe_selection(chosen, node)] if should_decrypt(chosen, node) else []
+            return [*selection, *describe_newer_data(chosen, node, goal.choice, site)]
+        is_warned = bool(
+            site.unread and planned.warning and warn_of_newer_data(goal, predict_site(planned.steps, site))
+        )
+        return [f"{describe_unread_places(site)}."] if is_warned else []
 
     def _has_meaningful_age(self, recovery: Cluster) -> bool:
         """Return whether the backup's age indicates the data loss.

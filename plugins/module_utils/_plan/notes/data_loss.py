@@ -44,12 +44,28 @@ def format_restore_notes(site: Site, node: Node, number: int | None, choice: Bac
     chosen = site.find_numbered_backup(number)
     if not chosen:
         return
-    verb = "Selected" if should_decrypt(chosen, node) else "As a last resort, the run can try"
-    yield f"{verb} backup {chosen.name or chosen.number}{_format_time_taken(chosen)}."
+    yield describe_selection(chosen, node)
     newer = list(list_skipped_backups(site, node, number, choice))
-    yield from _explain_skipped_backups(chosen, newer)
+    yield from _explain_untried_backups(newer)
     yield from _describe_maybe_good_backups(newer, choice)
     yield from _describe_maybe_newer_backup(chosen, choice, site)
+    yield from describe_newer_data(chosen, node, choice, site)
+    if stray := _find_later_foreign_backup(chosen, choice, site):
+        yield (
+            f"Backup {stray.name} was taken later, but is attributed to a former production cluster. This may be "
+            "wrong if both clusters delivered to the same directory. To restore a specific backup, set dsm_backup_id."
+        )
+
+
+def describe_selection(chosen: Backup, node: Node) -> str:
+    verb = "Selected" if should_decrypt(chosen, node) else "As a last resort, the run can try"
+    return f"{verb} backup {chosen.name or chosen.number}{_format_time_taken(chosen)}."
+
+
+def describe_newer_data(chosen: Backup, node: Node, choice: BackupChoice, site: Site) -> t.Iterator[str]:
+    """Yield notes on the data that the selected backup lacks. The client gate's refusal gives the same facts."""
+    newer = list(list_skipped_backups(site, node, chosen.number, choice))
+    yield from _explain_skipped_backups(chosen, newer)
     if newer:
         until_the_newest = f"{_format_time_lost(chosen, newer)} up to the newest backup"
         yield f"Everything written after {chosen.name} will be lost: {until_the_newest}, plus any later writes."
@@ -58,11 +74,6 @@ def format_restore_notes(site: Site, node: Node, number: int | None, choice: Bac
         yield f"A backup on the delivery host is {later} newer than {chosen.name}, but has not been shipped yet."
     if site.unread and not newer and not site.production_with_quorum():
         yield f"{describe_unread_places(site)}."
-    if stray := _find_later_foreign_backup(chosen, choice, site):
-        yield (
-            f"Backup {stray.name} was taken later, but is attributed to a former production cluster. This may be "
-            "wrong if both clusters delivered to the same directory. To restore a specific backup, set dsm_backup_id."
-        )
 
 
 def _explain_skipped_backups(chosen: Backup, newer: t.Sequence[SkippedBackup]) -> t.Iterator[str]:
@@ -73,6 +84,9 @@ def _explain_skipped_backups(chosen: Backup, newer: t.Sequence[SkippedBackup]) -
         is_of_another = all(other.backup.cluster != chosen.cluster for other in alike)
         which = "Backups from a later production cluster" if is_of_another else "Newer backups"
         yield f"{which} are skipped ({code}): {_name_skipped_backups(alike)}, because {alike[0].why}."
+
+
+def _explain_untried_backups(newer: t.Sequence[SkippedBackup]) -> t.Iterator[str]:
     if untried := [other for other in newer if other.is_untried]:
         yield (
             f"Newer backups will not be tried ({untried[0].code}): {_name_skipped_backups(untried)}, because "

@@ -15,6 +15,7 @@ from ..._base.reasons import read_failure_reasons
 from ..._cluster.event_log import EventLog
 from ..._store.backups import backup_time
 from ..._store.backups.stored_backups import (
+    NO_TIMES,  # noqa: F401  # LEGACY
     TimeSettings,  # noqa: F401  # LEGACY
     describe_suspicion,
     list_member_machines,

@@ -4,4 +4,4 @@
 
 """LEGACY: delete this file. No side effects."""
 
-from ..facts.site_facts import list_recovery_hosts  # noqa: F401
+from ..goals.goal_rules import *  # noqa: F403
