@@ -21,7 +21,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Risk, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Plan, Refusal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
@@ -192,6 +192,10 @@ def start(*hosts: str) -> ManualStep:
 def words(refusals: t.Iterable[Refusal]) -> str:
     """Return all that people read."""
     return " ".join(map(format_entry, refusals))
+
+
+def warning_of(planned: Plan) -> str:
+    return " ".join(map(format_entry, planned.warning))
 
 
 def verdict(refusals: t.Iterable[Refusal]) -> list[Refused]:

@@ -396,7 +396,8 @@ def _build_key_check_arguments(run: ObservedRun, step: Step) -> Data:
     """Return the restore arguments, plus any reason for a rehearsal to fail even though its keys work."""
     cluster = run.site.cluster_on(step.host)
     is_rehearsal = run.goal.kind == "rehearse"
-    too_old = check_rehearsal_fallback(run.goal, cluster, run.site) if cluster and is_rehearsal else ""
+    problems = check_rehearsal_fallback(run.goal, cluster, run.site) if cluster and is_rehearsal else []
+    too_old = [problem.as_dict() for problem in problems]
     for_tasks = node_lists.build_isolation_nodes(run, step.host)
     return {**_build_recovery_arguments(run, step), "too_old": too_old, "for_tasks": for_tasks}
 

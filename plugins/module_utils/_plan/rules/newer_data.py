@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from ..._base.output.playbook_commands import HOST, build_command, build_rerun, format_command, format_prepare_command
+from ..._base.output.playbook_commands import HOST, build_command, build_prepare_command, build_rerun
 from ..._base.parsers.entered_times import TIME_FORM
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ..._base.problems import OLDER_DATA, Fix, Problem, Way, list_ways
@@ -165,24 +165,26 @@ def omits_noted_choice(goal: Goal, recovery: Cluster) -> bool:
     return recovery.backup_was_chosen and not goal.choice.is_given
 
 
-def check_rehearsal_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> str:
-    """Return the failure message for a rehearsal that fell back to an older backup and missed the RPO target, or ""."""
+def check_rehearsal_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> list[Problem]:
+    """Return a problem if a rehearsal fell back to an older backup and missed the RPO target."""
     site = _restrict_to_rehearsal_candidates(rehearsal, site)
     loss = find_data_loss(goal, goal.host, rehearsal._replace(passed_over=()), site)
     if not loss or not loss.newer:
-        return ""
+        return []
     is_within_target = loss.newer.seconds <= site.target_data_loss
     if is_within_target:
-        return ""
+        return []
     is_fault_of_backup = loss.newer.newest.is_damaged or loss.newer.newest.suspect
     if is_fault_of_backup:
-        advice = f"find out what is wrong with the newer backups: {format_command('verify_backups')}"
+        advice = Way("find out what is wrong with the newer backups", build_command("verify_backups"))
     else:
-        advice = (
+        advice = Way(
             "if the master key was rotated, set dsm_master_key_rotated_at. If production was upgraded, install the "
-            f"same DSM version on {goal.host}. Then prepare the node again: {format_prepare_command(goal.host)}"
+            f"same DSM version on {goal.host}. Then prepare the node again",
+            build_prepare_command(goal.host),
         )
-    return f"NEWER_BACKUP: {describe_loss(goal.host, rehearsal, loss._replace(age=None), site)}. Fix: {advice}"
+    message = describe_loss(goal.host, rehearsal, loss._replace(age=None), site)
+    return [Problem("NEWER_BACKUP", message, advice, subject=goal.host)]
 
 
 def _restrict_to_rehearsal_candidates(rehearsal: Cluster, site: Site) -> Site:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from plan_sites import site
+from plan_sites import list_reruns, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.command_hosts import (
     list_silent_command_hosts,
@@ -44,12 +44,12 @@ def test_the_refusal_names_the_variable_that_has_chosen_the_host(step, given, va
     assert {refusal.subject for refusal in found} == variables
     for refusal in found:
         assert refusal.is_hard
-        assert refusal.remedy.endswith(f"add -e {refusal.subject}=OTHER-HOST")
+        assert list_reruns(refusal) == [{refusal.subject: "OTHER-HOST"}]
 
 
 def test_a_second_store_is_proposed():
     (refusal,) = refusals("isolate", ON_THE_STORE, stores=["store1", "store2"])
-    assert refusal.remedy.endswith("add -e dsm_control_host=store2")
+    assert list_reruns(refusal) == [{"dsm_control_host": "store2"}]
 
 
 def test_a_host_that_has_missed_one_question_is_not_given_up():

@@ -9,6 +9,7 @@ import re
 from plan_sites import backup, cases, empty_recovery, former, production, recovery, rehearsal, site, unknown
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import last_copies
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes.plan_notes import warn_of_secrets
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
@@ -82,4 +83,4 @@ def test_a_staged_backup_only_goes_if_its_keys_are_elsewhere(maker, seen, going)
 def test_a_site_without_sgx_is_told_what_the_copy_lacks(kind, hosts, warned):
     seen = site(production(), former(), rehearsal(), service="p1", isolated="d1")
     planned = Plan(tuple(Step(RESET, host) for host in hosts.split()), ())
-    assert bool(last_copies.warn_of_secrets(Goal(kind), planned, seen)) is warned
+    assert bool(warn_of_secrets(Goal(kind), planned, seen)) is warned

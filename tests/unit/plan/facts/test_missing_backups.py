@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from plan_sites import RECORDED, accepted_recovery, backup, cases, names, production, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import CHECK_BACKUP_JOB
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.missing_backups import (
     BackupCause,
     find_backup_obstacle,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.backup_wording import (
+    CHECK_BACKUP_JOB,
     explain_backup_obstacle,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import ProductionGeneration, Site
@@ -45,7 +45,7 @@ FAILURE = {"error_code": "SOURCE_EMPTY", "msg": "No backup was found.", "remedy"
 def test_the_observed_cause(seen: Site, cause: BackupCause) -> None:
     obstacle = find_backup_obstacle(seen)
     assert obstacle.cause is cause
-    blames_dsm = explain_backup_obstacle(obstacle).remedy == CHECK_BACKUP_JOB
+    blames_dsm = explain_backup_obstacle(obstacle).ways == (CHECK_BACKUP_JOB,)
     assert blames_dsm is (cause is BackupCause.NOT_DELIVERED)
 
 
@@ -59,5 +59,5 @@ def test_the_observed_cause(seen: Site, cause: BackupCause) -> None:
 )
 def test_a_failed_shipment_reports_the_same_cause(seen: Site, code: str, fix: str) -> None:
     obstacle = find_backup_obstacle(seen._replace(**EMPTY))
-    missing = {"cause": obstacle.cause.value, **explain_backup_obstacle(obstacle)._asdict()}
-    assert fix in explain_shipment_failure({**FAILURE, "error_code": code}, missing).partition("Fix: ")[2]
+    missing = {"cause": obstacle.cause.value, **explain_backup_obstacle(obstacle).as_dict()}
+    assert fix in explain_shipment_failure({**FAILURE, "error_code": code}, missing)["reasons"][0]["remedy"]

@@ -16,9 +16,11 @@ from plan_sites import (
     names,
     production,
     recovery,
+    remedy,
     site,
 )
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Condition, When
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
     build_standing_fields,
@@ -26,6 +28,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import UNKNOWN, Move, ProductionGeneration
 
 ALL = "p1 p2 p3"
@@ -34,6 +37,7 @@ VPN_IS_DOWN = {**OUT_OF_REACH, "reached_by_store": names(ALL)}
 BY_NAME = frozenset({"IS_IT_OFF", "NOT_ATTESTED"})
 OPEN = Goal("open", "d1", accept=BY_NAME)
 BACKUPS = [backup(opens_on="d1 d2")]
+POWER_OFF_IF_UNUSABLE = remedies.power_off("p1,p2,p3", Condition(When.UNUSABLE, ("p1", "p2", "p3")))
 
 
 def told(seen, log=None):
@@ -58,7 +62,10 @@ def told(seen, log=None):
             site(production(), recovery(), service="p1 d1"),
             "one on p1, p2, p3 and another on d1",
         ),
-        "the former one serves": (site(production(), former(), service="o1"), "o1 (operational). This is a former"),
+        "the former one serves": (
+            site(production(), former(), service="o1"),
+            "o1 (operational). Another cluster has been approved",
+        ),
         "a recovery waits": (
             site(recovery(), silent=ALL, backups=BACKUPS),
             "on d1 is not serving clients. It holds backup backup-1.",
@@ -112,9 +119,9 @@ def test_a_node_that_joined_later_is_not_reported_as_the_target_of_the_failover(
     assert list_failover_authors(seen, log) == ["The failover was started at 2026-01-01T13:00:00Z."]
 
 
-def remedy(goal, seen):
+def list_fix(goal, seen):
     (refusal,) = build_plan(goal, seen).refusals
-    return refusal.remedy
+    return refusal.ways
 
 
 @cases(
@@ -134,21 +141,23 @@ def remedy(goal, seen):
     },
 )
 def test_calling_the_recovery_off_comes_before_any_switch_off_and_works(seen):
-    text = remedy(OPEN, seen)
-    assert text.index("abort_recovery -e dsm_confirm=d1") < text.index("Only if") < text.index("poweroff")
+    abort, power_off, _rerun = list_fix(OPEN, seen)
+    assert abort.command == remedies.abort("d1").command
+    assert power_off == POWER_OFF_IF_UNUSABLE
     assert build_plan(Goal("abort", "d1", accept=BY_NAME), seen).refusals == ()
 
 
 def test_a_failover_that_has_not_begun_is_just_left():
-    text = remedy(OPEN, site(empty="d1", backups=BACKUPS, **VPN_IS_DOWN))
-    assert text.index("no failover is needed") < text.index("poweroff")
-    assert "abort_recovery" not in text
+    stop, power_off, _rerun = list_fix(OPEN, site(empty="d1", backups=BACKUPS, **VPN_IS_DOWN))
+    assert "no failover is needed" in stop.text and not stop.command
+    assert power_off == POWER_OFF_IF_UNUSABLE
 
 
 def test_a_survivor_without_a_majority_is_switched_off_unless_waiting_helps():
     survivor = production("p1", quorum=False)
     seen = site(survivor, recovery(keys_proved=True), isolated="d1", api_responds=names("p1"), backups=BACKUPS)
-    assert remedy(OPEN, seen).index("wait") < remedy(OPEN, seen).index("ssh p1 sudo poweroff")
+    wait, power_off, _rerun = list_fix(OPEN, seen)
+    assert "wait" in wait.text and power_off == remedies.power_off("p1", remedies.OTHERWISE)
 
 
 @cases("reached codes", {"it is isolated": ("", []), "the store reaches it": ("d2", ["NEWER_RECOVERY"])})

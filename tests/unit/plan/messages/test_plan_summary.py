@@ -8,7 +8,10 @@ from typing import Any
 
 from plan_sites import RECORDED, accepted_recovery, backup, cases, names, production, recovery, rehearsal, site
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import list_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import (
     ObservedRun,
     RunSettings,
@@ -42,6 +45,9 @@ def observe(goal: Goal, seen: Site, check_mode: bool = False) -> ObservedRun:
     return ObservedRun(goal, seen, hosts, reports, RunSettings(accepted_by="Ada", check_mode=check_mode))
 
 
+OLD_BACKUP = backup(1, opens_on="d1", taken=BackupTime.at(0))
+
+
 def summarise(goal: Goal, seen: Site, check_mode: bool = False) -> PlanDigest:
     return build_plan_summary(observe(goal, seen, check_mode), build_plan(goal, seen), answer=[])
 
@@ -61,7 +67,7 @@ def test_an_accepted_data_loss_is_still_reported_when_clients_are_served() -> No
     accepting = goal._replace(accept=frozenset({question.token}))
 
     assert summarise(accepting, isolated).accepted_loss.endswith("Redirecting clients will make it final.")
-    assert summarise(accepting, served).accepted_loss == f"THIS LOSS IS ACCEPTED by Ada: {question.why}."
+    assert summarise(accepting, served).accepted_loss == f"THIS LOSS IS ACCEPTED by Ada: {question.message}."
     assert not summarise(goal, served).accepted_loss
 
 
@@ -76,9 +82,9 @@ def test_equal_sites_offer_no_command_before_the_dns_change() -> None:
     seen = site(production("p1 p2 h1 h2"), service="p1 p2", move=Move(("h1", "h2")))
     goal = Goal("move", hosts=("h1", "h2"))
     before_redirection = warn_of_equal_sites(goal, seen, Plan((Step(REDIRECT, "h1"),)))
-    assert "ARE EQUAL" in before_redirection
-    assert "ansible-playbook" not in before_redirection
-    assert "dsm_open_service=true" in warn_of_equal_sites(goal, seen, Plan(()))
+    assert "ARE EQUAL" in format_entry(before_redirection)
+    assert not list_commands([before_redirection])
+    assert list_commands([warn_of_equal_sites(goal, seen, Plan(()))]) == [build_rerun(dsm_open_service="true")]
 
 
 def test_a_finished_failover_has_separate_fields() -> None:
@@ -166,3 +172,22 @@ def test_an_abort_ends_the_noted_time_until_another_is_typed() -> None:
 )
 def test_a_rehearsal_reports_the_observed_state_of_its_host(seen: Site, state: str) -> None:
     assert observe(Goal("rehearse", "d1"), seen).judge_rehearsal_host() == state
+
+
+@cases(
+    "newer",
+    {
+        "it waits on the delivery host": ({"unshipped": (backup(0, taken=BackupTime.at(90_000)),)},),
+        "it is damaged": (
+            {"backups": [OLD_BACKUP, backup(2, opens_on="d1", taken=BackupTime.at(90_000), verified=False)]},
+        ),
+    },
+)
+def test_a_refused_data_loss_is_stated_once(newer) -> None:
+    seen = site(empty="d1", **{"backups": [OLD_BACKUP], **newer})
+    goal = Goal("open", "d1", accept=frozenset({"IS_IT_OFF"}), only_checks=True)
+    planned = build_plan(goal, seen)
+    assert [refusal.code for refusal in planned.refusals] == ["NEWER_BACKUP"]
+    assert len(planned.restore_notes) > 1
+    digest = summarise(goal, seen)
+    assert not digest.restore_notes and not digest.warning

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from plan_sites import (
     HARD,
@@ -178,9 +180,9 @@ def test_which_spellings_accept_a_reason():
     refusal = Refusal("CODE", long, "why", "do", OLDER_DATA, seen=("a",))
     for spelling in ("CODE", f"CODE:{long}", f"CODE:{typed}", f"CODE:{typed}:a"):
         assert refusal.is_accepted(names(spelling))
-        assert not refusal._replace(risk=HARD).is_accepted(names(spelling))
+        assert not replace(refusal, risk=HARD).is_accepted(names(spelling))
     assert not refusal.is_accepted(frozenset({"", "CODE:f", f"CODE:{typed}:b"}))
-    assert not refusal._replace(code="WAS_OPENED").is_accepted(names("WAS_OPENED"))
+    assert not replace(refusal, code="WAS_OPENED").is_accepted(names("WAS_OPENED"))
 
 
 # -- the check of the keys ---------------------------------------------------------------------------------------------
@@ -286,3 +288,14 @@ def test_a_closed_vault_is_opened():
     seen = site(unreadable=unreadable("dsm_service_address", "no vault secrets"))
     said = words(setting_rules.goal_can_read_settings(OPEN, seen))
     assert "--ask-vault-pass" in said and "-e dsm" not in said
+
+
+@cases("code", {code: (code,) for code in ("IS_IT_OFF", "NOT_ATTESTED", "HALF_DONE")})
+def test_a_refusal_that_asks_for_a_name_or_an_answer_does_not_offer_its_code(code):
+    data = Refusal(code, "d1", "why", "do", OLDER_DATA).as_dict()
+    assert Problem.from_dict(data).is_hard and data["harm"] == OLDER_DATA
+
+
+def test_other_refusals_keep_their_risk_and_commands_in_plain_data():
+    problem = Problem.from_dict(Refusal("CODE", "d1", "why", remedies.SHIP, OLDER_DATA).as_dict())
+    assert (problem.subject, problem.risk, problem.ways) == ("d1", OLDER_DATA, (remedies.SHIP,))

@@ -8,6 +8,7 @@ from typing import Any
 
 import plan_sites
 import pytest
+from plan_sites import warning_of
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
@@ -180,8 +181,8 @@ def test_a_newer_delivery_is_named_unless_people_do_not_want_it(on_dr: Cluster |
 def test_a_restore_warns_of_a_newer_delivery_and_names_both_commands() -> None:
     ended = advance_goal(FAIL_OVER, Step(CHECK_KEYS, "dr"))
     planned = build_plan(ended, lost(on_dr=RECOVERED, unshipped=(backup(5)._replace(number=0),)))
-    assert planned.refusals == () and "loses 4 hours" in planned.warning
-    assert "ship_backups" in planned.warning and "dsm_start_over=true" in planned.warning
+    assert planned.refusals == () and "loses 4 hours" in warning_of(planned)
+    assert "ship_backups" in warning_of(planned) and "dsm_start_over=true" in warning_of(planned)
 
 
 @pytest.mark.parametrize(
@@ -189,7 +190,7 @@ def test_a_restore_warns_of_a_newer_delivery_and_names_both_commands() -> None:
 )
 def test_a_check_only_offers_to_start_over_if_something_is_restored(on_dr: Cluster | None, starts_over: bool) -> None:
     site = lost(on_dr=on_dr, unshipped=(backup(5)._replace(number=0),))
-    warning = build_plan(accepting(FAIL_OVER, "NEWER_BACKUP")._replace(only_checks=True), site).warning
+    warning = warning_of(build_plan(accepting(FAIL_OVER, "NEWER_BACKUP")._replace(only_checks=True), site))
     assert "ship_backups" in warning and ("dsm_start_over" in warning) is starts_over
 
 
@@ -208,9 +209,10 @@ def test_a_choice_only_counts_in_a_command_that_repeats_it() -> None:
     site = lost(backup(1), backup(3), on_dr=RECOVERED._replace(chosen="before:2026-01-01T02:00:00Z"))
     site = plan_sites.with_host(site, "dr", requested_by="Ada", requested_at="noon")
     assert refused(OPEN, site) == {"NEWER_BACKUP": True} and refused(FAIL_OVER, site) == {}
-    for said in (told(OPEN, site), build_plan(FAIL_OVER, site).warning):
+    for said in (told(OPEN, site), warning_of(build_plan(FAIL_OVER, site))):
         assert "before:2026-01-01T02:00:00Z was chosen by Ada at noon" in said
-        assert "lose all keys created after that backup, add -e dsm_backup_id=before:2026-01-01T02:00:00Z" in said
+        assert "lose all keys created after that backup" in said
+        assert "-e dsm_backup_id=before:2026-01-01T02:00:00Z" in said
         assert "bring back any damage" in said
     assert "-e dsm_backup_id=id3 -e dsm_start_over=true" in said
     assert refused(OPEN._replace(choice=BackupChoice(frozenset({3}), "2026-01-01T02:00:00Z")), site) == {}
@@ -283,14 +285,14 @@ def test_clients_are_served_without_the_store_and_a_later_run_records_that() -> 
     for store in (None, site.store._replace(problem="read-only")):
         goal = accepting(OPEN, "STORE_UNREADABLE")
         assert steps(goal, site._replace(store=store)) == ["accept", "lift_isolation", "redirect", "enable_backups"]
-        assert build_plan(goal, site._replace(store=store)).warning.startswith("NO BACKUP IS STORED")
+        assert warning_of(build_plan(goal, site._replace(store=store))).startswith("NO BACKUP IS STORED")
     serving = lost(on_dr=RECOVERED._replace(generation=2), service=DR)
     serving.nodes["dr"] = serving.nodes["dr"]._replace(isolated=False)
     assert steps(OPEN, serving) == ["catch_up", "enable_backups"]
 
 
 def test_opening_without_a_name_says_that_no_backups_are_made() -> None:
-    assert "dsm_accepted_by" in build_plan(OPEN._replace(accepted_by_person=False), lost(on_dr=RECOVERED)).warning
+    assert "dsm_accepted_by" in warning_of(build_plan(OPEN._replace(accepted_by_person=False), lost(on_dr=RECOVERED)))
 
 
 def test_a_missing_config_is_copied_if_a_person_trusts_it() -> None:
@@ -414,7 +416,7 @@ def test_a_run_restores_before_it_stops_at_the_gate_and_a_check_predicts_that() 
     site = lost(backup(1), backup(9, verified=False), target_data_loss=7200)
     assert steps(OPEN, site)[0] == "isolate"
     assert refused(OPEN._replace(only_checks=True), site) == {"NEWER_BACKUP": True}
-    assert "This loses 8 hours (target: 2 hours)" in build_plan(FAIL_OVER._replace(only_checks=True), site).warning
+    assert "This loses 8 hours (target: 2 hours)" in warning_of(build_plan(FAIL_OVER._replace(only_checks=True), site))
     assert refused(OPEN, lost(*site.backups, on_dr=RECOVERED, target_data_loss=7200)) == {"NEWER_BACKUP": True}
 
 
@@ -432,7 +434,7 @@ def test_the_step_before_an_approval_asks_what_the_gate_will(site: Site) -> None
     assert question.token in [refusal.token for refusal in build_plan(OPEN, site).refusals]
     accepted = build_plan(accepting(asking, question.token), site)
     assert not accepted.refusals
-    assert "unless you override" not in accepted.warning
+    assert "unless you override" not in warning_of(accepted)
 
 
 def test_the_old_production_may_run_until_the_approval() -> None:
@@ -446,7 +448,7 @@ def test_old_data_is_announced_and_restored_and_only_clients_are_kept_out() -> N
     question = "20 days old (target: 26 hours). This run cannot read the store s1 or the delivery host h"
     for goal, on_dr in ((OPEN, None), (FAIL_OVER, None), (FAIL_OVER, RECOVERED)):
         planned = build_plan(goal, lost(on_dr=on_dr, **late))
-        assert not planned.refusals and question in planned.warning
+        assert not planned.refusals and question in warning_of(planned)
     restored = lost(on_dr=RECOVERED, **late)
     (refusal,) = build_plan(OPEN, restored).refusals
     assert refusal.code == "NEWER_BACKUP" and question in refusal.message

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from plan_sites import HARD, Refused, offers, start, verdict
+from plan_sites import HARD, Refused, offers, start, verdict, warning_of
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import node_regions
@@ -89,7 +89,7 @@ def test_nobody_is_sent_to_reinstall_a_host_without_a_word_of_its_last_backup() 
     site.clusters["new"] = site.clusters["new"]._replace(release="5.5")
     site.nodes["a1"] = site.nodes["a1"]._replace(release="5.4")
     planned = build_plan(WIPING[0], site)
-    assert "VERSION" in codes(planned) and "save_former_production" in planned.warning
+    assert "VERSION" in codes(planned) and "save_former_production" in warning_of(planned)
 
 
 def test_the_last_backup_by_itself_needs_a_former_production_with_a_majority() -> None:

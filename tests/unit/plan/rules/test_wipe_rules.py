@@ -127,7 +127,7 @@ def led_here(ways=LEAD_AWAY, about="rec", code="SERVICE_LEADS_HERE"):
         "the remedy names the confirmed host": (
             Goal("abort", "d2"),
             site(recovery("d1 d2"), service="d2"),
-            led_here(hosts="d2"),
+            led_here(remedies.lead_away("d2")),
         ),
         "or else the wiped one": (Goal("abort"), site(recovery(), service="d1"), led_here()),
         "the name leads elsewhere": (ABORT, site(recovery(), production(), service="p1"), []),
@@ -715,3 +715,15 @@ def test_the_refusal_says_since_when_writes_would_be_lost(backups, since):
 )
 def test_a_cancellation_waits_for_all_members_of_the_recovery(goal, seen, expected):
     assert verdict(against(leaves_nothing_behind, goal, seen)) == expected
+
+
+@cases(
+    "goal seen",
+    {
+        "a recovery": (ABORT, site(recovery(), production())),
+        "a former production": (PREPARE, site(former("d1"), production())),
+    },
+)
+def test_an_attestation_is_an_override_and_never_the_first_way(goal, seen):
+    (refusal,) = against(a_person_allows_it, goal, seen)
+    assert [(way.command, way.is_override) for way in refusal.ways] == [(None, False), (ATTEST, True)]
