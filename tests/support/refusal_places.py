@@ -28,7 +28,7 @@ def list_codes() -> set[str]:
     codes: set[str] = set()
     for file, function in _list_functions():
         own = set(code_table.find_in_python(function))
-        refuses = file.startswith("rules/") or _returns_refusals(function)
+        refuses = file.startswith("rules/") or file.endswith("_rules.py") or _returns_refusals(function)
         codes |= own if refuses else own & of_plans
     return codes
 
@@ -49,16 +49,15 @@ def list_places() -> set[str]:
 def trace_refusals() -> Iterator[dict[tuple[str, str], set[str]]]:
     """Collect the lines of the planner that are on the stack when a refusal is made, by its code and its reason."""
     places: dict[tuple[str, str], set[str]] = defaultdict(set)
-    make = Refusal.__new__
+    make = Refusal.__init__
 
-    def make_traced(*values: Any, **named: Any) -> Refusal:
-        refusal = make(*values, **named)
+    def make_traced(refusal: Refusal, *values: Any, **named: Any) -> None:
+        make(refusal, *values, **named)
         for frame, line in traceback.walk_stack(sys._getframe()):
-            if file := frame.f_code.co_filename.partition("/module_utils/_plan/")[2]:
-                places[refusal.code, refusal.why].add(f"{file}:{line}")
-        return refusal
+            if file := frame.f_code.co_filename.partition("_utils/_plan/")[2]:
+                places[refusal.code, refusal.message].add(f"{file}:{line}")
 
-    with mock.patch.object(Refusal, "__new__", make_traced):
+    with mock.patch.object(Refusal, "__init__", make_traced):
         yield places
 
 

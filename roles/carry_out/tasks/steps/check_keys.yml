@@ -58,8 +58,9 @@
         __carry_out_phase: compare
 
     - name: Fail because the restored backup is too old
-      ansible.builtin.fail:
-        msg: "{{ __carry_out_step.too_old }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __carry_out_step.too_old }}"
+        is_refusal: false
       no_log: false
 
 - name: Run the team's own checks

@@ -16,11 +16,11 @@ from plan_sites import (
     names,
     production,
     recovery,
-    remedy,
     site,
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Condition, When
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
     build_standing_fields,
@@ -185,7 +185,7 @@ def test_a_second_operator_has_one_refusal_and_it_wipes_only_that_recovery(kind)
         backups=BACKUPS,
         recorded=(*RECORDED, ProductionGeneration(3, "rec", names("d1"))),
     )
-    text = remedy(Goal(kind, "d2", accept=BY_NAME), seen)
+    text = " ".join(map(format_entry, list_fix(Goal(kind, "d2", accept=BY_NAME), seen)))
     assert "abort_recovery -e dsm_confirm=d2" in text
     assert "poweroff" not in text
     assert "on d2 is no longer needed" in told(seen)

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from plan_sites import HARD, Refused, offers, start, verdict, warning_of
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import node_regions
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import move_wording
@@ -110,9 +111,11 @@ def test_a_run_knows_before_the_join_that_both_sites_may_become_equal() -> None:
     site, goal = away(), Goal("move", hosts=tuple(sorted(HOME)))
     site.clusters["new"] = site.clusters["new"]._replace(members=AWAY | {"a1", "a2"})
     assert move_wording.warn_of_equal_sites(goal, site, Plan((Step(BACK_UP, cluster="new"),))) == ""
-    assert "MAY BE EQUAL" in move_wording.warn_of_equal_sites(goal, site, Plan((Step(JOIN, "a3", cluster="new"),)))
+    assert "MAY BE EQUAL" in format_entry(
+        move_wording.warn_of_equal_sites(goal, site, Plan((Step(JOIN, "a3", cluster="new"),)))
+    )
     site.clusters["new"] = site.clusters["new"]._replace(members=AWAY | HOME)
-    assert "ARE EQUAL" in move_wording.warn_of_equal_sites(goal, site, Plan(()))
+    assert "ARE EQUAL" in format_entry(move_wording.warn_of_equal_sites(goal, site, Plan(())))
 
 
 @pytest.mark.parametrize(

@@ -20,6 +20,7 @@ from plan_sites import (
     words,
 )
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DELAY
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.result_rules import (
     check_expanded_size,
@@ -46,7 +47,7 @@ OPENED = Goal("open", "d1", done=(Step(ENABLE_BACKUPS, "d1"),))
 def test_a_failover_whose_first_backup_is_not_stored_fails(store, code, advice):
     seen = site(accepted_recovery(), service="d1", store=store)
     planned = build_plan(OPENED, seen)
-    assert not planned.steps and [one[:3] for one in verdict(planned.refusals)] == [(code, "store", DELAY)]
+    assert not planned.steps and verdict(planned.refusals) == [Refused(code, "store", DELAY, build_rerun())]
     assert advice in words(planned.refusals)
     assert list_reruns(planned.refusals[0]) == [{}]
     assert not build_plan(OPENED._replace(accept=names(code)), seen).refusals

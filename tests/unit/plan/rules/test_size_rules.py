@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from plan_sites import HARD, IN_WORDS, Refused, cases, names, production, site, verdict, with_host, words
+from plan_sites import HARD, IN_WORDS, Refused, cases, list_reruns, names, production, site, verdict, with_host
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DELAY
@@ -53,7 +53,8 @@ def test_the_fix_for_too_few_nodes_names_the_variable_that_lists_them(move_to, v
 
 
 def test_the_remedy_confirms_all_nodes_that_a_move_wipes():
-    assert ". specify -e dsm_confirm=p1,p2." in words(move_is_meant(move(confirmed="p1", dead="p3"), HEALTHY))
+    (refusal,) = move_is_meant(move(confirmed="p1", dead="p3"), HEALTHY)
+    assert list_reruns(refusal) == [{"dsm_confirm": "p1,p2"}]
 
 
 @cases(

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from plan_sites import (
     HARD,
     IN_WORDS,
@@ -351,7 +353,7 @@ BOTH = [backup(1), backup(2)]
             ANOTHER_BACKUP._replace(kind="open"),
             recovery(),
             "",
-            [OTHER_BACKUP._replace(risk=HARD)],
+            [replace(OTHER_BACKUP, risk=HARD)],
         ),
     },
 )
