@@ -4,5 +4,4 @@
 
 """LEGACY: delete this file. No side effects."""
 
-from ..._store.backups.stored_backups import read_restorable_backups  # noqa: F401
 from ..._store.retention.reasons_to_keep import list_reasons_to_keep  # noqa: F401

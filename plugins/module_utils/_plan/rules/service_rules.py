@@ -150,12 +150,10 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     only_a_person_knows = cluster is not None and cluster.has_quorum and _may_be_used(cluster, site)
     why = f"cannot confirm that clients are using the cluster on {step.host}"
-    redirect = remedies.open_service(step.host)
+    ways = [remedies.open_service(step.host)]
     if only_a_person_knows:
-        attest = remedies.override_by_name("if you know that clients are using that cluster", "dsm_attested_by")
-        yield Refusal("CLIENTS_ELSEWHERE", step.host, why, [redirect, attest], OLDER_DATA)
-    else:
-        yield Refusal("CLIENTS_ELSEWHERE", step.host, why, redirect)
+        ways.append(remedies.override_by_name("if you know that clients are using that cluster", "dsm_attested_by"))
+    yield Refusal("CLIENTS_ELSEWHERE", step.host, why, ways, OLDER_DATA if only_a_person_knows else None)
 
 
 def _may_be_used(cluster: Cluster, site: Site) -> bool:

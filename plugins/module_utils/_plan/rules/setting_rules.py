@@ -41,14 +41,13 @@ def step_can_read_settings(goal: Goal, step: Step, site: Site) -> t.Iterator[Ref
 
 
 def _refuse_setting(name: str, reason: Problem) -> Refusal:
-    """Return a refusal that ``-e`` can resolve. Never offer a command that disables a check or makes a decision."""
+    alternatives = [] if OPEN_THE_VAULT in reason.ways else [_advise_giving_value(name)]
+    return Refusal(reason.code, name, reason.message, [*reason.ways, *alternatives])
+
+
+def _advise_giving_value(name: str) -> Way:
+    """Return the way that sets a variable for one run. Its command never disables a check or makes a decision."""
     variable = variables.BY_NAME[name]
-    ways = list(reason.ways)
-    if OPEN_THE_VAULT in ways:
-        return Refusal(reason.code, name, reason.message, ways)
     if variable.default is None or variable.repeated is variables.DECISION:
-        ways.append(Way(f"or specify the value of {name} on the command line"))
-    else:
-        default = {name: str(variables.find_variable_default(name))}
-        ways.append(Way("to continue with the default", build_rerun(**default)))
-    return Refusal(reason.code, name, reason.message, ways)
+        return Way(f"or specify the value of {name} on the command line")
+    return Way("to continue with the default", build_rerun(**{name: str(variables.find_variable_default(name))}))

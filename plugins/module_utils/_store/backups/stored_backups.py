@@ -18,11 +18,8 @@ from ..._base.settings.variables import TARGET_WITHOUT_SCHEDULE, THREE_DAYS
 from ..._cluster.event_log import EventLog
 from ..._cluster.log_records import AttemptRecord, SealRecord
 from ..._cluster.recorded_nodes import RecordedNodes, SealTarget
-from ..ledger.ledger_state import EventLogState
-from ..packed_catalogue import list_backups_for_plans
 from ..retention.pins import LAST_BACKUP
 from . import backup_time
-from .backup_status import BackupEntry
 from .backup_time import BackupTime
 from .known_backups import NO_TARGETS, Backup
 from .suspects import IN_DOUBT
@@ -97,15 +94,6 @@ def read_stored_backups(
             )
         found.append(backup)
     return tuple(_mark_divergent(found, log))
-
-
-def read_restorable_backups(
-    entries: t.Iterable[BackupEntry], state: EventLogState, rotated_at: str
-) -> tuple[Backup, ...]:
-    """Return the backups as a failover reads them. Unlike retention, it tells identical backups apart by file name."""
-    log = EventLog(state.as_dict())
-    catalogue = list_backups_for_plans("", entries)
-    return read_stored_backups(catalogue, log, RecordedNodes.from_log(log), TimeSettings(rotated_at))
 
 
 def _mark_divergent(backups: t.Sequence[Backup], log: EventLog) -> t.Iterator[Backup]:

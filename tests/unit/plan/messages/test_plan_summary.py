@@ -184,7 +184,7 @@ def test_a_rehearsal_reports_the_observed_state_of_its_host(seen: Site, state: s
     },
 )
 def test_a_refused_data_loss_is_stated_once(newer) -> None:
-    seen = site(empty="d1", **{"backups": [OLD_BACKUP], **newer})
+    seen = site(empty="d1", silent=LOST, now=100_000, **{"backups": [OLD_BACKUP], **newer})
     goal = Goal("open", "d1", accept=frozenset({"IS_IT_OFF"}), only_checks=True)
     planned = build_plan(goal, seen)
     assert [refusal.code for refusal in planned.refusals] == ["NEWER_BACKUP"]

@@ -17,7 +17,6 @@ from plan_sites import (
     recovery,
     site,
     verdict,
-    words,
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
@@ -48,7 +47,7 @@ def test_a_failover_whose_first_backup_is_not_stored_fails(store, code, advice):
     seen = site(accepted_recovery(), service="d1", store=store)
     planned = build_plan(OPENED, seen)
     assert not planned.steps and verdict(planned.refusals) == [Refused(code, "store", DELAY, build_rerun())]
-    assert advice in words(planned.refusals)
+    assert advice in planned.refusals[0].remedy
     assert list_reruns(planned.refusals[0]) == [{}]
     assert not build_plan(OPENED._replace(accept=names(code)), seen).refusals
 

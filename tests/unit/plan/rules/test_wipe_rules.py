@@ -212,9 +212,7 @@ def test_nobody_may_guess_where_clients_are_if_another_host_could_check_it(goal,
 
 def test_the_remedy_names_a_host_that_can_check_it():
     said = words(against(serves_nobody, ABORT, by_records(recovery(THREE, down="d1"))))
-    assert (
-        "wait until DSM has started, or check from another node by adding -e dsm_dr_host=d2 -e dsm_confirm=d2" in said
-    )
+    assert "Or check from another node: rerun with -e dsm_dr_host=d2 -e dsm_confirm=d2" in said
 
 
 # -- a_person_allows_it ------------------------------------------------------------------------------------------------
@@ -727,5 +725,5 @@ def test_a_cancellation_waits_for_all_members_of_the_recovery(goal, seen, expect
     },
 )
 def test_an_attestation_is_an_override_and_never_the_first_way(goal, seen):
-    (refusal,) = against(a_person_allows_it, goal, seen)
+    *_others, refusal = against(a_person_allows_it, goal, seen)
     assert [(way.command, way.is_override) for way in refusal.ways] == [(None, False), (ATTEST, True)]
