@@ -65,7 +65,7 @@ def report(facts: list[dict[str, str]], *of_site: Work) -> dict[str, Any]:
 
 
 def playbooks(fields: dict[str, Any]) -> list[str]:
-    return [step.partition("fortanix_dsm.")[2].partition(" ")[0] for step in fields.get("next", ())]
+    return [step["command"]["playbook"] for step in fields.get("next", ()) if "command" in step]
 
 
 def test_a_healthy_cluster_has_nothing_to_do_only_if_the_site_is_protected() -> None:
@@ -143,7 +143,7 @@ def test_readiness_findings_wait_during_an_outage_or_a_move(work: Work) -> None:
 def test_a_finding_does_not_repeat_a_command_or_a_fix_from_the_steps_of_the_site() -> None:
     blocker = Problem("SERIAL_MISMATCH", "dr1: another serial number", "Correct the inventory.")
     blocked = NO_DR_NODE._replace(ways=(NO_DR_NODE.ways[0]._replace(blocked=(blocker,)),))
-    same = {**fact(blocker.code, ""), "message": f"refused: {blocker.why}", "remedy": f"For dr1: {blocker.fix}"}
-    other = {**same, "message": "refused: dr2: another serial number", "remedy": f"For dr2: {blocker.fix}"}
+    same = {**fact(blocker.code, ""), "message": f"refused: {blocker.message}", "remedy": f"For dr1: {blocker.remedy}"}
+    other = {**same, "message": "refused: dr2: another serial number", "remedy": f"For dr2: {blocker.remedy}"}
     steps = report([same, other, fact("LABELS", "fail_back")], blocked)["next"]
     assert steps == [*report([], blocked)["next"], other["remedy"]]
