@@ -71,7 +71,7 @@ class Name:
     def _apply(self, update: dns.update.UpdateMessage) -> bool:
         code: str = dns.rcode.to_text(self._send(update).rcode())
         if code not in ("NOERROR", *OUTDATED):
-            raise Failed(f"it answers {code}")
+            raise Failed(f"the server returned {code}")
         return code == "NOERROR"
 
     def _send(self, message: dns.message.Message) -> dns.message.Message:
