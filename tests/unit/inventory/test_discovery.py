@@ -188,3 +188,10 @@ def test_a_host_that_has_not_said_whether_it_has_dsm_gets_no_group() -> None:
         "dr1", {"__discover_dsm": {"unreachable": True}, "__discover_tls": {"rc": 124}}
     )
     assert "whether DSM is installed, the API certificate" in line
+
+
+@pytest.mark.parametrize(("quorum", "offers_kubectl"), [(False, False), (True, True), (None, True)])
+def test_kubectl_is_not_suggested_for_a_cluster_without_a_quorum(quorum: bool | None, offers_kubectl: bool) -> None:
+    unread = {"membership": "unknown", "kubectl_failure": {"quorum": quorum}}
+    reason = discovery._explain_unread_cluster(DiscoveredHost("a", cluster=unread))
+    assert (reason.code, "kubectl" in reason.remedy) == ("CLUSTER_SILENT", offers_kubectl)
