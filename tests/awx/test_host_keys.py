@@ -67,7 +67,8 @@ def test_a_workflow_contacts_no_host_until_its_survey_has_the_printed_override(r
     now = time.strftime("%FT%TZ", time.gmtime(recovered.world.now()))
     launch({"dsm_accepted_by": "Ada", "dsm_disaster_at": now}, "plan", "report: plan")
     assert all(job.code != 0 and not job.calls for job in played.values())
-    (printed,) = re.findall(r'launch the workflow "DSM fail over" with (\{.*?\})', played["report: plan"].summary)
+    override = played["report: plan"].summary.partition("Override:")[2]
+    (printed,) = re.findall(r'launch the workflow "DSM fail over" with (\{.*?\})', override)
     launch(json.loads(printed), "plan")
     assert played["plan"].code == 0, played["plan"].output
 

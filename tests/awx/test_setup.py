@@ -335,7 +335,7 @@ def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, pl
         ({"git_responds": False}, 'of the inventory" was not updated'),
         (
             {"import_error": f"ERROR! No {{{{ vault }}}} secret\n  key: {SECRETS[0]}\n"},
-            "failed. No {{ vault }} secret. Fix:",
+            "failed. No {{ vault }} secret. Next:",
         ),
     ],
 )
@@ -380,7 +380,7 @@ def test_a_wrong_token_is_told_with_what_to_do(awx: Awx, place: Path) -> None:
     done = run(place, awx._replace(token="no-token-of-this-awx"))
     told = " ".join(done.stdout.partition("SUMMARY")[2].split())
     assert done.returncode != 0 and "AWX_REFUSES: Invalid authentication credentials" in told, done.stdout
-    assert "Fix: " in told
+    assert "Next: Check the AWX address" in told
 
 
 def test_all_that_is_missing_is_told_at_once(place: Path) -> None:

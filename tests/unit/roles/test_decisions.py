@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import pathlib
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import format_reasons
 
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
@@ -104,7 +103,7 @@ def test_preflight_misses_a_confirmation_an_interpreter_and_a_configuration(deci
     assert [reason["code"] for reason in reasons] == ["PYTHON_MISSING", "CONFIRM_MISSING", "CONFIG_MISSING"]
 
 
-def test_preflight_tells_what_its_caller_found_among_its_own_reasons_one_a_line(decide):
+def test_preflight_tells_what_its_caller_found_among_its_own_reasons(decide):
     found = {"code": "SOURCE_MISSING", "message": "nothing is there", "remedy": "put it there"}
     more = {
         "dsm_confirm": "",
@@ -115,11 +114,9 @@ def test_preflight_tells_what_its_caller_found_among_its_own_reasons_one_a_line(
         ],
     }
     reasons = decide("preflight", {**GOOD, **more}, "__preflight_reasons")["__preflight_reasons"]
-    assert format_reasons(reasons) == [
-        "CONFIRM_MISSING: this run changes dr1 irreversibly and has not been confirmed. Fix: add -e dsm_confirm=dr1.",
-        "SOURCE_MISSING: nothing is there. Fix: put it there.",
-        "MODULE_SAID: It is gone. Fix: Bring it back.",
-    ]
+    assert [reason["code"] for reason in reasons] == ["CONFIRM_MISSING", "SOURCE_MISSING", "MODULE_SAID"]
+    assert reasons[0]["ways"][0]["command"]["variables"] == {"dsm_confirm": "dr1"}
+    assert [reason["remedy"] for reason in reasons[1:]] == ["put it there", "Bring it back."]
 
 
 def test_preflight_warns_where_one_disaster_takes_everything(decide):

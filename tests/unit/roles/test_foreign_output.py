@@ -31,7 +31,7 @@ SURROUNDINGS = [
 @pytest.mark.parametrize(("version", "codes"), [("3.8", []), ("3.6", ["PYTHON_TOO_OLD"]), ("", ["PYTHON_MISSING"])])
 def test_only_python_tells_its_version(printed: str, version: str, codes: list[str]) -> None:
     given = {"ansible_version": "2.19", "ansible_minimum": "2.16", "python_minimum": "3.8", "python": "python3"}
-    reasons = preflight._check_software(given, {"rc": 0, "stdout": printed.format(version)})
+    reasons = preflight._check_software(given, "dr1", {"rc": 0, "stdout": printed.format(version)})
     assert [reason.code for reason in reasons] == codes
 
 
