@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from ...module_utils._base import host_access, names
+from ...module_utils._base.output.formatting import format_count
 from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_rerun
 from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.parsers import certificate
@@ -20,7 +21,6 @@ from ...module_utils._base.settings import variables
 from ...module_utils._cluster.config import config_yaml
 from ...module_utils._cluster.parsers import ca_fingerprint
 from ...module_utils._lifecycle import backup_config_rules
-from ...module_utils._report.formatting import format_count
 from . import safe_settings
 from .checks.setup_check import explain_unreachable_host, merge_host_reasons
 

@@ -19,12 +19,12 @@ import jinja2
 from ansible.errors import AnsibleFilterError
 
 from ...module_utils._base.errors import Refused
+from ...module_utils._base.output import formatting
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
 from ...module_utils._lifecycle.reason_wording import format_reason
-from ...module_utils._report import formatting
 from . import retention_mistakes, setting_lookup
 
 Data = t.Mapping[str, t.Any]

@@ -13,12 +13,13 @@ import typing as t
 from ...module_utils._api import canary_rules, watch_rules
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
+from ...module_utils._base.parsers.entered_times import TIME_FORM
 from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import appliance, unquoted_arguments, variables
 from ...module_utils._base.settings.declaration import Check, OneOf, Variable
 from ...module_utils._lifecycle import backup_config_rules
 from ...module_utils._lifecycle.firewall import firewall_policy
-from ...module_utils._plan.facts.backup_requests import TIME_FORM, check_backup_request
+from ...module_utils._plan.facts.backup_requests import check_backup_request
 from ...module_utils._store.retention import retention_history
 from . import bandwidth, entry_checks, scenarios, typed_values
 
