@@ -132,7 +132,8 @@ def test_an_option_for_the_timers_or_in_the_inventory_stops_only_the_pruning_tim
     for given, names in (({option: 9}, []), ({}, [option])):
         checked = check_pruning_timer(TIMERS, given, names)
         assert (checked["timers"], checked["is_stopped"]) == ([{"job": "ship"}], True)
-        assert f"Rename {option} to {ALL_OPTIONS[option]}" in " ".join(checked["warnings"])
+        _stopped, *problems = checked["warnings"]
+        assert any(f"Rename {option} to {ALL_OPTIONS[option]}" in problem["remedy"] for problem in problems)
 
 
 def test_another_roles_option_does_not_stop_the_pruning_timer():
