@@ -159,7 +159,7 @@ class Summarizer:
             problem = host_access.diagnose_connection(read_failure_message(found))
             delegate = read_task_host(result)
             self._run.failures[host] = Failure(
-                (Problem("", problem.describe(delegate), problem.remedy, subject=delegate),)
+                (Problem("", problem.describe(delegate), problem.ways, subject=delegate),)
             )
         self._note_module_without_result(result)
 

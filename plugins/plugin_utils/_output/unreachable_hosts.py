@@ -14,7 +14,7 @@ from ...module_utils._base.output.entry_wording import capitalise
 from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import BAD, SummaryFields
 from ...module_utils._base.output.tables import format_hosts, group_by_key
-from ...module_utils._base.problems import Fix, Problem, list_ways
+from ...module_utils._base.problems import Fix, Problem
 
 
 def add_unreachable_hosts(
@@ -55,13 +55,13 @@ def _describe_inaccessible_hosts(
     for access, hosts in group_by_key((access, host) for host, access in sorted(run.inaccessible.items())).items():
         is_key_in_awx = bool(run.template) and access.kind == "host key"
         unreported = hosts if is_key_in_awx else [host for host in hosts if host not in reported]
-        fix = list(list_ways(access.remedy))
+        fix = list(access.ways)
         if is_key_in_awx:
             fix = awx_launch.build_host_key_fix(hosts)
         elif set(hosts) & set(failed):
             fix.append(host_access.build_login_test(hosts))
         if unreported:
-            message = f"Cannot query {format_hosts(unreported)}: {access.why}."
+            message = f"Cannot query {format_hosts(unreported)}: {access.message}."
             problems.append(Problem("", message, fix, subject=",".join(unreported)))
     return problems
 

@@ -58,7 +58,7 @@ def read_failure(result: Data) -> Failure:
             bool(result.get("is_refusal")),
         )
     if not result.get("unreachable") and (access := host_access.diagnose_result(result)):
-        return Failure((Problem("", access.why, access.remedy),))
+        return Failure((Problem("", access.message, access.ways),))
     silence = _HIDDEN if "censored" in result else "failed without a message"
     message = result.get("msg") or result.get("stderr") or silence
     lines = message if isinstance(message, list) else [message]

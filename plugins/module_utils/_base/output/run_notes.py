@@ -211,6 +211,6 @@ class RunNotes(RunInvocation):
 
     def note_unasked(self, host: str, problem: AccessProblem) -> None:
         if problem.is_silence:
-            self.silent[host] = problem.why
+            self.silent[host] = problem.message
         else:
             self.inaccessible[host] = problem

@@ -9,8 +9,9 @@ from __future__ import annotations
 import re
 import typing as t
 
-#: Characters with which the output of a host could move the cursor or change colours. Tabs and line ends are harmless.
-_CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
+#: Characters with which the output of a host could move the cursor, reorder text or change colours.
+#: Tabs and line ends are harmless.
+_CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u2069]")
 #: The time limit at the end of a long-running task's name
 _TIME_LIMIT = re.compile(r" \(at most [^()]+\)$")
 
@@ -19,7 +20,11 @@ def format_terminal_text(message: t.Any) -> str:
     """Convert a string or list of lines to a single string, escaping control characters."""
     lines = message if isinstance(message, (list, tuple)) else [message]
     text = "\n".join(str(line) for line in lines)
-    return _CONTROL.sub(lambda found: f"\\x{ord(found[0]):02x}", text)
+    return _CONTROL.sub(lambda found: _escape(found[0]), text)
+
+
+def _escape(character: str) -> str:
+    return f"\\x{ord(character):02x}" if ord(character) < 0x100 else ascii(character)[1:-1]
 
 
 def format_terminal_diff(diff: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
