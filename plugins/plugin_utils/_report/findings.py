@@ -98,12 +98,18 @@ def list_problems(document: Record) -> list[Finding]:
     if "problems" not in document:
         # Reports of earlier releases have only facts.
         return [_read_fact(fact) for state in _PROBLEM_STATES for fact in facts if fact.get("state") == state]
-    failed = [fact.get("code") for fact in facts if fact.get("state") == "bad"]
-    return [
-        Finding("bad" if problem.get("code") in failed else "at_risk", message, _format_code(problem))
-        for problem in coerce_records(document["problems"])
-        if (message := coerce_text(problem.get("message")))
-    ]
+    problems = coerce_records(document["problems"])
+    return [_read_problem(problem, facts) for problem in problems if coerce_text(problem.get("message"))]
+
+
+def _read_problem(problem: Record, facts: t.Iterable[Record]) -> Finding:
+    """Return a problem, with the state and the evidence of the check that found it."""
+    message = coerce_text(problem["message"])
+    code = _format_code(problem)
+    for fact in facts:
+        if fact.get("state") in _PROBLEM_STATES and _format_code(fact) == code:
+            return _read_fact(fact)._replace(message=message, remedy="")
+    return Finding("at_risk", message, code)
 
 
 def _list_failure_causes(drill: Record) -> list[str]:

@@ -192,6 +192,13 @@ def test_the_page_shows_the_problems_and_steps_of_the_summary_and_boxes_only_the
     assert "not selected" not in page and "Timeline" not in page
 
 
+def test_a_problem_has_the_state_and_evidence_of_its_check() -> None:
+    about = {"code": "DATA_LOSS", "subject": "b1"}
+    facts = [{**about, "state": "bad", "source": "observed", "message": "a fact", "remedy": "a fix"}]
+    page = render_report_page({"kind": "readiness", "facts": facts, "problems": [{**about, "message": "Too old."}]})
+    assert re.search('(?s)"icon bad".*Too old.*Observed by this run', page) and "a fix" not in page
+
+
 def test_a_report_of_an_earlier_release_shows_its_facts_and_their_fixes_as_text() -> None:
     document = example("readiness")
     page = render_report_page(document)
