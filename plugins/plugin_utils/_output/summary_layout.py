@@ -107,11 +107,12 @@ def _word_group(group: t.Sequence[Entry]) -> list[Clause]:
     return [Clause(format_cause(first)), *map(Clause, messages), *(clause for fix in fixes for clause in fix)]
 
 
-def _list_steps(entries: t.Iterable[Entry]) -> list[list[Clause]]:
+def _list_steps(entries: t.Iterable[Entry]) -> list[t.Sequence[Clause]]:
+    """Return each step once. Different ways may begin with the same manual step."""
     steps: list[list[Clause]] = []
     for entry in entries:
         steps += [word_entry(entry)] if isinstance(entry, Problem) else word_steps(_as_way(entry))
-    return steps
+    return list(dict.fromkeys(map(tuple, steps)))
 
 
 def _as_way(entry: str | Way) -> Way:
