@@ -70,6 +70,7 @@ from site_constants import (
 )
 from site_results import Call, Planned, Played
 from site_world import Cluster, Host, Scripted, World, deliver, opened
+from summary_data import SUMMARY_FILE, Summary, load_summary
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -403,7 +404,10 @@ class Site:
             self.world = world
         self._last_run_ended, self._rests_since = self.world.now(), machine_time()
         calls = [Call(*json.loads(line)) for line in (self.top / "calls").read_text().splitlines()]
-        return Played(code, output, calls)
+        summary = Summary.from_dict(load_summary(self.top))
+        # Unlike the output, this file has the values that Ansible masks.
+        (self.top / SUMMARY_FILE).unlink(missing_ok=True)
+        return Played(code, output, calls, summary)
 
     def plan(self, *goals: dict[str, Any]) -> Planned:
         """Observe the site, and run module ``plan`` with each of these options."""
@@ -424,6 +428,7 @@ class Site:
         self._write_inventory()
         (self.top / "world").write_bytes(pickle.dumps(self.world))
         (self.top / "calls").write_text("")
+        (self.top / SUMMARY_FILE).unlink(missing_ok=True)
 
     def run_ansible(self, arguments: list[str]) -> tuple[int, str]:
         """Run ``ansible-playbook`` with these arguments, and return its exit code and output."""
@@ -456,6 +461,7 @@ class Site:
             "PATH": os.environ["PATH"],
             "PYTHONDONTWRITEBYTECODE": "1",
             "TMPDIR": str(self.top),
+            "_DSM_SUMMARY_FILE": str(self.top / SUMMARY_FILE),
             site_shortcuts.SWITCH: os.environ.get(site_shortcuts.SWITCH, ""),
         }
 

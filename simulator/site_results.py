@@ -7,6 +7,8 @@ from __future__ import annotations
 import re
 from typing import Any, NamedTuple
 
+from summary_data import Summary
+
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site as Observation
 
 
@@ -26,6 +28,8 @@ class Played(NamedTuple):
     code: int
     output: str
     calls: list[Call]
+    #: The summary as data. It is empty if the run was interrupted or killed.
+    data: Summary = Summary()
 
     @property
     def summary(self) -> str:

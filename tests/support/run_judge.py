@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Lists what a run has said that is not true of its simulated site. Pure, and shares no code with the collection.
 
-It reads a record of :mod:`run_records`. Each check declares the wording of a claim, and yields what contradicts it.
-tests/unit/test_run_judge.py fails if the product no longer prints that wording.
+It reads a record of :mod:`run_records`. Subjects, manual steps and commands come from the summary's data. For a claim
+that is only a sentence, a check declares its wording, and tests/unit/test_run_judge.py fails if that is not printed.
 """
 
 from __future__ import annotations
@@ -24,7 +24,12 @@ DURATION = r"(?: ?\d+ (?:s|min|h|days?)\b)+"
 SECONDS = {"s": 1, "min": 60, "minutes": 60, "h": 3600, "hours": 3600, "day": 86400, "days": 86400}
 SILENT = r"(?:do(?:es)? not respond|(?:is|are) (?:not responding|unreachable))(?! (?:to|on|or|only|from(?! both))\b)"
 #: The label of a field, which is padded to a fixed width
-LABEL = re.compile(r"(Result|Clients|Data loss|Backups|Error|Warning|Plan|Note|Report|Next): +")
+LABEL = re.compile(r"(Result|Clients|Data loss|Backups|Error|Warning|Plan|Note|Report|Next|Override): +")
+COMMAND_LINE = re.compile(r" {4}\S")
+#: What a job in AWX says in place of a command that cannot be launched
+AWX_REMARKS = ("this workflow does that in a later step", "nothing to launch while this workflow runs")
+#: Ansible prints this in place of a vault value.
+MASK = "********"
 #: Table rows have no label.
 TABLE = "table"
 #: Seconds by which times may differ, because they are rounded and runs take time
@@ -115,6 +120,9 @@ class Run:
         self.record = record
         self.before, self.after = Truth(record["before"]), Truth(record["after"])
         self.fields = read_fields(record["summary"])
+        data = [entries for entries in record["data"].values() if isinstance(entries, list)]
+        self.entries: list[Data] = [entry for entries in data for entry in entries]
+        self.ways: list[Data] = [way for entry in self.entries for way in entry["ways"]]
         self.command = " ".join(record["arguments"])
         named = re.search(r"kmsops\.fortanix_dsm\.(\w+)", self.command)
         #: empty for a playbook of the test
@@ -167,6 +175,7 @@ def list_untruths(record: Data) -> list[str]:
     found = [f"exit code 0, but {objection}" for objection in check_goal(run)]
     found += [f"exit code 0, but {objection}" for objection in check_backups_are_named(run)]
     found += [f"the last plan {objection}" for objection in check_last_plan(run)]
+    found += [*check_commands_are_printed(run), *check_silent_subjects(run), *check_steps_that_start(run)]
     for claim in CLAIMS:
         found += claim.list_untruths(run)
     return list(dict.fromkeys(found))
@@ -178,6 +187,21 @@ def judges(*patterns: str, under: tuple[str, ...] = ()) -> Callable[[Check], Che
         return check
 
     return register
+
+
+# -- commands ----------------------------------------------------------------------------------------------------------
+
+
+def check_commands_are_printed(run: Run) -> Objections:
+    """A command has a line of its own. It is printed only once, whatever the order of its options."""
+    lines = [line.strip() for line in run.record["summary"] if COMMAND_LINE.match(line)]
+    if any(MASK in line for line in lines):
+        return
+    printed = [sorted(line.split()) for line in lines]
+    for clause in (clause for way in run.ways for clause in way["clauses"]):
+        for command in filter(str.isprintable, [clause["command"], *clause["shell"]]):
+            if command not in ("", *AWX_REMARKS) and sorted(command.split()) not in printed:
+                yield f"the summary's data has a command that is not printed: {command}"
 
 
 # -- members and silence -----------------------------------------------------------------------------------------------
@@ -257,6 +281,14 @@ def check_silence(run: Run, names: str) -> Objections:
             yield f"{name} is neither down nor cut off"
 
 
+def check_silent_subjects(run: Run) -> Objections:
+    """A problem without a code lists hosts that did not answer. Its subject also has those that the text omits."""
+    for entry in run.entries:
+        is_about_silence = entry.get("code") == "" and not entry["text"].startswith("Cannot query")
+        if is_about_silence:
+            yield from (f"'{entry['text']}', but {one}" for one in check_silence(run, entry.get("subject", "")))
+
+
 @judges(rf"[Tt]he (?:backup )?store {SILENT}")
 def check_silent_store(run: Run) -> Objections:
     stores = [name for name in run.after.hosts if "store" in name]
@@ -296,6 +328,12 @@ def check_needs_a_start(run: Run, names: str) -> Objections:
     for name in sorted(run.read_hosts(names) & run.heard):
         if run.after.hosts[name].get("login_error") or run.after.hosts[name].get("module_error"):
             yield f"{name} runs, and has answered"
+
+
+def check_steps_that_start(run: Run) -> Objections:
+    for step in (step for way in run.ways for step in way["manual_steps"]):
+        if step["action"] in ("START", "START_APART"):
+            yield from (f"'{step['text']}', but {one}" for one in check_needs_a_start(run, " ".join(step["hosts"])))
 
 
 #: The playbooks that look at the whole site after a failover

@@ -9,13 +9,22 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.output.entry_wording import format_entry, format_fields
+from ...module_utils._base.output.entry_wording import format_fields, word_entry
 from ...module_utils._base.output.pasteable_commands import format_pasteable_command
 from ...module_utils._base.output.playbook_commands import MASK
 from ...module_utils._base.output.run_notes import RunNotes
-from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, LABELS, Entry, SummaryFields, list_commands
+from ...module_utils._base.output.summary_fields import (
+    BAD,
+    CAUTION,
+    GOOD,
+    LABELS,
+    Entry,
+    SummaryFields,
+    list_commands,
+    list_entry_ways,
+)
 from ...module_utils._base.output.tables import group_by_key
-from ...module_utils._base.problems import Problem
+from ...module_utils._base.problems import Problem, Way
 from . import failure_fields
 from .fix_steps import move_fixes_to_steps
 from .next_steps import add_next_steps, choose_step_after_interruption, list_back_out_steps
@@ -42,7 +51,7 @@ class RunSummary(t.NamedTuple):
         return list_lines(self.blocks)
 
     def as_dict(self) -> dict[str, t.Any]:
-        """Return each field's entries as data, with their plain ``text`` and their ``commands`` as printed."""
+        """Return each field's entries as data, with their first sentence and with their ways as they are printed."""
         fields = {name: [_serialise_entry(self.run, entry) for entry in getattr(self.fields, name)] for name in LABELS}
         return {**fields, "severity": self.fields.severity}
 
@@ -161,5 +170,21 @@ def _describe_no_changes(run: RunNotes) -> str:
 
 
 def _serialise_entry(run: RunNotes, entry: Entry) -> dict[str, t.Any]:
-    commands = [format_pasteable_command(run, command) for command in list_commands([entry])]
-    return {**({} if isinstance(entry, str) else entry.as_dict()), "text": format_entry(entry), "commands": commands}
+    is_finding = isinstance(entry, Problem) and bool(entry.harm)
+    ways = [] if is_finding else list_entry_ways([entry])
+    own = entry.as_dict() if isinstance(entry, Problem) else {}
+    return {**own, "text": word_entry(entry)[0].text, "ways": [_serialise_way(run, way) for way in ways]}
+
+
+def _serialise_way(run: RunNotes, way: Way) -> dict[str, t.Any]:
+    steps = [*way.first, *(step for fix in list_entry_ways(way.blocked) for step in fix.first)]
+    clauses = [
+        {**clause._asdict(), "command": format_pasteable_command(run, clause.command) if clause.command else ""}
+        for clause in word_entry(way)
+    ]
+    return {
+        "when": way.condition.when.name if way.condition else "",
+        "hosts": way.condition.hosts if way.condition else (),
+        "manual_steps": [{**step.as_dict(), "action": step.action.name, "text": step.text} for step in steps],
+        "clauses": clauses,
+    }
