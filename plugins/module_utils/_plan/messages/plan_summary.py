@@ -52,7 +52,7 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
     omitted_notes = (*silence, *planned.restore_notes, *finished_joins, *loss.list_covered_notes())
     # A move has too many steps for the summary, so they are printed before it.
     omits_steps = goal.kind == "move" or goal.asks_gate
-    return PlanDigest(
+    digest = PlanDigest(
         fields=outcome.extended(state)._replace(data_loss=loss.list_entries()),
         standing=[*state.clients, *state.warning] if goal.kind == "status" else [],
         standing_meanwhile=_format_state_during_step(goal, planned, site),
@@ -71,6 +71,17 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         back_out=_offer_back_out(goal) if _is_in_production(goal.host, site) else [],
         back_out_meanwhile=_offer_back_out(goal) if planned.steps and planned.steps[0].kind is JOIN_AS_GUEST else [],
         goes_on=bool(planned.steps) and not planned.refusals,
+    )
+    return _promote_offers(digest) if planned.refusals else digest
+
+
+def _promote_offers(digest: PlanDigest) -> PlanDigest:
+    """Turn the notes that offer a command into warnings. A refused run reports its notes only as text."""
+    offers = [note for note in (*digest.restore_notes, *digest.notes) if not isinstance(note, str)]
+    return digest._replace(
+        warning=[*digest.warning, *offers],
+        restore_notes=[note for note in digest.restore_notes if note not in offers],
+        notes=[note for note in digest.notes if note not in offers],
     )
 
 

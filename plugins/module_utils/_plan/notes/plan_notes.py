@@ -118,7 +118,7 @@ def _describe_missing_last_backup(reset: Step, site: Site) -> list[Entry]:
 
 def choose_plan_warnings(goal: Goal, planned: Plan, site: Site) -> list[Entry | None]:
     """Return the plan's most important warnings. Some entries may be empty."""
-    if two_clusters := _warn_of_living_production(goal, site) or _warn_of_two_clusters(goal, site):
+    if two_clusters := _warn_of_living_production(goal, planned, site) or _warn_of_two_clusters(goal, site):
         return [two_clusters, _warn_of_waived_backups(goal, site)]
     if planned.refusals:
         return [_warn_of_unsaved_former(goal, site) or _warn_of_majority_move(goal, site)]
@@ -173,7 +173,7 @@ def warn_of_secrets(goal: Goal, planned: Plan, site: Site) -> str:
     )
 
 
-def _warn_of_living_production(goal: Goal, site: Site) -> str:
+def _warn_of_living_production(goal: Goal, planned: Plan, site: Site) -> str:
     """Return a warning if a failover is starting while production still responds."""
     cluster = site.cluster_on(goal.host)
     if not goal.traits.is_failover or (cluster and site.is_production(cluster)):
@@ -188,6 +188,9 @@ def _warn_of_living_production(goal: Goal, site: Site) -> str:
     living = site.production_cluster()
     if responding and living and living.state == NO_MAJORITY:
         return f"PRODUCTION CAN COME BACK: {responding} responded, but without a majority. {danger}"
+    are_hosts_in_refusal = any(refusal.code == "NOT_FENCED" for refusal in planned.refusals)
+    if responding and are_hosts_in_refusal:
+        return f"PRODUCTION IS ALIVE. {danger}"
     if responding:
         return f"PRODUCTION IS ALIVE: {responding} responded. {danger}"
     if site.service_answers and not cluster:

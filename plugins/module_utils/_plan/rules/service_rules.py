@@ -71,7 +71,8 @@ def _advise_before_switching_off(goal: Goal, host: str, rivals: str, site: Site)
         # The operator is deliberately restoring older data, and knows that production is running.
         return [], Condition(When.WANTS_EARLIER_DATA, (host,))
     if is_only_planned and not goal.start_over:
-        return [Way("if that cluster is serving clients, stop here: no failover is needed")], only_if
+        stop = "if that cluster is serving clients, stop here: no failover is needed. To check"
+        return [remedies.check_status(stop)], only_if
     return [remedies.abort(host, "if that cluster is serving clients, abort this recovery")], only_if
 
 

@@ -149,7 +149,7 @@ def test_calling_the_recovery_off_comes_before_any_switch_off_and_works(seen):
 
 def test_a_failover_that_has_not_begun_is_just_left():
     stop, power_off, _rerun = list_fix(OPEN, site(empty="d1", backups=BACKUPS, **VPN_IS_DOWN))
-    assert "no failover is needed" in stop.text and not stop.command
+    assert "no failover is needed" in stop.text and stop.command.playbook == "cluster_status"
     assert power_off == POWER_OFF_IF_UNUSABLE
 
 

@@ -12,13 +12,20 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.e
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import list_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import (
     ObservedRun,
     RunSettings,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.move_wording import warn_of_equal_sites
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.plan_summary import build_plan_summary
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice, Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+    BackupChoice,
+    Goal,
+    Plan,
+    Refusal,
+    Step,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.newer_data import check_data_loss
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
@@ -191,3 +198,11 @@ def test_a_refused_data_loss_is_stated_once(newer) -> None:
     assert len(planned.restore_notes) > 1
     digest = summarise(goal, seen)
     assert not digest.restore_notes and not digest.warning
+
+
+def test_a_refused_run_keeps_the_command_of_a_note_as_data() -> None:
+    offer = Way("to restore it instead", build_rerun(dsm_backup_id="backup-2"))
+    refusal = Refusal("NOT_FENCED", "d1", "production is responding", "power it off")
+    planned = Plan((), (refusal,), notes=("A fact.", offer))
+    digest = build_plan_summary(observe(Goal("open", "d1"), site(empty="d1")), planned, answer=[])
+    assert (digest.notes, digest.warning) == (["A fact."], [offer])
