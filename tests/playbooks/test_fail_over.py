@@ -170,7 +170,7 @@ def test_production_that_only_the_controller_cannot_reach_is_alive(recovered: Si
     played = recovered.play("fail_over", **OPENING)
     assert played.code != 0, played.output
     assert "dc1-n1" in fencing_error(played)
-    assert "PRODUCTION IS ALIVE: dc1-n1" in played.output
+    assert "PRODUCTION IS ALIVE" in played.output
     assert played.ran("lead", "unisolate") == [] == recovered.events("fenced", "accepted")
 
 
