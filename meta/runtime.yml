@@ -85,7 +85,6 @@ plugin_routing:
     node_notes: *plain
     read_only_probe: *plain
     recovery_account: *plain
-    report_readiness: *plain
     restore: *plain
     source_clean: *plain
     source_hash: *plain

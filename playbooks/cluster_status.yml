@@ -114,7 +114,7 @@
         cluster_status_nodes: "{{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host }}"
         __dsm_site_work: "{{ hostvars.localhost.__dsm_advice.work | kmsops.fortanix_dsm._from_host }}"
         __cluster_status_readiness: >-
-          {{ (hostvars[__dsm_store].readiness_found.report.facts | default([]) if __dsm_store else []) | kmsops.fortanix_dsm._from_host }}
+          {{ (hostvars[__dsm_store].readiness_found.report.problems | default([]) if __dsm_store else []) | kmsops.fortanix_dsm._from_host }}
         __cluster_status_responding: >-
           {{ __dsm_standby | map('extract', hostvars, ['node_state_planned', 'state']) | select('defined')
              | rejectattr('silence', 'defined') | map(attribute='node') | list | kmsops.fortanix_dsm._from_host }}

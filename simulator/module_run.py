@@ -25,6 +25,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.
     OperationResult,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.site_commands import redact_secrets
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import readiness_run
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import backup_table, page
 
 PACKAGE = "ansible_collections.kmsops.fortanix_dsm.plugins"
@@ -176,6 +178,8 @@ def run(name: str, params: Mapping[str, Any], **how: Any) -> Answer:
         result = backup_table.build_backup_table(params, call_module)
     elif name == "report_page":
         result = page.write_report_page(params, call_module, call_module)
+    elif name == "report_readiness":
+        result = readiness_run.report_on_store(params, ReadinessInput(), call_module, write=not how.get("check"))
     else:
         result = call_module()
     return Answer(result, "\n".join(answer.text for answer in answers))

@@ -17,6 +17,8 @@ description:
     risk.
   - If O(production) is running a different DSM version from the version in the event log, the module records the
     upgrade so that pruning can take it into account.
+  - The store returns its records and writes the files. The controller assesses the records, so a task cannot use
+    C(async).
   - The C(report_readiness) playbook collects the input for this module.
 options:
   cluster_id:
@@ -64,10 +66,6 @@ options:
         description: Private. The fix if the host is reachable but could not be queried.
         type: str
         default: ''
-  surroundings:
-    description: Private. The playbooks' observations of the inventory, the stores and the quorum watchers.
-    type: dict
-    default: {}
   missing:
     description: Unset variables that a recovery requires, each with the article that describes its value.
     type: dict
@@ -138,6 +136,27 @@ options:
     type: bool
     default: false
     version_added: 0.6.0
+  watchers:
+    description: Private. The nodes that each quorum watcher monitors.
+    type: dict
+    default: {}
+  second_stores:
+    description: Private. What the second stores have reported.
+    type: dict
+    default: {}
+  python_failure:
+    description: Private. Why the store's Python environment does not work.
+    type: str
+    default: ''
+  directories:
+    description: Private. The directories that the controller asks the store to look for.
+    type: list
+    elements: str
+    default: []
+  texts:
+    description: Private. The contents that the controller asks the store to write to O(metrics) and O(output).
+    type: dict
+    default: {}
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -187,10 +206,22 @@ report:
       description: >-
         The estimated recovery time, from C(low) to C(high) seconds, and the basis for the estimate (C(based_on)).
       type: dict
+    problems:
+      description:
+        - The problems that the summary prints, most harmful first, each with a C(code) and a C(message). In the
+          playbook's report, they include outstanding work that does not affect the verdict.
+      type: list
+      elements: dict
+      version_added: 0.8.0
+    steps:
+      description: The next steps that the summary prints, in order. Their format is private.
+      type: list
+      elements: dict
+      version_added: 0.8.0
     facts:
       description:
         - All facts, worst first. C(source) is V(observed), V(proved) by a restore, V(attested) by an operator, or
-          V(unknown). C(remedy) is the command that fixes the problem.
+          V(unknown). C(remedy) has the steps and commands that fix the problem.
       type: list
       elements: dict
     protection:
@@ -245,6 +276,7 @@ fails:
   type: bool
 """
 
+import json
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
@@ -254,22 +286,31 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     ModuleOutcome,
     run_module,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
+    build_prepare_command,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import cron
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    encode_canonical_json,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.store_records import (
+    RecordRequest,
+    read_store_records,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
-    metrics,
-    readiness_input,
-    readiness_types,
-    wording,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.upgrades import record_upgrade
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import require_metrics_path
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     build_store_spec,
     read_cluster_options,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import plan_pruning
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.reasons_to_keep import (
+    list_reasons_to_keep,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
+    RetentionPolicy,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import open_stores
 
 
 def _build_required_text_options(*names: str, **more: t.Any) -> dict[str, t.Any]:
@@ -289,7 +330,6 @@ def argument_spec() -> dict[str, t.Any]:
         "production": facts,
         "silence": text,
         "standby": {"type": "list", "elements": "dict", "default": [], "options": host},
-        "surroundings": facts,
         "missing": facts,
         "attested": {"type": "list", "elements": "dict", "default": [], "options": answer},
         "rotated_at": text,
@@ -302,47 +342,42 @@ def argument_spec() -> dict[str, t.Any]:
         "fail_when": {"type": "str", "choices": ["not_ready", "at_risk", "never"], "default": "at_risk"},
         "output": {"type": "path"},
         "brief": {"type": "bool", "default": False},
+        "watchers": facts,
+        "second_stores": facts,
+        "python_failure": text,
+        "directories": {"type": "list", "elements": "str", "default": []},
+        "texts": facts,
     }
 
 
 def report_readiness(context: ModuleContext) -> ModuleOutcome:
-    """Collect the evidence and report the readiness of each cluster."""
+    """Return the records of each cluster or, when the action plugin calls again, write the files."""
     params = context.params
     require_metrics_path(params["metrics"])
-    same = ("name", "production", "silence", "missing", "attested", "rotated_at", "grace", "recovery_kit_days")
-    seen = readiness_types.ReadinessInput(
-        **{name: params[name] for name in same},
-        surroundings=params["surroundings"],
-        now=params["controller_time"] or 0.0,
-        standby=[readiness_types.StandbyHost(**host) for host in params["standby"]],
-        schedule=params["cron_schedule"] if _parse_schedule(params["cron_schedule"]) else "",
-        data_loss_target=params["target_data_loss"],
-        recovery_time_target=params["target_recovery_time"],
-    )
-    reports = readiness_input.build_readiness_reports(
-        params["store"],
-        **read_cluster_options(params),
-        require=params["require"],
-        seen=seen,
-        write=not context.check_mode,
-    )
-    if params["metrics"] and not context.check_mode:
-        disk.write_to_store(params["metrics"], metrics.format_readiness_metrics(reports).encode(), mode=0o644)
-    if params["output"] and not context.check_mode:
-        disk.write_to_store(params["output"], encode_canonical_json(reports[0]) + b"\n", mode=0o644)
-    order = list(readiness_types.VERDICTS.values())
-    worst = reports[0]
-    limit = params["fail_when"]
-    returned = [{**report, "drills": []} for report in reports] if params["brief"] else reports
-    return ModuleOutcome(
-        False,
-        report=returned[0],
-        reports=returned,
-        lines=wording.format_readiness_report(reports),
-        protection=wording.format_protection_checklist(worst),
-        line=wording.format_verdict_line(worst),
-        fails=limit != "never" and order.index(worst["verdict"]) >= order.index(limit),
-    )
+    if params["texts"]:
+        for option in ("metrics", "output"):
+            if params[option] and not context.check_mode:
+                disk.write_to_store(params[option], params["texts"][option].encode(), mode=0o644)
+        return ModuleOutcome(False)
+
+    schedule = _parse_schedule(params["cron_schedule"])
+    controller_time = params["controller_time"] or 0.0
+    request = RecordRequest(params["require"], params["directories"], schedule, params["grace"], controller_time)
+    keep_all = RetentionPolicy(keep=1, rotated_at=params["rotated_at"])
+    records = []
+    for store in open_stores(params["store"], **read_cluster_options(params)):
+        if not context.check_mode:
+            record_upgrade(store, params["production"])
+        entries = store.entries()
+        stored = plan_pruning(store, entries, keep_all, list_reasons_to_keep, DiskSpace())
+        records.append(read_store_records(store, entries, stored, request))
+    if not records:
+        ship = Way("otherwise, ship the first backup by preparing a DR node", build_prepare_command())
+        raise Refused(
+            f"The store {params['store']} is empty.", "STORE_EMPTY", ["If it held backups, mount its disk.", ship]
+        )
+    # Ansible copies and inspects every value of a result, so one string is much faster.
+    return ModuleOutcome(False, records=json.dumps(records, separators=(",", ":")))
 
 
 def _parse_schedule(text: str) -> cron.CronSchedule | None:

@@ -11,12 +11,13 @@ from model.harm import Finding
 from model.world import PLACE, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
-    InventoryFacts,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import InventoryFacts
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.production_surroundings import (
     ProductionSurroundings,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.protection import ProtectionChecklist
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import GOOD, ReadinessInput
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.checks import follow_ups, stores
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.findings import Assurance
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
 
 
 def unprotected(world: World) -> Iterator[Finding]:
@@ -37,13 +38,13 @@ def unprotected(world: World) -> Iterator[Finding]:
         return
     folded = reports["ledger"]["store"]["folded"]
     around = ProductionSurroundings(site, hosts, reports["cluster_info"], EventLog(folded))
-    facts = around.facts(InventoryFacts(stores={"store": world.store_site}))
-    listed = ProtectionChecklist(ReadinessInput(folded=folded, surroundings=facts)).facts("", [], [])
-    left = {one.code for one in listed if one.state != GOOD}
+    inventory = InventoryFacts(stores={"store": world.store_site})
+    known = ReadinessInput(folded=folded, site=site, members=around.list_members(), inventory=inventory)
+    left = {one.code for one in stores.check_store_location(known)}
     beside_store = {name for name in world.living(used) - cluster.guests if PLACE[name] == world.store_site}
     if beside_store and "SAME_DATACENTER" not in left:
         yield Finding("green", "the store is where production is, and nobody is told")
     is_in_a_file = any(world.hosts[name].destination == cluster.destination for name in cluster.members)
-    is_done = any(one.code == "BACKUP_DESTINATION" and one.state == GOOD for one in listed)
+    is_done = known.changed_at and any(isinstance(one, Assurance) for one in follow_ups.check_destination(known))
     if is_done and not (cluster.delivers and is_in_a_file):
         yield Finding("green", "the destination of the backups counts as set, and DSM uses another one")

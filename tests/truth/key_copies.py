@@ -23,16 +23,12 @@ from typing import Any
 
 from many_backups import FINGERPRINT, Filler
 from memory_store import MemoryStore
+from module_run import run
 from standin import sealing
 from standin.backend import begin_generation, open_master_key
 from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_input
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import (
-    ReadinessInput,
-    StandbyHost,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import SealedKeyCopy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan
@@ -179,17 +175,16 @@ class History:
         written = self.filler.lines[:]
         self.filler.close()
         self.filler.lines = written
-        nodes = [
-            StandbyHost(one.name, "dr", state={
-                "kind": "standby", "version": one.release, "platform_id": one.serial, "did_not_open": [],
-                "actions": {"fail_over": "go"},
-            })
-            for one in self.standby
-        ]  # fmt: skip
-        seen = ReadinessInput(
-            production={"version": self.production.release}, standby=nodes, rotated_at=self.rotated_at
-        )
-        (report,) = readiness_input.build_readiness_reports(str(root), "", "", [], seen)
+        states = {
+            one.name: {"kind": "standby", "version": one.release, "platform_id": one.serial} for one in self.standby
+        }
+        options = {
+            "store": str(root),
+            "production": {"version": self.production.release},
+            "standby": [{"name": name, "role": "dr", "state": state} for name, state in states.items()],
+            "rotated_at": self.rotated_at,
+        }
+        (report,) = run("report_readiness", options).result["reports"]
         for backup in report["backups"]:
             for node, kind in backup["pairs"].items():
                 yield backup["id"], node, kind

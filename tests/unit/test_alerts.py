@@ -13,8 +13,8 @@ import pytest
 import yaml
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health, watch_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import metrics
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics as store_metrics
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import metrics
 
 RULES = Path(__file__).resolve().parents[2] / "examples" / "metrics" / "alerts.yml"
 HOUR = 3600

@@ -24,7 +24,7 @@ RATE_BACKUPS = ("backup_prune", "backup_table", "backup_verify", "report_readine
 #: They need the observed site and facts about it, but no goals, steps, rules or messages.
 SITE_DESCRIPTION = ("_plan/site.py", "_plan/host_kinds.py", "_plan/observe/", "_plan/facts/")
 #: Code for the backup store and the controller
-NOT_FOR_NODES = ("_drills/", "_readiness/", "_report/", "_sftp/", "_ship/", "_store/")
+NOT_FOR_NODES = ("_drills/", "_report/", "_sftp/", "_ship/", "_store/")
 #: The exceptions: what a restore checks on the node, and the SFTP server that receives a backup there
 ALSO_FOR_NODES = {
     "_sftp/confined_server.py",

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import json
 import os
 import typing as t
@@ -31,7 +32,7 @@ def read_store_info(
 ) -> dict[str, t.Any]:
     """Return the ``backup_info`` results. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER) or ``Unreadable``."""
     found: dict[str, list[t.Any]] = {"clusters": [], "backups": [], "incoming": [], "sites": []}
-    for store in _open_stores(root, cluster_id, fingerprint):
+    for store in open_stores(root, cluster_id, fingerprint):
         entries = store.entries()
         parts = read_bundle_states(store)
         for entry in entries:
@@ -45,7 +46,7 @@ def read_store_info(
 
 def read_packed_store_info(root: str, cluster_id: str, fingerprint: str) -> dict[str, t.Any]:
     """Like :func:`read_store_info`, but with the backups packed for the planner."""
-    return pack_store_info(_open_stores(root, cluster_id, fingerprint))
+    return pack_store_info(open_stores(root, cluster_id, fingerprint))
 
 
 def pack_store_info(stores: t.Sequence[ClusterStore]) -> dict[str, t.Any]:
@@ -61,16 +62,17 @@ def pack_store_info(stores: t.Sequence[ClusterStore]) -> dict[str, t.Any]:
     }
 
 
-def list_backups_for_readiness(
+def pack_backups_with_completeness(
     store: ClusterStore, entries: t.Sequence[BackupEntry], require: t.Sequence[str]
-) -> list[dict[str, t.Any]]:
-    """Return the published backups with the fields that plans use and their completeness status."""
+) -> str:
+    """Return the packed catalogue, in which the facts of each group also say whether its backups are complete."""
     lacking = {cluster: check_required_bundles(parts, require) for cluster, parts in read_bundle_states(store).items()}
-    published = [entry for entry in entries if entry.manifest]
-    backups = packed_catalogue.list_backups_for_plans(store.identity.cluster_id, published)
-    for backup, entry in zip(backups, published):
-        backup.update(_build_completeness(entry, lacking[backup["fingerprint"]]))
-    return backups
+    rated = [(_build_completeness(one, lacking[one.manifest.fingerprint]), one) for one in entries if one.manifest]
+    runs = []
+    for completeness, alike in itertools.groupby(rated, key=lambda pair: pair[0]):
+        packed = packed_catalogue.pack_backups(store.identity.cluster_id, [entry for _completeness, entry in alike])
+        runs += [[{**facts, **completeness}, rows] for facts, rows in packed]
+    return json.dumps(runs, separators=(",", ":"))
 
 
 def _build_completeness(entry: BackupEntry, lacks: list[Problem]) -> dict[str, t.Any]:
@@ -81,7 +83,7 @@ def _build_completeness(entry: BackupEntry, lacks: list[Problem]) -> dict[str, t
     }
 
 
-def _open_stores(root: str, cluster_id: str, fingerprint: str) -> list[ClusterStore]:
+def open_stores(root: str, cluster_id: str, fingerprint: str) -> list[ClusterStore]:
     if cluster_id or fingerprint:
         return [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
     return [ClusterStore(root, identity) for identity in read_store_identities(root).values()]

@@ -747,22 +747,23 @@ def _explain_unread_cluster(host: DiscoveredHost) -> Problem:
     if "membership" not in result:
         message = str(result.get("msg") or "module cluster_info failed").strip()
         remedy = read_ways(result) or "rerun with -vvv"
-        return Problem(str(result.get("error_code") or "NOT_READ"), f"{host.name}: {message}", remedy)
+        return Problem(str(result.get("error_code") or "NOT_READ"), message, remedy, subject=host.name)
     if result["membership"] == "none" or result.get("marker"):
         return Problem(
             "NO_MEMBER",
-            f"{host.name}: not a member of production",
+            "not a member of production",
             "specify a node of the cluster that is serving clients",
+            subject=host.name,
         )
     has_lost_quorum = (result.get("kubectl_failure") or {}).get("quorum") is False
     if has_lost_quorum:
-        message = f"{host.name}: cannot read the cluster, because it has no quorum"
+        message = "cannot read the cluster, because it has no quorum"
         return Problem("CLUSTER_SILENT", message, "start the nodes that are down, then rerun", subject=host.name)
     return Problem(
         "CLUSTER_SILENT",
-        f"{host.name}: cannot read the cluster: "
-        f"{result.get('membership_why') or 'its control plane is not responding'}",
+        f"cannot read the cluster: {result.get('membership_why') or 'its control plane is not responding'}",
         f"run kubectl get nodes on {host.name}, or specify another cluster node",
+        subject=host.name,
     )
 
 

@@ -15,7 +15,7 @@ from datetime import datetime, timezone
 
 from ...module_utils._base import module
 from ...module_utils._base.hostnames import check_hostname
-from ...module_utils._base.output.summary_fields import CAUTION, SummaryFields
+from ...module_utils._base.output.summary_fields import CAUTION, Entry, SummaryFields
 from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.reasons import split_by_acceptance
 from ...module_utils._base.settings.variables import VARIABLES, find_variable_default
@@ -23,13 +23,16 @@ from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.local_node import resolve_host_name
 from ...module_utils._cluster.log_records import FoldedLog
 from ...module_utils._cluster.parsers import versions
-from ...module_utils._lifecycle import reason_wording
+from ...module_utils._plan.facts.readiness_facts import InventoryFacts, Member
 from ...module_utils._plan.observe import observed_appliance
 from ...module_utils._plan.observe.host_reports import ReportedEndpoint
-from ...module_utils._plan.observe.observed_site import build_site_from_store
-from ...module_utils._plan.site import InventoryHost, Node
-from ...module_utils._readiness import scp_protocol
+from ...module_utils._plan.site import InventoryHost
 from ...module_utils._ship import recovery_places
+from .._assessment.checks.transfers import judge_scp_doubt
+from .._assessment.findings import Finding
+from .._assessment.readiness_input import ReadinessInput
+from .._assessment.setup_problems import build_setup_warning, list_setup_problems
+from .._assessment.standby_hosts import StandbyHost
 from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters, safe_settings
 from .._inventory.checks import command_checks, recovery_destination, setup_check, target_checks
 from .._redirect import task_files
@@ -157,11 +160,6 @@ class _Setup:
         """Return the cluster as reported by each production node. The entry for an unreachable node is empty."""
         return [self.results[host]["cluster"].get("cluster") or {} for host in self.members["dsm_nodes"]]
 
-    def release(self) -> str:
-        """Return production's DSM version, or an empty string if no node reported it."""
-        releases = (cluster.get("version") for cluster in self.clusters())
-        return str(next(filter(None, releases), ""))
-
 
 def build_setup_report(
     hostvars: ByHost,
@@ -172,14 +170,16 @@ def build_setup_report(
 ) -> dict[str, t.Any]:
     """Return all setup problems, plus notes for the user."""
     setup = _Setup(hostvars, groups, names)
-    notes, lack_of_room = _forecast_store_space(setup)
+    known = _describe_site(setup)
+    forecast, lack_of_room = _forecast_store_space(setup)
+    notes: list[Entry] = [*forecast]
     notes += _advise_on_safe_settings(setup)
     by_host = {host: hostvars[host] for host in setup.hosts}
     notes += connection_variables.describe_slow_hosts(by_host)
     notes += connection_variables.describe_missing_forks(by_host)
     notes += _list_delivery_notes(setup)
     notes += recovery_account.list_confinement_notes(setup.store["account"])
-    scp_notes, scp_risks = _judge_scp_protocol(setup)
+    scp_notes, scp_risks = _judge_scp_protocol(setup, known)
     notes += scp_notes
     notes += host_text.list_unpatched_ansible_notes()
     reasons = [
@@ -190,8 +190,9 @@ def build_setup_report(
         *scp_risks,
         *_check_commands(setup),
         *_check_task_files(setup, inventories),
-        *setup_check.merge_host_reasons(_check_hosts(setup) + _check_standby_nodes(setup)),
-        *_check_production(setup),
+        *setup_check.merge_host_reasons(_check_hosts(setup)),
+        *list_setup_problems(known),
+        *_check_production(setup, known),
         *_check_canary(setup),
         *_check_preflight_ended(setup),
         *lack_of_room,
@@ -200,13 +201,13 @@ def build_setup_report(
     hard = [reason.as_dict() for reason in standing if reason.is_hard]
     hard += setup_check.merge_refusals(_list_refusals(setup))
     # They block nothing here, so no option is offered: in a job template, a bare code accepts too much.
-    soft = [reason_wording.format_reason(reason) for reason in standing if not reason.is_hard]
+    soft = [reason for reason in standing if not reason.is_hard]
     fields = SummaryFields(warning=soft, note=notes)
     if soft and not hard:
         fields = fields._replace(result=["Nothing blocks the setup, but review these warnings."], severity=CAUTION)
     elif not hard:
         fields = fields._replace(result=["Nothing is wrong with the setup."])
-    return {"reasons": hard, "notes": notes + soft, "fields": fields.as_result()}
+    return {"reasons": hard, "fields": fields.as_result()}
 
 
 def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
@@ -241,7 +242,7 @@ def _read_results(variables: Known) -> Known:
 
 
 def _check_groups(setup: _Setup) -> list[Problem]:
-    """Report groups that contradict the event log, invalid variables, duplicate hosts and too few spare nodes."""
+    """Report groups that contradict the event log, invalid variables and duplicate hosts."""
     node_groups = [setup.names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
     production = inventory_filters.find_current_production(
         setup.store["events"], setup.groups, setup.hostvars, node_groups, "refuse"
@@ -252,7 +253,6 @@ def _check_groups(setup: _Setup) -> list[Problem]:
         *setup_check.check_duplicate_hosts(
             inventory_filters.collect_host_aliases(setup.hostvars, setup.groups, node_groups)
         ),
-        *setup_check.check_spare_count(setup.members["dsm_dr_nodes"], setup.members["dsm_spare_nodes"]),
     ]
 
 
@@ -310,20 +310,15 @@ def _check_delivery_trial(setup: _Setup) -> list[Problem]:
     return [replace(Problem.from_dict(reason), risk=UNCHECKED) for reason in failed]
 
 
-def _judge_scp_protocol(setup: _Setup) -> tuple[list[str], list[Problem]]:
+def _judge_scp_protocol(setup: _Setup, known: ReadinessInput) -> tuple[list[str], list[Problem]]:
     """Return a reason if the recovery account may refuse the nodes' ``scp``, or a note if DSM does not use it."""
     standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
     of_rule = recovery_account.describe_scp_doubt(setup.hostvars, standby, setup.store["account"])
     doubt = setup.store["delivery"].get("scp_doubt") or of_rule
     if not doubt:
         return [], []
-    release = setup.release() or EventLog(setup.folded_log).version
-    # Readiness reads the store's variables. A malformed value is reported by the variable checks.
-    given = setup.variables[setup.store_host].get("dsm_attested")
-    attested = [entry for entry in given if isinstance(entry, t.Mapping)] if isinstance(given, list) else []
-    if attestation := scp_protocol.describe_attestation(attested, release):
-        return [f"{attestation}."], []
-    return [], [scp_protocol.build_protocol_reason(doubt, release, datetime.now(timezone.utc).timestamp())]
+    fact = judge_scp_doubt(known, doubt)
+    return ([], [build_setup_warning(fact)]) if isinstance(fact, Finding) else ([f"{fact.message}."], [])
 
 
 def _list_delivery_notes(setup: _Setup) -> list[str]:
@@ -384,12 +379,12 @@ def _check_hosts(setup: _Setup) -> list[Problem]:
         config_path = str(setup.variables[host].get("dsm_config_path") or find_variable_default("dsm_config_path"))
         is_only_a_store = host in setup.members["dsm_store"] and host not in nodes
         results = {**setup.results[host], "cluster": {}} if is_only_a_store else setup.results[host]
-        reasons += setup_check.check_host_results(host, results, config_path, setup.is_prepared(host))
+        found = setup_check.check_host_results(host, results, config_path, setup.is_prepared(host))
         identity = results["cluster"].get("host")
         serial = setup.variables[host].get("dsm_serial")
         if identity and serial:
-            mismatches = module.check_reported_identity(identity, serial=serial)
-            reasons += [replace(reason, message=f"{host}: {reason.message}") for reason in mismatches]
+            found += module.check_reported_identity(identity, serial=serial)
+        reasons += [replace(reason, subject=host) for reason in found]
     reasons += _check_hostnames(setup, nodes)
     reports = {host: setup.results[host]["cluster"] for host in nodes}
     described = [setup.described(host) for host in nodes]
@@ -405,10 +400,7 @@ def _check_hostnames(setup: _Setup, nodes: t.Iterable[str]) -> list[Problem]:
         hostname = (setup.results[host]["cluster"].get("host") or {}).get("name") or ""
         found += [(host, reason) for reason in check_hostname(host, setup.node_name(host), str(hostname))]
     of_dr_nodes = [reason for host, reason in found if host in setup.members["dsm_dr_nodes"]]
-    return [
-        replace(reason, message=f"{host}: {reason.message}", risk=None if reason in of_dr_nodes else UNCHECKED)
-        for host, reason in found
-    ]
+    return [replace(reason, subject=host, risk=None if reason in of_dr_nodes else UNCHECKED) for host, reason in found]
 
 
 def _resolve_service(setup: _Setup) -> list[ReportedEndpoint]:
@@ -425,44 +417,55 @@ def _resolve_service(setup: _Setup) -> list[ReportedEndpoint]:
         return []
 
 
-def _check_standby_nodes(setup: _Setup) -> list[Problem]:
-    """Report standby nodes whose DSM version differs from production, and DR nodes that cannot decrypt any backup."""
-    production_release = setup.release()
-    site = build_site_from_store(setup.folded_log, setup.backups)
-    reasons = []
-    for host in setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes"):
-        release = versions.find_version_in_output(str(setup.results[host]["version"].get("stdout") or ""))
-        reasons += setup_check.check_dsm_release(host, release, production_release)
-        shown = setup.results[host]["cluster"]
-        # A node that was never prepared is not expected to decrypt any backup.
-        if shown.get("membership") == "none" and setup.is_prepared(host):
-            name = setup.node_name(host)
-            serial = (shown.get("host") or {}).get("serial")
-            reasons += setup_check.check_backup_decryptable(Node(name, str(serial or name), release), site)
-    return reasons
-
-
-def _check_production(setup: _Setup) -> list[Problem]:
-    """Report production's weak spots, hosts that the same disaster would affect, and secrets that a
-    restore would lack.
-    """
-    clusters = setup.clusters()
-    aside = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes", "dsm_store")
+def _describe_site(setup: _Setup) -> ReadinessInput:
+    """Return what the assessment needs to know about the standby hosts, production and the store."""
+    roles = {
+        **dict.fromkeys(setup.members["dsm_spare_nodes"], "spare"),
+        **dict.fromkeys(setup.members["dsm_dr_nodes"], "dr"),
+    }
+    standby = [_describe_standby_host(setup, host, role) for host, role in roles.items()]
     # A DR node is temporarily a member while it is prepared.
-    guests = {setup.node_name(host) for host in aside}
-    labels = set()
-    for cluster in clusters:
-        for node in cluster.get("nodes") or ():
-            if node["name"] not in guests:
-                labels.add(str(node.get("datacenter") or ""))
-    datacenters = labels | {setup.datacenter(host) for host in setup.members["dsm_nodes"]}
+    guests = {setup.node_name(host) for host in (*roles, *setup.members["dsm_store"])}
+    nodes = (node for cluster in setup.clusters() for node in cluster.get("nodes") or () if node["name"] not in guests)
+    labels = {node["name"]: str(node.get("datacenter") or "") for node in nodes}
+    datacenters = {setup.node_name(host): setup.datacenter(host) for host in setup.members["dsm_nodes"]}
+    # Readiness reads the store's variables. A malformed value is reported by the variable checks.
+    attested = setup.variables.get(setup.store_host, {}).get("dsm_attested")
+    return ReadinessInput(
+        now=datetime.now(timezone.utc).timestamp(),
+        folded=setup.folded_log,
+        backups=setup.backups,
+        production=next((cluster for cluster in setup.clusters() if cluster.get("version")), {}),
+        standby=standby,
+        attested=[entry for entry in attested if isinstance(entry, t.Mapping)] if isinstance(attested, list) else [],
+        members={name: Member(labels.get(name, ""), datacenters.get(name, "")) for name in {**labels, **datacenters}},
+        inventory=InventoryFacts(stores={host: setup.datacenter(host) for host in setup.members["dsm_store"]}),
+    )
+
+
+def _describe_standby_host(setup: _Setup, host: str, role: str) -> StandbyHost:
+    """Return a host with as much of its state as is known. Unreachable hosts are reported by the host checks."""
+    report = setup.results[host]["cluster"]
+    state = {
+        "kind": "empty" if report.get("membership") == "none" else "unknown",
+        "version": versions.find_version_in_output(str(setup.results[host]["version"].get("stdout") or "")),
+        "platform_id": (report.get("host") or {}).get("serial"),
+    }
+    return StandbyHost(setup.node_name(host), role, setup.datacenter(host), state)
+
+
+def _check_production(setup: _Setup, known: ReadinessInput) -> list[Problem]:
+    """Report production's weak spots, invalid data centre names, and secrets that a restore would lack."""
+    clusters = setup.clusters()
+    datacenters = [place for member in known.members.values() for place in (member.label, member.datacenter)]
+    aside = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes", "dsm_store")
     modes = [str(cluster.get("server_mode")) for cluster in clusters]
     restore_steps = [setup.variables[host].get("dsm_restore_steps") for host in setup.members["dsm_dr_nodes"]]
     # Labels are for read-only mode, which a site has not chosen unless it names a data centre.
     unwanted = () if any(datacenters) else ("UNLABELLED",)
     return [
         *(reason for reason in setup_check.check_production_cluster(clusters) if reason.code not in unwanted),
-        *setup_check.check_datacenters(datacenters, {host: setup.datacenter(host) for host in aside}),
+        *setup_check.check_datacenter_names([*datacenters, *map(setup.datacenter, aside)]),
         *setup_check.check_kubernetes_secrets(modes, list(filter(None, restore_steps)), setup.backups),
     ]
 

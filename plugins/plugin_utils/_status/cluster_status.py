@@ -28,8 +28,8 @@ from ...module_utils._plan.next_steps.work import (
     select_next_work,
     sort_by_harm,
 )
+from .._assessment.assessment import read_problems
 from . import status, status_report
-from .merged_work import Fact, list_readiness_work
 from .node_work import add_node_problems, list_node_problems
 from .site_summary import build_work_fields
 from .status import ClusterStatus, Result
@@ -73,21 +73,25 @@ def build_status_summary(
     asked: Result,
     urgent: str = "",
     site_work: t.Sequence[Result] = (),
-    readiness_facts: t.Sequence[Fact] = (),
+    with_readiness: t.Sequence[Result] = (),
 ) -> dict[str, t.Any]:
-    """Return the cluster's state (``found``) and the summary ``fields``. Both include the site's outstanding work."""
+    """Return the cluster's state (``found``) and the summary ``fields``. Both include the site's outstanding work.
+
+    :param site_work: the planner's problems, which are used if the store has not returned a readiness report
+    :param with_readiness: the problems of the readiness report
+    """
     declared = _declare_nodes(hosts, hostvars)
     found = status.derive_cluster_status(declared, asked)
     of_nodes = list_node_problems(found)
-    items = _add_urgent_step(add_node_problems([Work.from_dict(work) for work in site_work], found), urgent)
-    selected = select_next_work(items) if site_work else items
+    assessed = read_problems(with_readiness or site_work)
+    of_site = [problem for problem in assessed if isinstance(problem, Work)]
+    items = _add_urgent_step(add_node_problems(of_site, found), urgent)
+    selected = select_next_work(items) if of_site else items
     described = _describe_cluster(found, declared, of_nodes, selected)
 
-    as_work = [Work.from_dict(problem.as_dict()) for problem in items]  # LEGACY
-    of_readiness = [work for work in list_readiness_work(readiness_facts, as_work) if work.ways]
+    of_readiness = [problem for problem in assessed if not isinstance(problem, Work) and problem.ways]
     worst_finding = [] if any(map(has_command, selected)) or not found.is_writable else of_readiness[:1]
-    fields = build_work_fields([*as_work, *worst_finding], [*as_work[: len(selected)], *worst_finding])
-    fields = fields._replace(next=list_next_ways([*selected, *worst_finding]))  # LEGACY
+    fields = build_work_fields([*items, *worst_finding], [*selected, *worst_finding])
     if worst_finding and len(of_readiness) > 1:
         more = Way("review the other readiness findings", build_command("report_readiness"))
         fields = fields.extended(SummaryFields(next=[more]))

@@ -2,10 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Builds the summary fields of a readiness report, merging its findings with the site's outstanding work.
-
-No side effects.
-"""
+"""Builds the summary fields of a readiness report. No side effects."""
 
 from __future__ import annotations
 
@@ -14,13 +11,11 @@ import typing as t
 from ...module_utils._base.output.formatting import format_duration_range, format_seconds, format_time
 from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, SummaryFields
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE
-from ...module_utils._plan.next_steps.work import select_next_work, sort_by_harm
-from ...module_utils._plan.next_steps.work_results import parse_work
+from ...module_utils._plan.next_steps.work import is_emergency, select_next_work
 from ...module_utils._plan.observe.host_reports import Result
-from ...module_utils._readiness import wording
-from ...module_utils._readiness.readiness_types import UNTRIED
 from ...module_utils._store.backups.freshness import format_age
-from .merged_work import list_readiness_work
+from .._assessment import wording
+from .._assessment.assessment import read_problems, select_problems_with_steps
 from .site_summary import RecordedProduction, build_work_fields, read_site_state, read_standing
 
 _SEVERITIES = {"ready": GOOD, "at_risk": CAUTION, "not_ready": BAD}
@@ -33,27 +28,26 @@ def build_readiness_summary(found: Result, planned: Result, recorded: RecordedPr
     :param planned: the result of a status plan
     """
     state = read_site_state(planned)
-    of_site = parse_work(state["work"]) if state else []
+    of_planner = state["work"] if state else []
+    problems = read_problems(found["report"]["problems"] if "report" in found else of_planner)
     fields = SummaryFields(warning=state["warnings"] if state else recorded["compared"])
-    is_emergency = any(work.is_emergency for work in of_site)
-    if is_emergency:
+    if any(map(is_emergency, problems)):
         fields = read_standing(planned).extended(fields)
-    if "reports" not in found:
+    if "report" not in found:
         verdict = SummaryFields(["NOT READY"], backups=[found["problem"]], severity=BAD)
-        return verdict.extended(build_work_fields(of_site, select_next_work(of_site))).extended(fields).as_result()
+        return verdict.extended(build_work_fields(problems, select_next_work(problems))).extended(fields).as_result()
 
     report, *others = found["reports"]
-    of_report = list_readiness_work(report["facts"], of_site)
-    # The site's other steps depend on how the operator resolves an emergency.
-    with_steps = select_next_work(of_site) if is_emergency else of_site
     verdict = SummaryFields(
         result=[f"{_format_verdict(report)} ({wording.name_cluster(report)})", *_describe_recovery_time(report)],
         data_loss=_describe_data_loss(report),
         backups=_describe_chosen_backup(report),
         severity=_SEVERITIES[report["verdict"]],
     )
-    remarks = SummaryFields(result=list(map(wording.format_verdict_line, others)), warning=_list_untested_needs(report))
-    of_work = build_work_fields(sort_by_harm([*of_site, *of_report]), sort_by_harm([*with_steps, *of_report]))
+    remarks = SummaryFields(
+        result=list(map(wording.format_verdict_line, others)), warning=wording.format_untried_needs(report)
+    )
+    of_work = build_work_fields(problems, select_problems_with_steps(problems))
     return verdict.extended(of_work).extended(fields).extended(remarks).as_result()
 
 
@@ -108,9 +102,3 @@ def _describe_chosen_backup(report: Result) -> list[str]:
     is_unreachable = any(fact["code"] == "NODE_SILENT" and fact["subject"] == node for fact in report["facts"])
     condition = ", but only once it is reachable" if is_unreachable else ""
     return [f"{node} would restore the backup from {format_time(report['recovery']['taken_at'])}{condition}."]
-
-
-def _list_untested_needs(report: Result) -> list[str]:
-    """Return a warning about items that could be tested but have not been. The HTML report has the full list."""
-    untested = [need["headline"] for need in report.get("needs", ()) if need["result"] == UNTRIED and need["headline"]]
-    return [f"Not tested: {', '.join(dict.fromkeys(untested))}."] if untested else []

@@ -7,15 +7,22 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ...module_utils._base.output.playbook_commands import build_command
-from ...module_utils._base.output.summary_fields import BAD, SummaryFields, serialise_entries
-from ...module_utils._base.problems import Way
+from ...module_utils._base.output.summary_fields import BAD, Entry, SummaryFields, serialise_entries
+from ...module_utils._base.problems import Problem, Way
 from ...module_utils._plan.next_steps.inventory_needs import depends_on_groups
 from ...module_utils._plan.next_steps.plan_steps import CHECK_READINESS
 from ...module_utils._plan.next_steps.site_state import SiteState
-from ...module_utils._plan.next_steps.work import Kind, Work, list_next_ways, select_next_work
-from ...module_utils._plan.next_steps.work_results import parse_work
+from ...module_utils._plan.next_steps.work import (
+    Kind,
+    Work,
+    is_emergency,
+    list_cautions,
+    list_next_ways,
+    select_next_work,
+)
 from ...module_utils._plan.observe.host_reports import Result
 
 #: These emergencies are decisions in progress rather than faults.
@@ -60,17 +67,18 @@ def read_standing(planned: Result) -> SummaryFields:
     return SummaryFields.from_result((planned.get("state") or {}).get("standing") or {})
 
 
-def build_work_fields(reported: t.Iterable[Work], selected: t.Iterable[Work]) -> SummaryFields:
-    """Return the findings of the ``reported`` items, and the cautions and steps of the ``selected`` items."""
-    errors: list[str] = []
-    warnings: list[str] = []
-    for work in reported:
-        is_error = work.is_emergency and work.kind not in _IN_PROGRESS
-        (errors if is_error else warnings).extend(work.findings)
-    steps = list(selected)
-    for work in steps:
-        warnings += work.cautions
-    return SummaryFields().extended(SummaryFields(error=errors, warning=warnings, next=list_next_ways(steps)))
+def build_work_fields(reported: t.Iterable[Problem], selected: t.Sequence[Problem]) -> SummaryFields:
+    """Return the messages of the ``reported`` problems, and the cautions and steps of the ``selected`` problems."""
+    errors: list[Entry] = []
+    warnings: list[Entry] = []
+    for problem in reported:
+        is_error = is_emergency(problem) and problem.code not in _IN_PROGRESS
+        if problem.message:
+            (errors if is_error else warnings).append(
+                Problem(problem.code, problem.message, subject=problem.subject, harm=problem.harm)
+            )
+    warnings += list_cautions(selected)
+    return SummaryFields().extended(SummaryFields(error=errors, warning=warnings, next=list_next_ways(selected)))
 
 
 def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str, t.Any]:
@@ -88,7 +96,7 @@ def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str
         known = {"members": hosts, "hosts": hosts, "work": [], "next": []}
         return {**known, "fields": fields.as_result()}
 
-    items = parse_work(state["work"])
+    items = [Work.from_dict(work) for work in state["work"]]
     of_work = build_work_fields(items, select_next_work(items))
     members = state["members"] or recorded["hosts"]
     fields = fields.extended(
@@ -112,9 +120,9 @@ def build_site_status(recorded: RecordedProduction, planned: Result) -> dict[str
 def _adapt_to_new_inventory(work: Work) -> Work:
     """Remove a work item's steps that applied only to the inventory that this run has replaced."""
     if not depends_on_groups(work):
-        return work.without_inventory_steps()
+        return replace(work, ways=tuple(way.without_inventory_steps() for way in work.ways))
     look_again = Way(command=build_command("cluster_status"), text="check the status for the remaining steps")
-    return work._replace(ways=(look_again,))
+    return replace(work, ways=(look_again,))
 
 
 def build_site_outlook(
@@ -137,17 +145,17 @@ def build_site_outlook(
         warnings = recorded["compared"] if recorded else []
         return {"fields": fields.extended(SummaryFields(warning=warnings)).as_result(), "awaits_backup": False}
 
-    items = parse_work(state["work"])
+    items = [Work.from_dict(work) for work in state["work"]]
     if wrote_inventory:
-        items = [_adapt_to_new_inventory(work) for work in items if work.kind is not Kind.OUTDATED_INVENTORY]
+        items = [_adapt_to_new_inventory(work) for work in items if work.code != Kind.OUTDATED_INVENTORY]
     if failed_goal:
         omitted = (*_LASTING_GAPS, *_OWN_WORK.get(failed_goal, ()))
-        items = [work for work in items if work.kind not in omitted]
+        items = [work for work in items if work.code not in omitted]
     selected = select_next_work(items)
     fields = fields.extended(build_work_fields(selected, selected))
     if needs_step and not fields.next:
         fields = fields._replace(next=[CHECK_READINESS])
     if recorded and not wrote_inventory:
         fields = fields.extended(SummaryFields(warning=state["warnings"]))
-    awaits_backup = any(work.kind in (Kind.BACKUPS_MISSING, Kind.UNFINISHED_FAILOVER) for work in items)
+    awaits_backup = any(work.code in (Kind.BACKUPS_MISSING, Kind.UNFINISHED_FAILOVER) for work in items)
     return {"fields": fields.as_result(), "awaits_backup": awaits_backup}

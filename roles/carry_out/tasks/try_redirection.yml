@@ -14,7 +14,7 @@
       warnings: "{{ __carry_out_all_findings.warnings | kmsops.fortanix_dsm._format_reasons }}"
       untried: "{{ __carry_out_all_findings.untried }}"
       ttl: "{{ __carry_out_all_findings.ttl }}"
-      checksums: "{{ carry_out_plan.around.facts.redirections | default([]) }}"
+      checksums: "{{ carry_out_plan.around.redirections }}"
   delegate_to: "{{ __carry_out_store_host }}"
 
 - name: Test the redirection without moving any clients

@@ -98,20 +98,11 @@
   when: __readiness_store_state.no_response is not defined
   register: __readiness_python
 
-- name: Check the setup of the supporting hosts
-  kmsops.fortanix_dsm.plan:
-    goal: status
-  no_log: false
-  failed_when: false
-  vars:
-    __dsm_just_observed: true
-  register: __readiness_planned
-
 - name: Read the quorum watcher's configuration, which may contain a token
   ansible.builtin.slurp:
     src: /opt/kmsops/quorum-watch/config.json
   delegate_to: "{{ __readiness_watcher }}"
-  loop: "{{ __readiness_around.watchers | default([]) }}"
+  loop: "{{ __readiness_watcher_hosts }}"
   loop_control:
     loop_var: __readiness_watcher
   failed_when: false
@@ -145,7 +136,14 @@
     production: "{{ witnesses_cluster }}"
     silence: "{{ witnesses_problems | map(attribute='message') | join('; ') }}"
     standby: "{{ __readiness_standby }}"
-    surroundings: "{{ __readiness_surroundings }}"
+    watchers: "{{ __readiness_watchers.results | default([]) | kmsops.fortanix_dsm._list_watched_nodes }}"
+    python_failure: "{{ __readiness_python | default({}) | kmsops.fortanix_dsm._quote_program_failure }}"
+    second_stores:
+      group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
+      hosts: "{{ __readiness_second_stores }}"
+      newest: "{{ __readiness_second_results | map(attribute='newest', default={}) | list }}"
+      failures: "{{ __readiness_second_results | map(attribute='msg', default='') | list }}"
+      holds: "{{ __readiness_second_results | map(attribute='holds', default={}) | list }}"
     require: "{{ 'dsm_required_parts' | kmsops.fortanix_dsm._setting }}"
     attested: "{{ 'dsm_attested' | kmsops.fortanix_dsm._setting }}"
     rotated_at: "{{ 'dsm_master_key_rotated_at' | kmsops.fortanix_dsm._setting | string }}"
@@ -164,8 +162,10 @@
   failed_when: false
   ignore_unreachable: true
   any_errors_fatal: false
-  vars:
+  vars: &assessment
     __dsm_skip_if_silent: true
+    __dsm_just_observed: true
+    __dsm_assessed_dr_nodes: "{{ __readiness_dr_nodes }}"
   register: __readiness_first
 
 - name: Query the second store if the first did not return a report
@@ -174,8 +174,7 @@
   failed_when: false
   ignore_unreachable: true
   any_errors_fatal: false
-  vars:
-    __dsm_skip_if_silent: true
+  vars: *assessment
   when:
     - __readiness_first.report is not defined
     - readiness_second_store | length > 0

@@ -22,31 +22,23 @@ __readiness_standby: >-
 __readiness_takeovers: >-
   {{ __readiness_states.results | selectattr('__readiness_node', 'in', __readiness_dr_nodes) | selectattr('state', 'defined')
      | map(attribute='state.lost.lines') | list }}
-__readiness_around: "{{ __readiness_planned.around | default({}) }}"
-__readiness_surroundings: >-
-  {{ __readiness_around.facts | default({})
-     | combine({'watchers': __readiness_watchers.results | default([]) | kmsops.fortanix_dsm._list_watched_nodes,
-                'store_python': __readiness_python | default({}) | kmsops.fortanix_dsm._quote_program_failure,
-                'secrets': __readiness_dr_nodes | kmsops.fortanix_dsm._summarise_secrets_settings,
-                'second_store': __readiness_second_holds,
-                'second_stores': __readiness_second_backups}) }}
-# The plan lists the inventory's stores only while production has a quorum, so an outage does not wait for them.
+# The watchers and the other stores are queried only while production has a quorum, so an outage does not wait for them.
+__readiness_has_quorum: "{{ witnesses_cluster | length > 0 }}"
+__readiness_watch_group: "{{ groups['dsm_watch_group' | kmsops.fortanix_dsm._setting] | default([]) }}"
+__readiness_watcher_hosts: >-
+  {{ __readiness_watch_group | default([readiness_store], true) | reject('eq', __readiness_store_state.no_response | default(''))
+     | list if __readiness_has_quorum else [] }}
+__readiness_second_group: "{{ groups['dsm_second_store_group' | kmsops.fortanix_dsm._setting] | default([]) }}"
 __readiness_second_stores: >-
-  {{ ([readiness_second_store] + __readiness_around.facts.stores | default({}) | list)
+  {{ ([readiness_second_store] + (__readiness_second_group if __readiness_has_quorum else []))
      | select | reject('eq', readiness_store) | unique | list }}
 __readiness_second_results: "{{ __readiness_second_tables.results | default([]) }}"
-__readiness_second_backups:
-  newest: "{{ dict(__readiness_second_stores | zip(__readiness_second_results | map(attribute='newest', default={}))) }}"
-  failures: "{{ dict(__readiness_second_stores | zip(__readiness_second_results | map(attribute='msg', default=''))) }}"
-__readiness_second_holds:
-  group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
-  holds: "{{ __readiness_second_results[0].holds | default({}) }}"
 # The result if no store returns a report.
 __readiness_unknown:
   fails: true
   line: >-
     Not ready: no restorable backup is known on {{ readiness_store }}:
-    {{ __readiness_first | kmsops.fortanix_dsm._describe_step_failure({'name': 'no response'}) }}
+    {{ __readiness_first | kmsops.fortanix_dsm._describe_cause }}
   problem: >-
     Cannot query {{ readiness_store }} for restorable backups:
-    {{ __readiness_first | kmsops.fortanix_dsm._describe_step_failure({'name': 'no response'}) }}
+    {{ __readiness_first | kmsops.fortanix_dsm._describe_cause }}

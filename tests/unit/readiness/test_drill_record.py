@@ -6,15 +6,18 @@ from __future__ import annotations
 
 import html
 import json
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.formatting import format_duration_range
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import metrics, recovery_time, wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import metrics, recovery_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import READY, SCHEDULED
 
 BEGAN = parse_utc_time("2026-12-15T10:00:00Z")
 NODES = [{"name": "dc1-n1", "datacenter": "dc1", "version": "5.4", "config": "aa"}]
@@ -30,6 +33,12 @@ FACTS: dict[str, Any] = {
     "targets": (7200, 600),
 }
 STEPS = (("copy", 60), ("create", 100), ("restore", 200), ("start", 30), ("prove", 10), ("clean up", 300))
+
+
+def estimate(drills: list[Any], size: int) -> tuple[int | None, int | None]:
+    known = replace(READY, drills=drills, backups=[{**SCHEDULED, "bytes": size}])
+    found = recovery_time.estimate_recovery_time(known)
+    return found["low"], found["high"]
 
 
 def begun() -> dict[str, Any]:
@@ -72,7 +81,7 @@ def test_a_clock_that_goes_back_measures_no_recovery_time() -> None:
     )
     assert found["result"] == "passed" and "in an unknown time" in found["sentence"]
     assert found["not_proved"] == ["the recovery time: the clock of the store went back"]
-    assert recovery_time.estimate_recovery_time([found], 1000)[0] is None
+    assert estimate([found], 1000) == (None, None)
 
 
 @pytest.mark.parametrize("step", ["", *(name for name, _seconds in STEPS)])
@@ -147,9 +156,9 @@ def test_a_larger_backup_takes_longer_and_drills_that_failed_tell_nothing() -> N
     found, now = played()
     passed = drill_record.end_record(found, now, proved=["canary"], nodes=NODES)
     failed = {**passed, "result": "failed", "recovery_time": {"seconds": 1}}
-    assert recovery_time.estimate_recovery_time([failed], 1000)[:2] == (None, None)
-    assert recovery_time.estimate_recovery_time([passed, failed], 1000)[:2] == (400, 500)
-    assert recovery_time.estimate_recovery_time([passed], 2000)[:2] == (660, 825)
+    assert estimate([failed], 1000) == (None, None)
+    assert estimate([passed, failed], 1000) == (400, 500)
+    assert estimate([passed], 2000) == (660, 825)
 
 
 @pytest.mark.parametrize(
@@ -157,7 +166,7 @@ def test_a_larger_backup_takes_longer_and_drills_that_failed_tell_nothing() -> N
     [(1140, 1620, "19 min to 27 min"), (1140, 1145, "19 min"), (30, 90, "30 s to 1 min 30 s")],
 )
 def test_a_range_in_words(low: float, high: float, told: str) -> None:
-    assert wording.format_duration_range(low, high) == told
+    assert format_duration_range(low, high) == told
 
 
 def test_metrics_leave_out_what_is_not_known() -> None:

@@ -15,13 +15,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delive
     PULL,
     DeliveryTry,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
-    delivery_facts,
-    failover_needs,
-    readiness_verdict,
-    wording,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+    InventoryFacts,
+    Member,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import StandbyHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import failover_needs, wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.checks import transfers
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
     DRILL,
@@ -32,15 +32,16 @@ from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness
     READY,
     SPARES,
     host,
+    judge_readiness,
     refusal,
 )
 
 HERE, ELSEWHERE = "dsmbackup@store:/recovery", "dsmbackup@store:/mistyped"
-AROUND = {"recovery_destination": HERE, "recovery_pulls": []}
+AROUND: dict[str, Any] = {"members": {"dc1-n1": Member()}, "inventory": InventoryFacts(recovery_destination=HERE)}
 
 
 def judge(**changes: Any) -> dict[str, Any]:
-    return readiness_verdict.judge_readiness(replace(READY, **changes))
+    return judge_readiness(replace(READY, **changes))
 
 
 def need(report: dict[str, Any], words: str) -> dict[str, Any]:
@@ -66,10 +67,8 @@ def tried(*outcomes: tuple[str, str], way: str = DELIVERY) -> list[DeliveryTry]:
     ],
 )
 def test_only_a_failed_try_lowers_the_verdict(outcomes: list[tuple[str, str]], result: str) -> None:
-    known = replace(READY, drills=[delivery_tries.add_tries(DRILL, tried(*outcomes))], surroundings=AROUND)
-    assert [fact.code for fact in delivery_facts.build_delivery_facts(known)] == ["DELIVERY_FAILED"] * (
-        result == "failed"
-    )
+    known = replace(READY, drills=[delivery_tries.add_tries(DRILL, tried(*outcomes))], **AROUND)
+    assert [fact.code for fact in transfers.check_deliveries(known)] == ["DELIVERY_FAILED"] * (result == "failed")
     (listed,) = [one for one in failover_needs.list_failover_needs(known) if "Delivery to" in one.what]
     assert listed.result == result
     assert listed.worked_at == (DRILLED if (HERE, "worked") in outcomes else None)

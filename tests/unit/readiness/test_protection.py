@@ -4,40 +4,44 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.protection import ProtectionChecklist
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import GOOD, ReadinessInput
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+    InventoryFacts,
+    Member,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.assessment import assess_site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.findings import Finding
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import DRILL, FOLDED, READY
 
 BEFORE, MOVED, AFTER = (f"2026-12-2{day}T10:00:00Z" for day in "123")
 NODES = ["a1", "a2", "a3"]
-AROUND = {
-    "members": NODES,
-    "listed": NODES,
-    "labels": dict.fromkeys(NODES, "home"),
-    "datacenters": dict.fromkeys(NODES, "home"),
-    "stores": {"store1": "madrid"},
-    "is_configured": True,
-    "unsaved": [],
-    "watchers": {"store1": NODES},
-}
+HOME = Member("home", "home", has_backup_settings=True)
+STORES = {"store1": "madrid"}
 
 
-def left(shipped: str = AFTER, drill: str = f"drill-1 {AFTER}", moved: str = MOVED, **around: Any) -> dict[str, str]:
-    """Return the command for each code that is left."""
+def list_members(member: Member = HOME, names: list[str] = NODES) -> dict[str, Member]:
+    return dict.fromkeys(names, member)
+
+
+def left(shipped: str = AFTER, drill: str = f"drill-1 {AFTER}", moved: str = MOVED, **changes: Any) -> dict[str, str]:
+    """Return the last playbook, if any, of each finding."""
     folded = {
-        "accepted_fingerprint": "c1",
-        "generations": [{"fingerprint": "c1", "moved_at": moved}],
-        "backups": {"b1": {"fingerprint": "c1", "verdict": "ok", "recorded_at": shipped}},
+        **FOLDED,
+        "generations": [{**FOLDED["generations"][0], "moved_at": moved}],
+        "backups": {"b2": {"fingerprint": FOLDED["accepted_fingerprint"], "verdict": "ok", "recorded_at": shipped}},
     }
     name, began = drill.split()
-    drills = [{"id": name, "began": began, "result": "passed"}]
-    facts = ProtectionChecklist(ReadinessInput(folded=folded, drills=drills, surroundings=AROUND | around)).facts(
-        "dr1", [], []
-    )
-    return {one.code: one.remedy for one in facts if one.state != GOOD}
+    around = {"members": list_members(), "watchers": {"store1": NODES}, "inventory": InventoryFacts(stores=STORES)}
+    known = replace(READY, folded=folded, drills=[{**DRILL, "id": name, "began": began}], **around | changes)
+    assessment = assess_site(known)
+    findings = [fact for fact in assessment.facts if isinstance(fact, Finding)]
+    assert not moved or set(findings) == {task for task in assessment.follow_ups if isinstance(task, Finding)}
+    return {one.code: one.ways[-1].command.playbook if one.ways[-1].command else "" for one in findings}
 
 
 def test_nothing_is_left_once_everything_has_followed() -> None:
@@ -47,33 +51,31 @@ def test_nothing_is_left_once_everything_has_followed() -> None:
 @pytest.mark.parametrize(
     ("change", "code", "playbook"),
     [
-        ({"listed": ["a1", "d1"]}, "INVENTORY", "discover"),
-        ({"members": ["a1"], "listed": ["a1"], "watchers": {}}, "TOO_FEW_NODES", "expand_cluster"),
-        ({"is_configured": False}, "BACKUP_DESTINATION", "configure_backup"),
+        ({"is_inventory_outdated": True}, "INVENTORY", "discover"),
+        ({"members": list_members(names=["a1"]), "watchers": {}}, "TOO_FEW_NODES", "expand_cluster"),
+        ({"members": list_members(Member("home", "home"))}, "BACKUP_DESTINATION", "configure_backup"),
         ({"shipped": BEFORE}, "SHIPPING", "ship_backups"),
         ({"watchers": {"store1": ["d1"]}}, "WATCHER", "quorum_watch"),
-        ({"labels": {"a1": "home", "a2": ""}}, "LABELS", "label_datacenters"),
-        ({"stores": {"store1": "home"}}, "SAME_DATACENTER", "replicate_backups"),
-        ({"unsaved": ["old1"]}, "LAST_BACKUP", "save_former_production"),
+        ({"members": list_members(HOME._replace(label=""))}, "LABELS", "label_datacenters"),
+        ({"inventory": InventoryFacts(stores={"store1": "Home"})}, "SAME_DATACENTER", "replicate_backups"),
         ({"drill": f"drill-1 {BEFORE}"}, "REHEARSAL", "rehearse"),
         ({"drill": f"recovery-1 {AFTER}"}, "REHEARSAL", "rehearse"),
     ],
 )
 def test_each_thing_that_is_left_has_its_command(change: dict[str, Any], code: str, playbook: str) -> None:
-    found = left(**change)
-    assert list(found) == [code] and f"kmsops.fortanix_dsm.{playbook}" in found[code]
+    assert left(**change) == {code: playbook}
 
 
 def test_a_site_without_data_centres_needs_no_labels() -> None:
-    assert left(labels=dict.fromkeys(NODES, ""), datacenters=dict.fromkeys(NODES, "")) == {}
+    assert left(members=list_members(Member(has_backup_settings=True))) == {}
 
 
 def test_a_production_that_never_moved_is_only_asked_where_its_store_is() -> None:
-    assert list(left(moved="", is_configured=False, stores={"store1": "home"})) == ["SAME_DATACENTER"]
+    inventory = InventoryFacts(stores={"store1": "home"})
+    assert list(left(moved="", members=list_members(Member("home")), inventory=inventory)) == ["SAME_DATACENTER"]
 
 
 def test_the_next_recovery_needs_a_destination_once_the_inventory_has_followed() -> None:
-    shared = [{"code": "DIRECTORY_REUSED", "message": "it is shared", "remedy": "set dsm_recovery_backup"}]
-    assert left(moved="", destination_problems=shared) == {"DIRECTORY_REUSED": "Set dsm_recovery_backup."}
-    assert list(left(destination_problems=shared)) == ["DIRECTORY_REUSED"]
-    assert list(left(destination_problems=shared, listed=["d1"])) == ["INVENTORY"]
+    shared = InventoryFacts(destination_problems=[Problem("DIRECTORY_REUSED", "it is shared", "change it")])
+    assert list(left(moved="", inventory=shared)) == list(left(inventory=shared)) == ["DIRECTORY_REUSED"]
+    assert list(left(inventory=shared, is_inventory_outdated=True)) == ["INVENTORY"]

@@ -14,22 +14,29 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    DocumentProblem,
     format_utc_time,
     parse_utc_time,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record, running_rehearsals
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import (
-    ReadinessInput,
-    StandbyHost,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.inventory_choices import RemovedOption
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+    InventoryFacts,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.assessment import assess_site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.report import build_report
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 
 NOW = "2026-12-22T02:05:00Z"
 JOINED, DRILLED, ROTATED = "2026-11-03T09:12:40Z", "2026-11-24T10:31:09Z", "2026-12-01T00:00:00Z"
 OLD, NEW = "5.4.2031", "5.6.2919"
 DR = ("dr1", "dr2")
+
+
+def judge_readiness(known: ReadinessInput) -> dict[str, Any]:
+    return build_report(assess_site(known))
 
 
 def backup(number: int, taken: str, made_by: str = OLD, member: bool = False, **more: Any) -> dict[str, Any]:
@@ -100,7 +107,12 @@ FOLDED: dict[str, Any] = {
     "since_join": {"dr1": {"opened": ["b7"], "did_not_open": []}},
     "proved": [{"node": "dr1", "backup": "b7", "recorded_at": DRILLED}],
 }
-MISSING = {"code": "TEMPLATE_MISSING", "message": "dsm_recovery_sources is missing", "remedy": "set it"}
+MISSING = {
+    "code": "TEMPLATE_MISSING",
+    "subject": "dsm_recovery_sources",
+    "message": "it is missing",
+    "remedy": "set it",
+}
 
 
 def unopened(backup: str, node: str) -> dict[str, Any]:
@@ -200,7 +212,7 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
         {"STALE"},
     ),
     "a backup is late": (
-        {"now": parse_utc_time("2026-12-22T04:13:00Z"), "late": [DocumentProblem("LATE", "a backup was due")]},
+        {"now": parse_utc_time("2026-12-22T04:13:00Z"), "late": ["a backup was due"]},
         "at_risk",
         {"LATE", "DATA_LOSS"},
     ),
@@ -305,7 +317,7 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
 
 @pytest.mark.parametrize(("changes", "verdict", "codes"), CASES.values(), ids=CASES)
 def test_verdict_and_reasons(changes: dict[str, Any], verdict: str, codes: set[str]) -> None:
-    found = readiness_verdict.judge_readiness(replace(READY, **changes))
+    found = judge_readiness(replace(READY, **changes))
     wrong = [one for one in found["facts"] if one["state"] != "good"]
     assert (found["verdict"], {one["code"] for one in wrong}) == (verdict, codes)
     assert all(one["remedy"] and one["message"] for one in wrong)
@@ -316,7 +328,7 @@ def test_verdict_and_reasons(changes: dict[str, Any], verdict: str, codes: set[s
 
 
 def test_a_node_that_only_the_event_log_knows_is_not_called_silent() -> None:
-    found = readiness_verdict.judge_readiness(replace(READY, standby=(StandbyHost("dr1", "dr"),), inventory=False))
+    found = judge_readiness(replace(READY, standby=(StandbyHost("dr1", "dr"),), is_queried=False))
     assert found["verdict"] == "at_risk" and "dr1 was not checked" in found["sentence"]
     assert not re.search("does not respond|No response|Start dr1", str(found))
 
@@ -325,14 +337,14 @@ def test_after_a_failover_it_names_the_next_dr_node_and_the_way_home() -> None:
     accepted = {**FOLDED["generations"][0], "accepted_at": NOW, "accepted_by": "Ada"}
     folded = {**FOLDED, "generations": [accepted], "accepted_members": [{"name": "dr1"}, {"name": "spare1"}]}
     former = (StandbyHost("dc1-n1", "former"), host("dc2-n1", "retired", "former"))
-    first = readiness_verdict.judge_readiness(replace(READY, folded=folded, standby=former))["facts"][0]
+    first = judge_readiness(replace(READY, folded=folded, standby=former))["facts"][0]
     assert "on dr1, spare1 since 22 Dec 2026 (approved by Ada), with no DR node" in first["message"]
     assert 'dsm_confirm=dc2-n1 -e "dsm_attested_by' in first["remedy"]
-    assert first["remedy"].endswith("fail_back --check")
+    assert first["remedy"].index("fail_back --check") < first["remedy"].index("prepare_dr_node")
 
 
 def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() -> None:
-    found = readiness_verdict.judge_readiness(READY)
+    found = judge_readiness(READY)
     assert found["recovery"] == {"backup": "b2", "node": "dr1", "taken_at": "2026-12-22T01:13:00Z", "not_checked": ""}
     assert found["data_loss"] == {"seconds": 52 * 60, "target": 7200, "met": True}
     assert (found["recovery_time"]["low"], found["recovery_time"]["high"]) == (1200, 1500)
@@ -343,7 +355,7 @@ def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() ->
 
 def test_a_backup_that_is_not_checked_is_called_so_and_changes_no_verdict() -> None:
     backups = [{**backup, "not_checked": "the format is unknown"} for backup in READY.backups]
-    found = readiness_verdict.judge_readiness(replace(READY, backups=backups))
+    found = judge_readiness(replace(READY, backups=backups))
     sentence = "That backup was not checked for completeness: the format is unknown."
     assert found["verdict"] == "ready"
     assert sentence in wording.format_readiness_report([found])
@@ -357,64 +369,60 @@ def test_a_backup_that_is_not_checked_is_called_so_and_changes_no_verdict() -> N
 
 def test_a_refusal_of_all_nodes_is_told_once_and_leaves_none_to_recover_on() -> None:
     both = [refused(refusal("ANY"), name=name) for name in DR]
-    found = readiness_verdict.judge_readiness(replace(READY, standby=(*both, *SPARES), attested=[said(subject="dr2")]))
+    found = judge_readiness(replace(READY, standby=(*both, *SPARES), attested=[said(subject="dr2")]))
     assert found["sentence"] == "Not ready: a failover to dr1 or dr2 would be refused with ANY."
     assert found["recovery"]["node"] is None
 
 
 def test_the_headline_names_the_variable_that_a_failover_lacks() -> None:
-    found = readiness_verdict.judge_readiness(replace(READY, standby=(refused(MISSING),)))
+    found = judge_readiness(replace(READY, standby=(refused(MISSING),)))
     assert found["sentence"] == "Not ready: a failover to dr1 needs dsm_recovery_sources (and 1 more finding)."
 
 
 def test_without_a_target_the_data_loss_is_shown_against_the_default() -> None:
-    found = readiness_verdict.judge_readiness(replace(READY, data_loss_target=None, drills=()))
+    found = judge_readiness(replace(READY, data_loss_target=None, drills=()))
     assert "Data loss: 52 min (default target 1 day 2 h)" in wording.format_readiness_report([found])
     assert "Within the target of 1 day 2 h" in page.render_report_page(found)
 
 
 def test_a_small_backup_is_not_rounded_up_to_a_megabyte() -> None:
-    found = readiness_verdict.judge_readiness(replace(READY, backups=(GOLDEN, {**SCHEDULED, "bytes": 971})))
+    found = judge_readiness(replace(READY, backups=(GOLDEN, {**SCHEDULED, "bytes": 971})))
     assert found["recovery_time"]["based_on"] == "one restore on 24 Nov 2026, scaled to a backup of 971 B"
 
 
 def test_an_abandoned_recovery_is_to_be_wiped_and_its_node_comes_last() -> None:
-    standby = (host(kind="recovery", wipe="wipe it"), host("dr2"), *SPARES)
-    found = readiness_verdict.judge_readiness(replace(READY, standby=standby, attested=[said(subject="dr2")]))
-    assert (found["recovery"]["node"], found["facts"][0]["remedy"]) == ("dr2", "wipe it")
+    standby = (host(kind="recovery", wipe=True), host("dr2"), *SPARES)
+    found = judge_readiness(replace(READY, standby=standby, attested=[said(subject="dr2")]))
+    assert found["recovery"]["node"] == "dr2" and found["steps"][0]["command"]["playbook"] == "abort_recovery"
 
 
 def test_a_clock_that_is_behind_tells_no_data_loss() -> None:
-    found = readiness_verdict.judge_readiness(replace(READY, now=READY.now - 86400))
+    found = judge_readiness(replace(READY, now=READY.now - 86400))
     assert found["data_loss"] == {"seconds": None, "target": 7200, "met": None}
     assert "Data loss" not in "".join(wording.format_readiness_report([found])) and "clock" in found["sentence"]
 
 
 def test_the_node_that_opens_the_newest_backup_is_chosen() -> None:
     backups, both = (GOLDEN, SCHEDULED, backup(3, "2026-12-22T01:33:00Z")), (host(), host("dr2"), *SPARES)
-    found = readiness_verdict.judge_readiness(
-        replace(READY, backups=backups, standby=both, folded=unopened("b3", "dr1"))
-    )
+    found = judge_readiness(replace(READY, backups=backups, standby=both, folded=unopened("b3", "dr1")))
     assert (found["recovery"]["backup"], found["recovery"]["node"]) == ("b3", "dr2")
     assert found["verdict"] == "at_risk"
 
 
 def test_a_node_that_responds_is_preferred_within_the_target_but_helps_only_if_it_can_decrypt() -> None:
     silent = StandbyHost("dr1", "dr")
-    found = readiness_verdict.judge_readiness(replace(READY, standby=(silent, host("dr2"), *SPARES)))
+    found = judge_readiness(replace(READY, standby=(silent, host("dr2"), *SPARES)))
     assert (found["recovery"]["backup"], found["recovery"]["node"]) == ("b2", "dr2")
-    found = readiness_verdict.judge_readiness(
-        replace(READY, standby=(silent, host("dr2", platform_id="SN-9"), *SPARES))
-    )
+    found = judge_readiness(replace(READY, standby=(silent, host("dr2", platform_id="SN-9"), *SPARES)))
     assert (found["recovery"]["node"], found["verdict"]) == ("dr1", "not_ready")
 
 
 def test_a_command_that_repairs_several_things_is_shown_once() -> None:
     newer = backup(3, "2026-12-22T01:43:00Z", NEW)
     upgraded = replace(READY, backups=(SCHEDULED, newer), production={**READY.production, "version": NEW})
-    found = readiness_verdict.judge_readiness(replace(upgraded, data_loss_target=600))
+    found = judge_readiness(replace(upgraded, data_loss_target=600))
     prepare = "ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=dr1"
-    again = f"Install DSM {NEW} on dr1, unless you have already done so. Then: {prepare}"
+    again = f"Install DSM {NEW} on dr1, unless you have already done so. Prepare dr1: {prepare}"
     assert [one["remedy"] for one in found["facts"][:2]] == [again] * 2
     assert wording.format_readiness_report([found]).count(f"  {again}") == 1
 
@@ -422,14 +430,14 @@ def test_a_command_that_repairs_several_things_is_shown_once() -> None:
 def test_a_dr_node_that_was_upgraded_with_production_is_not_downgraded_to_fit_its_backups() -> None:
     standby = [host._replace(state={**host.state, "version": NEW}) for host in READY.standby]
     upgraded = replace(READY, standby=standby, production={**READY.production, "version": NEW})
-    facts = {fact["code"]: fact["remedy"] for fact in readiness_verdict.judge_readiness(upgraded)["facts"]}
-    assert facts["NO_RECOVERY"].startswith("ansible-playbook") and "prepare_dr_node" in facts["NO_RECOVERY"]
+    facts = {fact["code"]: fact["remedy"] for fact in judge_readiness(upgraded)["facts"]}
+    assert facts["NO_RECOVERY"].startswith("Prepare dr1") and "prepare_dr_node" in facts["NO_RECOVERY"]
 
 
 def test_the_examples_have_the_shape_of_a_real_report() -> None:
     example = json.loads((Path(__file__).parents[1] / "report" / "readiness.json").read_text())
-    found = readiness_verdict.judge_readiness(READY)
-    assert set(example) == set(found)
+    found = judge_readiness(READY)
+    assert set(example) | {"problems", "steps"} == set(found)
     for key in ("cluster", "recovery", "data_loss", "recovery_time", "log"):
         assert set(example[key]) == set(found[key])
     for key in ("facts", "needs", "next", "nodes", "backups"):
@@ -438,12 +446,12 @@ def test_the_examples_have_the_shape_of_a_real_report() -> None:
 
 @pytest.mark.parametrize("changes", [CASES["all is well"][0], CASES["no DR node"][0], CASES["production is silent"][0]])
 def test_a_page_can_be_made_of_it(changes: dict[str, Any]) -> None:
-    found = readiness_verdict.judge_readiness(replace(READY, drills=(), **changes))
+    found = judge_readiness(replace(READY, drills=(), **changes))
     assert html.escape(found["sentence"].partition(": ")[2]) in page.render_report_page(found)
 
 
 def test_times_are_utc_text() -> None:
-    assert readiness_verdict.judge_readiness(READY)["made_at"] == format_utc_time(READY.now) == NOW
+    assert judge_readiness(READY)["made_at"] == format_utc_time(READY.now) == NOW
 
 
 @pytest.mark.parametrize(
@@ -452,9 +460,7 @@ def test_times_are_utc_text() -> None:
 def test_a_store_that_cannot_be_written_comes_before_what_follows_from_it(
     why: str, days_later: int, verdict: str
 ) -> None:
-    report = readiness_verdict.judge_readiness(
-        replace(READY, now=READY.now + days_later * 86400, store_path="/srv/dsm", unwritable=why)
-    )
+    report = judge_readiness(replace(READY, now=READY.now + days_later * 86400, store_path="/srv/dsm", unwritable=why))
     assert report["verdict"] == verdict and f"the store cannot be written, because {why}" in report["sentence"]
     assert report["facts"][0]["remedy"].endswith("-T /srv/dsm")
     assert "ship_backups" not in "\n".join(wording.format_readiness_report([report])).partition("findmnt")[0]
@@ -462,20 +468,20 @@ def test_a_store_that_cannot_be_written_comes_before_what_follows_from_it(
 
 @pytest.mark.parametrize("silence", ["n1: its API certificate: it has expired", "n1: no quorum (503)"])
 def test_a_production_that_responds_is_not_called_silent(silence: str) -> None:
-    facts = readiness_verdict.judge_readiness(replace(READY, production={}, silence=silence))["facts"]
+    facts = judge_readiness(replace(READY, production={}, silence=silence))["facts"]
     (message,) = (fact["message"] for fact in facts if fact["code"] == "PRODUCTION")
     assert silence in message and "is not responding" not in message
 
 
 @pytest.mark.parametrize(("others", "end"), [((), "UTC, but not until dr1 responds."), ((host("dr2"),), "UTC.")])
 def test_no_recovery_is_promised_on_a_silent_node(others: tuple[StandbyHost, ...], end: str) -> None:
-    found = readiness_verdict.judge_readiness(replace(READY, standby=(StandbyHost("dr1", "dr"), *others, *SPARES)))
+    found = judge_readiness(replace(READY, standby=(StandbyHost("dr1", "dr"), *others, *SPARES)))
     assert wording.format_readiness_report([found])[0].endswith(end)
 
 
 def test_a_release_that_was_never_known_is_not_named() -> None:
     folded = {**UNPROVED, "joins": {"dr1": {"joined_at": JOINED}}}
-    found = readiness_verdict.judge_readiness(replace(READY, folded=folded, standby=(host(version=""), *SPARES)))
+    found = judge_readiness(replace(READY, folded=folded, standby=(host(version=""), *SPARES)))
     question = "- cannot confirm that dr1 runs the same DSM version as when it joined"
     assert question in wording.format_readiness_report([found])
 
@@ -490,16 +496,14 @@ def begun(step: str, minutes_ago: float, name: str = "drill-2") -> dict[str, Any
     return drill_record.begin_step(record, step, then) if step else record
 
 
-def test_a_decision_in_the_inventory_is_a_risk() -> None:
-    choice = {"name": "dsm_accept", "code": "CHOICE_IN_INVENTORY", "message": "it is set", "remedy": "Remove it"}
-    surroundings = {**READY.surroundings, "inventory_choices": [choice]}
-    report = readiness_verdict.judge_readiness(replace(READY, surroundings=surroundings))
-    assert report["verdict"] == "at_risk"
-    assert list_remedies(report) == {"CHOICE_IN_INVENTORY": "Remove it."}
+def test_a_line_without_effect_in_the_inventory_is_a_risk() -> None:
+    inventory = InventoryFacts(removed_options=[RemovedOption("backup_prune_keep", "dsm_keep")])
+    report = judge_readiness(replace(READY, inventory=inventory))
+    assert report["verdict"] == "at_risk" and list(list_remedies(report)) == ["OPTION_REMOVED"]
 
 
 def judge_after(*drills: dict[str, Any], **state: Any) -> dict[str, Any]:
-    return readiness_verdict.judge_readiness(replace(READY, drills=(DRILL, *drills), standby=(host(**state), *SPARES)))
+    return judge_readiness(replace(READY, drills=(DRILL, *drills), standby=(host(**state), *SPARES)))
 
 
 def list_remedies(report: dict[str, Any]) -> dict[str, str]:
@@ -555,11 +559,11 @@ def test_an_earlier_failure_counts_but_nobody_is_told_to_begin_again() -> None:
 
 def test_a_fix_for_a_host_names_that_host() -> None:
     def find_fix(code: str, *standby: StandbyHost) -> str:
-        facts = readiness_verdict.judge_readiness(replace(READY, standby=standby))["facts"]
+        facts = judge_readiness(replace(READY, standby=standby))["facts"]
         return str(next(one["remedy"] for one in facts if one["code"] == code))
 
     joins = {name: [refusal("ANY")] for name in ("spare1", "spare2")}
-    assert find_fix("TOO_FEW_SPARES", host(lost={"joins": joins}), *SPARES).startswith("For spare1, spare2: Change it.")
-    assert find_fix("TOO_FEW_SPARES", host(), StandbyHost("spare1", "spare")).startswith("Start spare1.")
-    assert find_fix("ANY", refused({**refusal("ANY"), "message": "dr1: it is so"}), *SPARES) == "For dr1: Change it"
-    assert find_fix("ANY", refused(refusal("ANY")), *SPARES) == "change it"
+    assert find_fix("TOO_FEW_SPARES", host(lost={"joins": joins}), *SPARES).startswith("For spare1, spare2: change it.")
+    assert find_fix("TOO_FEW_SPARES", host(), StandbyHost("spare1", "spare")).startswith("For spare1: start the host.")
+    assert find_fix("ANY", refused({**refusal("ANY"), "subject": "dr1"}), *SPARES) == "For dr1: change it."
+    assert find_fix("ANY", refused(refusal("ANY")), *SPARES) == "Change it."

@@ -4,13 +4,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import site_task_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import redirection_try
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, redirection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.readiness_types import ReadinessInput
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+    InventoryFacts,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.checks.redirection import (
+    check_redirection,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.findings import Fact, read_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import judge_readiness
 
 NOW = 1_800_000_000
 PASSED: dict[str, Any] = {
@@ -25,10 +33,12 @@ PASSED: dict[str, Any] = {
 FINDINGS = {"warnings": ["HAProxy also has the nodes in kmip."], "untried": ["that the key may write"], "ttl": 86400}
 
 
+def list_facts(drills: list[dict[str, Any]], checksums: Sequence[str] = ()) -> list[Fact]:
+    return list(check_redirection(ReadinessInput(drills=drills, inventory=InventoryFacts(redirections=checksums))))
+
+
 def judged(*drills: dict[str, Any]) -> dict[str, Any]:
-    return readiness_verdict.judge_readiness(
-        ReadinessInput(now=NOW, cluster_id="c1", drills=drills, recovery_time_target=3600)
-    )
+    return judge_readiness(ReadinessInput(now=NOW, cluster_id="c1", drills=drills, recovery_time_target=3600))
 
 
 def test_what_is_left_open_stands_on_the_page_and_is_no_risk() -> None:
@@ -36,7 +46,7 @@ def test_what_is_left_open_stands_on_the_page_and_is_no_risk() -> None:
         redirection_try.record_redirection_try(PASSED, NOW, "ended", FINDINGS), NOW, "", FINDINGS
     )
     assert drill["not_proved"] == ["Not tested: that the key may write"]
-    assert [(fact.state, fact.source) for fact in redirection.build_redirection_facts([drill])] == [
+    assert [(read_state(fact), fact.evidence.source) for fact in list_facts([drill])] == [
         ("good", "proved"),
         ("good", "unknown"),
         ("good", "unknown"),
@@ -48,10 +58,8 @@ def test_what_is_left_open_stands_on_the_page_and_is_no_risk() -> None:
 
 
 def test_a_rehearsal_without_task_files_leaves_the_redirection_untried() -> None:
-    (fact,) = redirection.build_redirection_facts(
-        [redirection_try.record_redirection_try(PASSED, NOW, "", FINDINGS), PASSED]
-    )
-    assert (fact.state, fact.source) == ("good", "unknown") and fact.message.startswith("Not tested")
+    (fact,) = list_facts([redirection_try.record_redirection_try(PASSED, NOW, "", FINDINGS), PASSED])
+    assert (read_state(fact), fact.evidence.source) == ("good", "unknown") and fact.message.startswith("Not tested")
 
 
 def test_the_ttl_counts_as_recovery_time_until_a_try_sees_a_shorter_one() -> None:
@@ -71,17 +79,15 @@ def test_the_ttl_counts_as_recovery_time_until_a_try_sees_a_shorter_one() -> Non
 
 def test_a_record_of_an_earlier_release_still_counts() -> None:
     old = {**PASSED, "redirection": {"tried_at": "2027-01-15T07:10:00Z", "problem": ""}}
-    assert [fact.source for fact in redirection.build_redirection_facts([old])] == ["proved"]
+    assert [fact.evidence.source for fact in list_facts([old])] == ["proved"]
     assert judged(old)["recovery_time"]["high"] == 500
 
 
 def test_a_try_counts_for_as_long_as_the_steps_are_the_same() -> None:
     failed = redirection_try.record_redirection_try(PASSED, NOW, "refused", {"checksums": ["old"]})
-    assert [fact.state for fact in redirection.build_redirection_facts([failed, PASSED], ["old"])] == ["at_risk"]
-    (fact,) = redirection.build_redirection_facts(
-        [redirection_try.record_redirection_try(PASSED, NOW, "", {"checksums": ["old"]})], ["new"]
-    )
-    assert fact.source == "unknown" and "has changed" in fact.message
+    assert [read_state(fact) for fact in list_facts([failed, PASSED], ["old"])] == ["at_risk"]
+    (fact,) = list_facts([redirection_try.record_redirection_try(PASSED, NOW, "", {"checksums": ["old"]})], ["new"])
+    assert fact.evidence.source == "unknown" and "has changed" in fact.message
 
 
 def test_the_checksum_of_steps_has_their_settings_but_no_secret() -> None:

@@ -18,8 +18,12 @@ from store_runs import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import delivery_tries
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delivery_tries import DeliveryTry
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+    InventoryFacts,
+    Member,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import bundles
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import SecondStore
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
     DRILL,
     FOLDED,
@@ -27,6 +31,7 @@ from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness
     NEW,
     OLD,
     READY,
+    judge_readiness,
     said,
 )
 
@@ -36,7 +41,7 @@ FIRST, SECOND = "e" * 64, "f" * 64
 
 def find_problems(**changes: Any) -> dict[str, dict[str, Any]]:
     """Return the facts that are not good, by code."""
-    report = readiness_verdict.judge_readiness(replace(READY, **changes))
+    report = judge_readiness(replace(READY, **changes))
     return {fact["code"]: fact for fact in report["facts"] if fact["state"] != "good"}
 
 
@@ -55,11 +60,11 @@ def follow_generation(backup: str | None) -> dict[str, Any]:
 #: name: (changes to a site without SGX, whether its secrets are safe)
 SECRETS: dict[str, tuple[dict[str, Any], bool]] = {
     "nowhere": ({}, False),
-    "in the vault": ({"surroundings": {"secrets": {"are_in_vault": True}}}, True),
+    "in the vault": ({"has_secrets_in_vault": True}, True),
     "in the store": ({"stored_secrets": {SECOND: JOINED}}, True),
     "not needed": ({"production": READY.production}, True),
     "only the restore steps show the need": (
-        {"production": {}, "surroundings": {"secrets": {"are_restored": True}}},
+        {"production": {}, "restores_secrets": True},
         False,
     ),
     "stored before a failover": ({"stored_secrets": {FIRST: JOINED}, "folded": follow_generation("b0")}, True),
@@ -102,13 +107,11 @@ def test_only_an_intact_bundle_in_the_store_counts(tmp_path: Path) -> None:
 
 def describe_stores(first: str, *ages: float | None, failure: str = "") -> dict[str, Any]:
     """Return production at "home", a store at ``first``, and second stores elsewhere with backups of these ages."""
-    newest = {f"copy{number}": {"c1": age and READY.now - age} for number, age in enumerate(ages)}
+    copies = [SecondStore(f"copy{number}", age and READY.now - age, failure) for number, age in enumerate(ages)]
     return {
-        "members": ["dc1-n1"],
-        "labels": {"dc1-n1": "home"},
-        "datacenters": {"dc1-n1": "home"},
-        "stores": {"store1": first, **dict.fromkeys(newest, "far")},
-        "second_stores": {"newest": newest, "failures": dict.fromkeys(newest, failure)},
+        "members": {"dc1-n1": Member("home", "home")},
+        "inventory": InventoryFacts(stores={"store1": first, **{copy.name: "far" for copy in copies}}),
+        "second_stores": copies,
     }
 
 
@@ -123,18 +126,18 @@ def describe_stores(first: str, *ages: float | None, failure: str = "") -> dict[
     ],
 )
 def test_a_second_store_counts_only_within_the_target(first: str, ages: list[float | None], codes: set[str]) -> None:
-    problems = find_problems(surroundings=describe_stores(first, *ages))
+    problems = find_problems(**describe_stores(first, *ages))
     assert problems.keys() == codes
     assert all(fact["remedy"].endswith(".replicate_backups") for fact in problems.values())
 
 
 def test_a_second_store_that_cannot_be_read_does_not_count() -> None:
-    problems = find_problems(surroundings=describe_stores("home", None, failure="SSH timed out"))
+    problems = find_problems(**describe_stores("home", None, failure="SSH timed out"))
     assert "SAME_DATACENTER" in problems and "SSH timed out" in problems["BEHIND"]["message"]
 
 
 def test_replication_is_not_blamed_if_the_first_store_has_nothing_newer() -> None:
-    problems = find_problems(surroundings=describe_stores("away", 52 * 60), data_loss_target=30 * 60)
+    problems = find_problems(**describe_stores("away", 52 * 60), data_loss_target=30 * 60)
     assert problems.keys() == {"DATA_LOSS"}
 
 

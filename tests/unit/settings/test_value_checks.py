@@ -123,9 +123,9 @@ def test_two_hosts_with_one_address() -> None:
 
 
 def test_one_data_centre_in_two_spellings() -> None:
-    found = setup_check.check_datacenters(["paris", "lyon"], {"dr1": "Oslo", "dr2": "oslo"})
+    found = setup_check.check_datacenter_names(["paris", "", "Oslo", "oslo"])
     assert [one.code for one in found] == ["NAME_SPELLING"]
-    found = setup_check.check_datacenters(["Paris", "paris"], {})
+    found = setup_check.check_datacenter_names(["Paris", "paris"])
     assert [one.code for one in found] == ["NAME_SPELLING"]
 
 

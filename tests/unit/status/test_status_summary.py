@@ -4,8 +4,7 @@
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -13,41 +12,52 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     AnsibleCommand,
-    format_command,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
+    list_commands,
+    read_entries,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, Work
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_results import serialise_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+    Member,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, Work, build_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_status_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.readiness_summary import (
     build_readiness_summary,
 )
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
+    DRILL,
+    GOLDEN,
+    READY,
+    SCHEDULED,
+    SPARES,
+    begun,
+    host,
+    judge_readiness,
+    refused,
+    said,
+)
 
 HOSTVARS = {name: {"ansible_host": f"192.0.2.{number}"} for number, name in enumerate(("a1", "a2", "a3"), 1)}
-REPORT = json.loads((Path(__file__).parents[1] / "report" / "readiness.json").read_text())
 
 
 def item(kind: Kind, harm: Harm, playbook: str, **more: Any) -> Work:
-    way = Way(command=AnsibleCommand(playbook, {}), text="do it")
-    return Work(kind, harm, findings=(f"The site has {kind.name}.",), ways=(way,), **more)
-
-
-def fact(code: str, playbook: str, state: str = "at_risk") -> dict[str, str]:
-    return {
-        "code": code,
-        "subject": "site",
-        "state": state,
-        "message": f"about {code}",
-        "remedy": format_command(playbook),
-    }
+    return build_work(kind, harm, ["dr1"], f"The site has {kind.name}.", Way("do it", AnsibleCommand(playbook)), **more)
 
 
 OUTAGE = item(Kind.OUTAGE, Harm.NO_SERVICE, "planned_failover")
 NO_DR_NODE = item(Kind.NO_DR_NODE, Harm.NO_DR_NODE, "fail_back")
-LABELS = fact("LABELS", "label_datacenters")
+#: Changes to a site that is ready, which lead to one finding each
+NO_KIT: dict[str, Any] = {"recovery_kit_days": 31}
+UNVERIFIED: dict[str, Any] = {"backups": (GOLDEN, {**SCHEDULED, "verified": False, "verdict": "unverified"})}
 
 
-def summarise(states: str, *of_site: Work, facts: tuple[dict[str, str], ...] = ()) -> dict[str, Any]:
+def assess(*of_site: Work, **changes: Any) -> dict[str, Any]:
+    return judge_readiness(replace(READY, site_problems=of_site, **changes))
+
+
+def summarise(states: str, *of_site: Work, **changes: Any) -> dict[str, Any]:
     """Return the status fields. ``states`` has a letter for each node: full, degraded or unreachable."""
     names = {"F": "full", "D": "degraded", ".": "unreachable"}
     endpoints = []
@@ -55,17 +65,20 @@ def summarise(states: str, *of_site: Work, facts: tuple[dict[str, str], ...] = (
         answer = {"failure": "timeout" if letter == "." else None, "connected": letter != "."}
         endpoints.append({"name": name, "state": names[letter], "answers": {"plain": answer}})
     asked = {"localhost": {"endpoints": endpoints}, "store": {"endpoints": endpoints}}
-    return build_status_summary(HOSTVARS, HOSTVARS, asked, "", serialise_work(of_site), facts)["fields"]
+    return build_status_summary(HOSTVARS, HOSTVARS, asked, "", (), assess(*of_site, **changes)["problems"])["fields"]
 
 
-def report(facts: list[dict[str, str]], *of_site: Work) -> dict[str, Any]:
-    found = {"reports": [{**REPORT, "verdict": "not_ready", "facts": facts, "needs": []}]}
-    planned = {"state": {"is_certain": True, "warnings": [], "work": serialise_work(of_site)}}
-    return build_readiness_summary(found, planned, {"hosts": [], "compared": []})
+def report(*of_site: Work, **changes: Any) -> dict[str, Any]:
+    found = assess(*of_site, **changes)
+    return build_readiness_summary({"report": found, "reports": [found]}, {}, {"hosts": [], "compared": []})
 
 
 def playbooks(fields: dict[str, Any]) -> list[str]:
-    return [step["command"]["playbook"] for step in fields.get("next", ()) if "command" in step]
+    return [command.playbook for command in list_commands(read_entries(fields.get("next")))]
+
+
+def list_warnings(fields: dict[str, Any]) -> list[str]:
+    return [entry.code for entry in read_entries(fields["warning"]) if isinstance(entry, Problem)]
 
 
 def test_a_healthy_cluster_has_nothing_to_do_only_if_the_site_is_protected() -> None:
@@ -86,7 +99,9 @@ def test_healthy_nodes_do_not_hide_an_emergency_in_the_first_line(work: Work) ->
 
 def test_an_outage_is_reported_once_with_the_observed_cause_and_the_planned_command() -> None:
     fields = summarise("...", OUTAGE)
-    assert fields["error"] == ["3 of 3 production nodes are down; writes require 2."]
+    assert [problem["message"] for problem in fields["error"]] == [
+        "3 of 3 production nodes are down; writes require 2."
+    ]
     assert playbooks(fields) == ["planned_failover"] and fields["result"][0].startswith("DOWN.")
 
 
@@ -103,47 +118,63 @@ def test_an_outage_that_has_ended_during_the_run_is_not_reported() -> None:
 def test_a_member_that_is_down_hides_the_steps_but_not_the_findings_of_lesser_work() -> None:
     down = item(Kind.MEMBER_DOWN, Harm.TOO_FEW_NODES, "recover_nodes")
     fields = summarise("DD.", down, NO_DR_NODE)
-    assert playbooks(fields) == ["recover_nodes"] and "The site has NO_DR_NODE." in fields["warning"]
+    assert playbooks(fields) == ["recover_nodes"] and "NO_DR_NODE" in list_warnings(fields)
 
 
 def test_the_status_prints_the_worst_readiness_finding_once_the_site_needs_nothing_else() -> None:
-    facts = (LABELS, fact("NOT_VERIFIED", "verify_backups"))
-    assert playbooks(summarise("FFF", facts=facts)) == ["verify_backups", "report_readiness"]
-    assert playbooks(summarise("FFF", NO_DR_NODE, facts=facts)) == ["fail_back"]
+    assert playbooks(summarise("FFF", **NO_KIT, **UNVERIFIED)) == ["verify_backups", "report_readiness"]
+    assert playbooks(summarise("FFF", NO_DR_NODE, **NO_KIT, **UNVERIFIED)) == ["fail_back"]
 
 
-def test_readiness_prints_every_step_and_puts_the_dr_node_before_the_labels() -> None:
-    fields = report([LABELS, fact("NO_DR_NODE", "unplanned", "bad")], NO_DR_NODE)
+def test_readiness_prints_every_step_and_puts_the_dr_node_before_the_kit() -> None:
+    fields = report(NO_DR_NODE, standby=(*SPARES, host("spare3", role="spare")), **NO_KIT)
     assert fields["result"][0].startswith("NOT READY (")
-    assert playbooks(fields) == ["fail_back", "label_datacenters"]
-    assert fields["warning"] == ["The site has NO_DR_NODE.", "About LABELS."]
+    assert playbooks(fields) == ["fail_back", "build_recovery_kit"]
+    assert list_warnings(fields) == ["NO_DR_NODE", "NO_RECOVERY_KIT"]
 
 
 @pytest.mark.parametrize(
-    ("code", "kind"),
+    ("kind", "changes", "code"),
     [
-        ("LAST_BACKUP", Kind.LEFTOVER_RECOVERY),
-        ("LATE", Kind.BACKUPS_MISSING),
-        ("RECOVERY_TIME", Kind.RUNNING_REHEARSAL),
-        ("REHEARSAL", Kind.RUNNING_REHEARSAL),
+        (Kind.BACKUPS_MISSING, {"data_loss_target": 1800}, "DATA_LOSS"),
+        (Kind.RUNNING_REHEARSAL, {"drills": ()}, "RECOVERY_TIME"),
+        (Kind.UNFINISHED_PREPARATION, {"standby": (host(unprepared="it is so"), *SPARES)}, "STALE_SOON"),
     ],
 )
-def test_a_finding_does_not_repeat_the_step_that_resolves_it(code: str, kind: Kind) -> None:
-    fields = report([fact(code, "unplanned")], item(kind, Harm.CHORE, "planned"))
-    assert playbooks(fields) == ["planned"]
-    assert f"About {code}." in fields["warning"]
+def test_a_finding_has_the_planned_step_that_resolves_it(kind: Kind, changes: dict[str, Any], code: str) -> None:
+    work = item(kind, Harm.CHORE, "planned")
+    fields = report(work, **changes)
+    assert playbooks(fields) == ["planned"] and code in list_warnings(fields)
+    assert assess(work, **changes)["facts"][0]["remedy"].endswith(".planned")
 
 
 @pytest.mark.parametrize("work", [OUTAGE, item(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, "fail_back")])
 def test_readiness_findings_wait_during_an_outage_or_a_move(work: Work) -> None:
-    fields = report([fact("NO_DR_NODE", "prepare_dr_node", "bad")], work)
-    assert playbooks(fields) == [work.ways[0].command.playbook] and "About NO_DR_NODE." in fields["warning"]
+    fields = report(work, **NO_KIT)
+    assert playbooks(fields) == playbooks(report(work)) and "NO_RECOVERY_KIT" in list_warnings(fields)
 
 
 def test_a_finding_does_not_repeat_a_command_or_a_fix_from_the_steps_of_the_site() -> None:
-    blocker = Problem("SERIAL_MISMATCH", "dr1: another serial number", "Correct the inventory.")
-    blocked = NO_DR_NODE._replace(ways=(NO_DR_NODE.ways[0]._replace(blocked=(blocker,)),))
-    same = {**fact(blocker.code, ""), "message": f"refused: {blocker.message}", "remedy": f"For dr1: {blocker.remedy}"}
-    other = {**same, "message": "refused: dr2: another serial number", "remedy": f"For dr2: {blocker.remedy}"}
-    steps = report([same, other, fact("LABELS", "fail_back")], blocked)["next"]
-    assert steps == [*report([], blocked)["next"], other["remedy"]]
+    blocker = Problem("SERIAL_MISMATCH", "another serial number", "Correct the inventory.", subject="dr1")
+    work = item(Kind.TOO_FEW_NODES, Harm.TOO_FEW_NODES, "build_recovery_kit")
+    blocked = replace(work, ways=(work.ways[0]._replace(blocked=(blocker,)),))
+    standby = [refused(replace(blocker, subject=name).as_dict(), name=name) for name in ("dr1", "dr2")]
+    steps = report(blocked, standby=(*standby, *SPARES), attested=[said(subject="dr2")], **NO_KIT)["next"]
+    assert steps == [*report(blocked)["next"], {"text": "for dr2: Correct the inventory."}]
+
+
+@pytest.mark.parametrize("drills", [[], [DRILL]], ids=["first rehearsal", "later rehearsal"])
+def test_an_interrupted_rehearsal_is_one_fact(drills: list[dict[str, Any]]) -> None:
+    leftover = item(Kind.LEFTOVER_REHEARSAL, Harm.CHORE, "abort_recovery")
+    fields = report(leftover, drills=[*drills, begun("restore", 200)], standby=(host(kind="drill"), *SPARES))
+    assert list_warnings(fields) == ["LEFTOVER_REHEARSAL"] + ["RECOVERY_TIME"] * (not drills)
+    assert playbooks(fields) == ["abort_recovery"] + ["rehearse"] * (not drills)
+
+
+@pytest.mark.parametrize("late", [[], ["a backup was due"]], ids=["without a schedule", "with a schedule"])
+@pytest.mark.parametrize("target", [600, 1800])
+def test_the_cause_that_a_step_refers_to_is_stated_once(late: list[str], target: int) -> None:
+    unreachable = Problem("SOURCE_UNREACHABLE", "fra-landing is not responding", "start that host")
+    site = READY.site_with_backups._replace(delivery_problems=(unreachable,), api_writes=frozenset({"dc1-n1"}))
+    fields = report(site=site, members={"dc1-n1": Member()}, late=late, data_loss_target=target)
+    assert str(fields["warning"]).count("fra-landing") == str(fields["next"]).lower().count("start that host") == 1

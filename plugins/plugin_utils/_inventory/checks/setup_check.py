@@ -11,19 +11,17 @@ from dataclasses import replace
 
 from ....module_utils._api import canary_app
 from ....module_utils._base import host_access, names
-from ....module_utils._base.output.formatting import format_count
-from ....module_utils._base.output.playbook_commands import format_command, format_prepare_command
+from ....module_utils._base.output.playbook_commands import build_command, build_prepare_command
 from ....module_utils._base.output.tables import group_by_key
-from ....module_utils._base.problems import UNCHECKED, Problem, Problems
+from ....module_utils._base.problems import UNCHECKED, Problem, Problems, Way, read_ways
 from ....module_utils._base.settings import site_task_files, unreadable_variables
 from ....module_utils._cluster import topology
 from ....module_utils._cluster.event_log import EventLog
 from ....module_utils._cluster.parsers import versions
-from ....module_utils._plan.facts.backup_choice import choose_best_backup, list_skipped_backups
 from ....module_utils._plan.observe import observed_appliance
 from ....module_utils._plan.observe.host_reports import NodeReport, ReportedEndpoint
 from ....module_utils._plan.observe.node_identities import NodeIdentities
-from ....module_utils._plan.site import InventoryHost, Node, Site
+from ....module_utils._plan.site import InventoryHost
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.screening import merged_backups
 from ..._settings import derived_variables, retention_mistakes, value_checks
@@ -68,20 +66,6 @@ def _check_host_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterat
         yield unreadable_variables.build_unreadable_reason(name, why)
 
 
-def check_spare_count(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list[Problem]:
-    """Check that there are enough nodes for a restored cluster, which needs three."""
-    number = len({*dr_nodes, *spares})
-    if number >= 3:
-        return []
-    return Problems.of(
-        "TOO_FEW_SPARES",
-        f"dsm_dr_nodes and dsm_spare_nodes contain only {format_count(number, 'node')} in total, but a restored "
-        "cluster needs three to survive a node failure",
-        f"add {format_count(3 - number, 'empty node')} with the same DSM version to dsm_spare_nodes",
-        risk=UNCHECKED,
-    )
-
-
 def check_duplicate_hosts(identities: t.Mapping[str, t.Iterable[str]]) -> list[Problem]:
     """Find hosts that share an address, serial number or node name.
 
@@ -108,7 +92,7 @@ def explain_unreachable_host(host: str, result: Known) -> Problem:
     said = str(result.get("msg") or result.get("stderr") or "no response")
     problem = host_access.diagnose_result(result) or host_access.diagnose_connection(said)
     return Problem(
-        "HOST_UNREACHABLE", f"{host}: {problem.why}", [problem.remedy, host_access.build_login_test(["all"])]
+        "HOST_UNREACHABLE", problem.message, [*problem.ways, host_access.build_login_test(["all"])], subject=host
     )
 
 
@@ -123,31 +107,31 @@ def check_host_results(host: str, seen: Known, config_path: str, needs_config: b
     if "rc" not in user or user["rc"] != 0:
         return [explain_unreachable_host(host, user)]
     if str(user.get("stdout")).strip() != "0":
-        return [Problem("NOT_PERMITTED", f"{host}: commands do not run as root", "run with ansible_become: true")]
+        return [Problem("NOT_PERMITTED", "commands do not run as root", "run with ansible_become: true")]
     reasons = Problems()
     cluster = seen.get("cluster") or {}
     config = seen.get("config") or {}
     authority = seen.get("authority") or {}
     if cluster.get("error_code"):
-        reasons.add(str(cluster["error_code"]), f"{host}: {_read_error_line(cluster)}", str(cluster.get("remedy")))
+        reasons.add(str(cluster["error_code"]), _read_error_line(cluster), read_ways(cluster))
     has_its_own_config = bool((cluster.get("create_config") or {}).get("is_own"))
     if needs_config and not has_its_own_config and "stat" in config and not config["stat"]["exists"]:
         reasons.add(
             "CONFIG_MISSING",
-            f"{host}: {config_path} is missing, but rehearse and fail_over require it",
-            f"copy it from production with {format_prepare_command(host)}",
+            f"{config_path} is missing, but rehearse and fail_over require it",
+            Way("copy it from production", build_prepare_command(host)),
             risk=UNCHECKED,
         )
     if "stat" in authority and not authority["stat"]["exists"]:
         reasons.add(
             "CA_MISSING",
-            f"{host}: the file specified in dsm_node_api_ca is missing",
+            "the file specified in dsm_node_api_ca is missing",
             "copy the file to the host, or remove dsm_node_api_ca so that the nodes use the contents of dsm_api_ca",
         )
-    return reasons + _check_membership(host, cluster)
+    return reasons + _check_membership(cluster)
 
 
-def _check_membership(host: str, cluster: Known) -> list[Problem]:
+def _check_membership(cluster: Known) -> list[Problem]:
     """Return the reasons why a host's cluster or API cannot be read.
 
     :param cluster: the ``cluster_info`` result
@@ -155,25 +139,25 @@ def _check_membership(host: str, cluster: Known) -> list[Problem]:
     reasons = Problems()
     failure = cluster.get("kubectl_failure")
     if failure and failure["quorum"]:
-        message = f"{host}: DSM is operational, but kubectl is failing: {failure['message'].rstrip('.')}"
-        reasons.add("MEMBERSHIP_UNKNOWN", message, f"check dsm_kubeconfig. {failure['remedy'].rstrip('.')}")
+        message = f"DSM is operational, but kubectl is failing: {failure['message'].rstrip('.')}"
+        reasons.add("MEMBERSHIP_UNKNOWN", message, ["check dsm_kubeconfig", *read_ways(failure)])
     elif cluster.get("membership") == "unknown":
         reasons.add(
             "MEMBERSHIP_UNKNOWN",
-            f"{host}: {str(cluster.get('membership_why')).rstrip('.')}",
+            str(cluster.get("membership_why")).rstrip("."),
             "start its control plane, or correct dsm_kubeconfig",
         )
     elif cluster.get("membership") == "member" and not (cluster.get("cluster") or {}).get("nodes"):
         reasons.add(
             "MEMBERSHIP_UNKNOWN",
-            f"{host}: DSM is responding, but kubectl does not list any nodes",
+            "DSM is responding, but kubectl does not list any nodes",
             "start its control plane, or correct dsm_kubeconfig",
         )
     answer = ((cluster.get("cluster") or {}).get("health") or {}).get("plain") or {}
     if answer.get("failure") == "tls":
         reasons.add(
             "API_CERTIFICATE",
-            f"{host}: {str(answer.get('why')).rstrip('.')}",
+            str(answer.get("why")).rstrip("."),
             "set dsm_api_ca to a file on the controller that contains the API certificate's CA, and set "
             "dsm_service_name to a name in the API certificate",
         )
@@ -208,32 +192,8 @@ def check_create_configs(
             reasons = [objection] if objection else []
         else:
             reasons = list(observed_appliance.check_creation_config(node, answers, service, known))
-        found += [replace(reason, message=f"{node.name}: {reason.message}") for reason in reasons]
+        found += [replace(reason, subject=node.name) for reason in reasons]
     return found
-
-
-def check_dsm_release(host: str, version: str, production: str) -> list[Problem]:
-    """Check that a DR or spare node runs the same DSM version as production."""
-    if not versions.releases_differ(version, production):
-        return []
-    return Problems.of(
-        "VERSION",
-        f"{host}: it runs DSM {version}, but production runs {production}, so it can neither join production nor "
-        "decrypt new backups",
-        "install production's DSM version on the host; if it is a DR node, prepare it again",
-    )
-
-
-def check_backup_decryptable(node: Node, site: Site) -> list[Problem]:
-    """Check that a prepared DR node can still decrypt a backup with its current hardware and DSM version."""
-    newest = next(list_skipped_backups(site, node, 0), None)
-    if choose_best_backup(site, node) or not newest:
-        return []
-    return Problems.of(
-        newest.code,
-        f"{node.name}: it can no longer decrypt any backup; the newest is {newest.backup.name}, and {newest.why}",
-        format_prepare_command(node.name),
-    )
 
 
 def check_production_cluster(shown: t.Iterable[Known]) -> list[Problem]:
@@ -269,11 +229,11 @@ def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.
     without = "production runs without SGX, so its Kubernetes secrets are required to decrypt a backup, but"
     reasons = Problems()
     if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
-        remedy = "encrypt them and set dsm_secrets_bundle (docs/options/without-sgx.md), then store them"
-        remedy += (
-            f": {format_command('escrow_parts')}" if backups else " with escrow_parts, after prepare_dr_node has run"
-        )
-        reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", remedy, risk=UNCHECKED)
+        keep = "encrypt them and set dsm_secrets_bundle (docs/options/without-sgx.md), then store them"
+        fix = Way(keep, build_command("escrow_parts"))
+        if not backups:
+            fix = Way(f"{keep} with escrow_parts, after prepare_dr_node has run")
+        reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", fix, risk=UNCHECKED)
     if steps and "{secrets}" not in str(steps):
         remedy = "use {secrets} in dsm_restore_steps, at the point where the vendor's procedure restores them"
         reasons.add("SECRETS_NOT_RESTORED", f"{without} no restore step uses them", remedy, risk=UNCHECKED)
@@ -289,8 +249,10 @@ def check_recovery_directories(store: str, looked: t.Iterable[Known]) -> list[Pr
         Problem(
             "SOURCE_UNREADABLE",
             f"{store}: {result['__setup_check_directory']}, the backup destination for a restored cluster, is missing",
-            "create the directory and the account specified in dsm_recovery_backup: "
-            f"{format_command('create_recovery_account')}",
+            Way(
+                "create the directory and the account specified in dsm_recovery_backup",
+                build_command("create_recovery_account"),
+            ),
             risk=UNCHECKED,
         )
         for result in looked
@@ -370,13 +332,13 @@ def _check_bucket_listing(listing: Known) -> t.Iterator[Problem]:
         yield Problem(
             code,
             _read_error_line(listing),
-            str(listing.get("remedy")).rstrip("."),
+            read_ways(listing),
             risk=None if code != "NO_RCLONE" else UNCHECKED,
         )
     elif listing.get("rc"):
         what = f"the store's Python environment could not list a bucket: {_read_error_line(listing)}"
         yield Problem(
-            "NO_RCLONE", what, f"to install the environment, run: {format_command('ship_backups')}", risk=UNCHECKED
+            "NO_RCLONE", what, Way("to install the environment", build_command("ship_backups")), risk=UNCHECKED
         )
     for note in listing.get("notes") or ():
         code, _colon, text = str(note).partition(": ")
@@ -431,27 +393,12 @@ def check_execution_environment(given: Known) -> list[Problem]:
     )
 
 
-def check_datacenters(production: t.Collection[str], standing_by: t.Mapping[str, str]) -> list[Problem]:
-    """Find hosts that share a data centre with production, and data centre names that are not valid labels.
-
-    :param production: the production nodes' data centres, from their labels and from the inventory
-    :param standing_by: the data centre of each DR node, spare node and store, where known
-    """
-    taken = {place.casefold() for place in production if place}
-    found = group_by_key((place, host) for host, place in standing_by.items() if place.casefold() in taken)
-    used = {place for place in (*production, *standing_by.values()) if place}
+def check_datacenter_names(names: t.Iterable[str]) -> list[Problem]:
+    """Find data centre names that are not valid labels, or that differ only in case."""
+    used = set(filter(None, names))
     return [
         replace(reason, risk=UNCHECKED)
         for reason in topology.check_label_syntax(used) + topology.check_label_case(used)
-    ] + [
-        Problem(
-            "SAME_DATACENTER",
-            f"production is in the same data centre ({place}) as {', '.join(hosts)}, so one disaster would affect all "
-            "of them",
-            "keep DR nodes, spare nodes and the store in another data centre, or correct dsm_datacenter",
-            risk=UNCHECKED,
-        )
-        for place, hosts in found.items()
     ]
 
 
@@ -477,11 +424,8 @@ def merge_refusals(refusals: t.Iterable[ForeseenRefusal]) -> list[dict[str, t.An
 
 
 def merge_host_reasons(reasons: t.Iterable[Problem]) -> list[Problem]:
-    """Merge identical reasons from several hosts. Each message must start with the host name."""
-    found: dict[Problem, list[str]] = {}
-    for reason in reasons:
-        host, _colon, text = reason.message.partition(": ")
-        found.setdefault(replace(reason, message=text), []).append(host)
+    """Merge identical reasons from several hosts, and begin each message with its hosts, which are the subjects."""
+    found = group_by_key((replace(reason, subject=""), reason.subject) for reason in reasons)
     return [
         replace(reason, message=f"{', '.join(hosts)}: {reason.message}", subject=",".join(hosts))
         for reason, hosts in found.items()
@@ -507,7 +451,7 @@ def check_canary_app(api_key: bool, asked: Known) -> list[Problem]:
         return Problems.of(
             code,
             f"the app for dsm_api_key: {_read_error_line(asked)}",
-            f"{asked.get('remedy') or ''} Or {canary_app.HOW}".strip(),
+            [*read_ways(asked), f"or {canary_app.HOW}"],
         )
     lacking = asked.get("lacking_permissions") or []
     if lacking:

@@ -148,15 +148,6 @@ def test_the_member_with_the_best_view_tells_where_production_is_thin() -> None:
     assert setup_check.check_production_cluster([{}]) == []
 
 
-def test_what_one_disaster_takes_is_told_however_the_place_is_written() -> None:
-    places = {"dr1": "Paris", "store1": "Paris", "dr2": "oor", "s": ""}
-    other, reason = setup_check.check_datacenters(["paris", "", "madrid"], places)
-    assert (other.code, other.is_hard) == ("NAME_SPELLING", False)
-    assert reason.code == "SAME_DATACENTER"
-    assert "as dr1, store1, so" in reason.message
-    assert setup_check.check_datacenters([""], {"dr1": ""}) == []
-
-
 def test_a_host_without_rights_says_nothing_else() -> None:
     seen = {"user": {"rc": 0, "stdout": "1000"}, "config": {"stat": {"exists": False}}}
     reasons = setup_check.check_host_results("a", seen, "/c", True)

@@ -11,9 +11,9 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.parsers.json_documents import parse_utc_time
-from .._base.settings.variables import TARGET_WITHOUT_SCHEDULE
-from .._store import metrics_text
+from ...module_utils._base.parsers.json_documents import parse_utc_time
+from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE
+from ...module_utils._store import metrics_text
 
 Report = t.Mapping[str, t.Any]
 

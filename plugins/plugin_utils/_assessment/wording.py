@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.output.formatting import format_duration_range, format_seconds, format_time
-from .._base.settings.variables import TARGET_WITHOUT_SCHEDULE
-from .._store.drill_kinds import describe_completeness
-from .readiness_types import GOOD, UNTRIED
+from ...module_utils._base.output.formatting import format_duration_range, format_seconds, format_time
+from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE
+from ...module_utils._drills.delivery_tries import UNTRIED
+from ...module_utils._store.drill_kinds import describe_completeness
+from .findings import GOOD
 
 Report = t.Mapping[str, t.Any]
 
@@ -35,7 +36,7 @@ def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
         *figures,
         *(fact["message"] for fact in first["facts"] if fact["code"] == "HISTORY_REACH"),
         *_format_findings([fact for fact in first["facts"] if fact["state"] != GOOD]),
-        *_format_untried_needs(first),
+        *format_untried_needs(first),
         *(f"From {format_time(change['at'])}: {change['message']}." for change in first["next"][:1]),
         *map(format_verdict_line, reports[1:]),
     ]
@@ -75,7 +76,7 @@ def _describe_recovery(report: Report) -> str:
     return f" Recovery on {node} from the backup of {format_time(report['recovery']['taken_at'])}{condition}."
 
 
-def _format_untried_needs(report: Report) -> list[str]:
+def format_untried_needs(report: Report) -> list[str]:
     """Return a line listing the requirements that are testable but untested. The HTML report has the full list."""
     untried = [need["headline"] for need in report.get("needs", ()) if need["result"] == UNTRIED and need["headline"]]
     return [f"Not tested: {', '.join(dict.fromkeys(untried))}."] if untried else []

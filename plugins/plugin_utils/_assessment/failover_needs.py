@@ -12,14 +12,18 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
-from .._base.output.formatting import format_time
-from .._base.parsers.json_documents import format_utc_time
-from .._cluster.parsers import versions
-from .._drills import delivery_tries
-from .._drills.rehearsal_scope import EXPAND
-from .._store.drill_kinds import is_rehearsal
-from . import delivery_facts, redirection
-from .readiness_types import FAILED, GOOD, UNKNOWN, UNTRIED, WORKED, ReadinessInput, Result, StandbyHost
+from ...module_utils._base.output.formatting import format_time
+from ...module_utils._base.parsers.json_documents import format_utc_time
+from ...module_utils._cluster.parsers import versions
+from ...module_utils._drills import delivery_tries
+from ...module_utils._drills.delivery_tries import FAILED, UNTRIED, WORKED
+from ...module_utils._drills.rehearsal_scope import EXPAND
+from ...module_utils._store.drill_kinds import is_rehearsal
+from .checks.redirection import check_redirection
+from .checks.transfers import list_delivery_places
+from .findings import UNKNOWN, Finding
+from .readiness_input import ReadinessInput, Result
+from .standby_hosts import StandbyHost
 
 #: No run can try it without the disaster.
 UNTRIABLE = "untriable"
@@ -62,18 +66,13 @@ def list_failover_needs(known: ReadinessInput) -> list[FailoverNeed]:
 
 def _assess_store(known: ReadinessInput) -> FailoverNeed:
     what = "SSH and sudo on the store, and its disk"
-    for reason in (reason for host in known.standby for reason in _list_refusals(host)):
-        if reason["code"] == "STORE_UNREADABLE":
+    for reason in (reason for host in known.standby for reason in host.refusals):
+        if reason.code == "STORE_UNREADABLE":
             # This report comes from the second store.
-            return FailoverNeed(what, FAILED, str(reason["message"]))
+            return FailoverNeed(what, FAILED, reason.message)
     if known.unwritable:
         return FailoverNeed(what, FAILED, f"It cannot be written, because {known.unwritable}.")
     return FailoverNeed(what, WORKED, "This run used them.", format_utc_time(known.now))
-
-
-def _list_refusals(host: StandbyHost) -> list[Result]:
-    """Return the reasons why the planner would refuse a failover to a host."""
-    return list((host.state.get("lost") or {}).get("reasons") or ())
 
 
 def _assess_login(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
@@ -81,7 +80,7 @@ def _assess_login(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     if host.state:
         return FailoverNeed(what, WORKED, "This run used them.", format_utc_time(known.now))
     last_success = _find_last_success(known, host, "copy")
-    if not known.inventory:
+    if not known.is_queried:
         return FailoverNeed(what, UNTRIED, "This inventory does not list it as a DR node.", last_success)
     return FailoverNeed(what, FAILED, f"No response: {host.silence or 'cause unknown'}", last_success)
 
@@ -122,8 +121,7 @@ def _find_last_success(known: ReadinessInput, host: StandbyHost, step: str) -> s
 
 def _assess_redirection(known: ReadinessInput) -> FailoverNeed:
     what = "Client redirection"
-    checksums = known.surroundings.get("redirections", ())
-    facts = [fact for fact in redirection.build_redirection_facts(known.drills, checksums) if fact.source != UNKNOWN]
+    facts = [fact for fact in check_redirection(known) if fact.evidence.source != UNKNOWN]
     if not facts:
         note = (
             "No rehearsal has tested the current steps. Rehearsals test task files, but not commands or manual steps."
@@ -131,7 +129,7 @@ def _assess_redirection(known: ReadinessInput) -> FailoverNeed:
         return FailoverNeed(what, UNTRIED, note, None, "client redirection")
     tries = (drill.get("redirection") or {} for drill in known.drills)
     worked_at = max((str(one["tried_at"]) for one in tries if one and not one["problem"]), default=None)
-    if wrong := [fact for fact in facts if fact.state != GOOD]:
+    if wrong := [fact for fact in facts if isinstance(fact, Finding)]:
         return FailoverNeed(what, FAILED, wrong[0].message, worked_at)
     return FailoverNeed(what, WORKED, "The task files were tested without redirecting clients.", worked_at)
 
@@ -140,8 +138,7 @@ def _assess_backup_commands(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
     note = "A rehearsal must not take backups. configure_backup runs the same command in production."
     yield FailoverNeed("Applying config.yaml in a restored cluster", UNTRIABLE, note)
     what = "The command that starts a backup"
-    started = (backup for backup in known.event_log.list_backups() if backup.get("snapshot_source") == "observed")
-    if last := max((str(backup.get("snapshot_started") or "") for backup in started), default=""):
+    if last := known.last_started_backup:
         yield FailoverNeed(what, WORKED, "It ran in production, and the backup arrived.", last)
     else:
         yield FailoverNeed(what, UNTRIED, "The store has no backup that was started by a playbook.")
@@ -149,12 +146,12 @@ def _assess_backup_commands(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
 
 def _assess_backup_transfers(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
     tries = delivery_tries.list_recorded_tries(known.drills)
-    places = delivery_facts.list_delivery_places(known)
+    places = list_delivery_places(known)
     for way, place in places:
         yield _assess_tried_transfer(tries, way, place)
     note = "The rehearsal node is isolated, so the login is tested from the store."
     yield FailoverNeed("The network from a restored cluster to that destination", UNTRIABLE, note)
-    directories = known.surroundings.get("recovery_directories") or ()
+    directories = known.inventory.recovery_directories if known.site and known.site.store else ()
     for path in directories:
         what = f"The store's directory {path}"
         if path in known.missing_directories:
@@ -194,9 +191,9 @@ def _assess_spare_node(known: ReadinessInput, host: StandbyHost) -> t.Iterator[F
 
 def _assess_serial_number(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     what = f"The serial number of {host.name}"
-    for reason in _list_refusals(host):
-        if reason["code"] in ("SERIAL_MISMATCH", "SERIAL_UNREADABLE"):
-            return FailoverNeed(what, FAILED, str(reason["message"]))
+    for reason in host.refusals:
+        if reason.code in ("SERIAL_MISMATCH", "SERIAL_UNREADABLE"):
+            return FailoverNeed(what, FAILED, reason.message)
     serial = host.state.get("platform_id")
     if not serial:
         return FailoverNeed(what, UNTRIED, "The host does not report one. Install dmidecode on it.")
@@ -205,7 +202,7 @@ def _assess_serial_number(known: ReadinessInput, host: StandbyHost) -> FailoverN
 
 def _assess_release(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     what = f"The DSM version of {host.name}"
-    release = str(host.state.get("version") or "")
+    release = host.release
     if not release:
         note = "Unknown: dsm_version_argv is not set or prints no version. A node needs the cluster's version to join."
         return FailoverNeed(what, UNTRIED, note, None, "the spare nodes' DSM version (dsm_version_argv)")

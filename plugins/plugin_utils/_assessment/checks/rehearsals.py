@@ -1,0 +1,71 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks the recovery time, and the last drill on each DR node. No side effects."""
+
+from __future__ import annotations
+
+from ....module_utils._base.harm import Harm
+from ....module_utils._base.output.formatting import format_duration_range, format_seconds
+from ....module_utils._base.output.playbook_commands import build_rehearse_command
+from ....module_utils._base.problems import Way
+from ....module_utils._drills.drill_record import ABORTED, PASSED
+from ....module_utils._plan import host_kinds
+from ....module_utils._plan.next_steps.work import Kind
+from ....module_utils._store.drill_kinds import is_rehearsal
+from ..findings import PROVED, UNKNOWN, Assurance, Evidence, Facts, Finding
+from ..readiness_input import ReadinessInput
+from ..recovery_time import estimate_recovery_time, read_ttl
+
+
+def build_rehearsal_way(known: ReadinessInput) -> Way:
+    if known.prepared:
+        return Way("run a rehearsal", build_rehearse_command(known.prepared.host.name))
+    return Way("rehearse as soon as a DR node is prepared")
+
+
+def check_recovery_time(known: ReadinessInput) -> Facts:
+    estimate = estimate_recovery_time(known)
+    if estimate["low"] is None:
+        message = "the recovery time is unknown: no rehearsal has passed yet"
+        running = known.find_site_problem(Kind.RUNNING_REHEARSAL)
+        rehearse = build_rehearsal_way(known)
+        yield Finding("RECOVERY_TIME", Harm.CHORE, message, rehearse, evidence=Evidence(UNKNOWN), resolved_by=running)
+        return
+    takes = f"a recovery takes {format_duration_range(estimate['low'], estimate['high'])}"
+    if estimate["met"] is not False:
+        yield Assurance("RECOVERY_TIME", takes, Evidence(PROVED))
+        return
+    fix = "shorten the slowest step (see a rehearsal's timeline), or correct dsm_target_recovery_time"
+    if ttl := read_ttl(known.drills):
+        fix += f". The service name's TTL adds {format_seconds(ttl)}. Lower it and rehearse again"
+    message = f"{takes}, but the target is {format_seconds(estimate['target'])}"
+    yield Finding("RECOVERY_TIME", Harm.CHORE, message, fix, evidence=Evidence(PROVED))
+
+
+def check_last_drills(known: ReadinessInput) -> Facts:
+    """Report each DR node whose last drill did not pass."""
+    last = {drill.get("node"): drill for drill in sorted(known.drills, key=lambda drill: str(drill.get("began")))}
+    for host in (dr_node.host for dr_node in known.dr_nodes):
+        drill = last.get(host.name)
+        # A node that holds a recovery has a finding about that, and must not be used for a rehearsal.
+        if not drill or drill.get("result") == PASSED or host.state.get("kind") == host_kinds.RECOVERY:
+            continue
+        is_open_recovery = not drill.get("ended") and not is_rehearsal(drill)
+        running = " It may still be running." if is_open_recovery else ""
+        leftover = known.find_site_problem(Kind.LEFTOVER_REHEARSAL, Kind.LEFTOVER_ISOLATION, node=host.name)
+        yield Finding(
+            "DRILL_FAILED",
+            Harm.NO_MARGIN,
+            f"the last rehearsal or recovery on {host.name} did not pass: {drill.get('sentence')}{running}",
+            Way("run a rehearsal", build_rehearse_command(host.name)),
+            subject=host.name,
+            evidence=Evidence(PROVED, drill.get("began")),
+            # An interrupted rehearsal has no result to add to the fact that it was left behind.
+            same_as=leftover if drill.get("result") == ABORTED else None,
+            resolved_by=leftover,
+        )
+
+
+CHECKS = (check_recovery_time, check_last_drills)

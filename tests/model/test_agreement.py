@@ -1,0 +1,134 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The status, the readiness summary and the HTML report of a generated site select from the same problems."""
+
+from __future__ import annotations
+
+import html
+import json
+import random
+import re
+from typing import Any
+
+import pytest
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from model.answers import Tried, observation
+from model.events import EVENTS
+from model.search import DOCUMENTED, try_tell
+from model.world import World, beginning
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
+    SummaryFields,
+    list_commands,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import RunSettings
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import InventoryFacts
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, Work, is_emergency
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import NO_RUN
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import build_plan_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import PlannerInput
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.stored_backups import TimeSettings
+from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.assessment import (
+    assess_site,
+    read_problems,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_run import add_observed_site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.report import build_report
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import render_report_page
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_status_summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.readiness_summary import (
+    build_readiness_summary,
+)
+
+SITES = 60
+#: The status sends its own requests to the nodes, so only the status can report these.
+OF_HEALTH_CHECKS = {Kind.NODE_FAULT.value, Kind.OWN_CONNECTION.value}
+
+
+def generate_site(seed: int) -> World:
+    """Play the beginning of a documented story, and then some random events that leave the store readable."""
+    chance = random.Random(seed)
+    story = chance.choice(DOCUMENTED).split("; ")
+    world = beginning()
+    for text in [*story[: chance.randint(1, len(story))], *chance.choices(list(EVENTS), k=chance.randrange(6))]:
+        after = try_tell(world, text).world
+        if after and after.stores["store"].up:
+            world = after
+    return world
+
+
+def observe(world: World) -> PlannerInput:
+    hosts, reports, _site = observation(world, "store", Tried())
+    return PlannerInput(**dict.fromkeys(PlannerInput._fields, ()))._replace(
+        hosts=hosts,
+        reports=reports,
+        given=RunSettings(store="store"),
+        inventory=InventoryFacts(**world.listed._asdict(), stores={"store": world.store_site}),
+        times=TimeSettings(world.rotated_at, world.time, target_data_loss=world.target_data_loss),
+        this_run=NO_RUN,
+        runners={},
+        second_store="",
+    )
+
+
+def plan_status(seen: PlannerInput, host: str | None = None) -> dict[str, Any]:
+    options = ArgumentSpecValidator(plan.ARGUMENT_SPEC).validate({"goal": "status", "host": host})
+    return build_plan_result(options.validated_parameters, seen)
+
+
+def report_readiness(world: World, seen: PlannerInput, members: list[str]) -> dict[str, Any]:
+    """Do what the ``readiness`` role does."""
+    roles = {**dict.fromkeys(seen.inventory.spare_nodes, "spare"), **dict.fromkeys(seen.inventory.dr_nodes, "dr")}
+    states = {host: plan_status(seen, host)["state"] for host in roles if host not in members}
+    ledger = seen.reports["ledger"]["store"]
+    known = ReadinessInput(
+        now=parse_utc_time(world.time),
+        folded=ledger["folded"],
+        log={"head": ledger["head"] and ledger["head"]["hash"]},
+        backups=seen.reports["backup_info"].get("store", {}).get("backups", ()),
+        standby=[StandbyHost(host, roles[host], "", {} if "silence" in one else one) for host, one in states.items()],
+    )
+    return dict(json.loads(json.dumps(build_report(assess_site(add_observed_site(known, seen))))))
+
+
+def list_problems(fields: SummaryFields) -> set[tuple[str, str]]:
+    return {(one.code, one.message) for one in (*fields.error, *fields.warning) if isinstance(one, Problem)}
+
+
+@pytest.mark.parametrize("seed", range(SITES))
+def test_the_status_the_summary_and_the_page_agree(seed: int) -> None:
+    world = generate_site(seed)
+    seen = observe(world)
+    planned = plan_status(seen)
+    members = [host for host in planned["state"]["members"] if host in world.inventory]
+    report = report_readiness(world, seen, members)
+    problems = read_problems(report["problems"])
+    stated = [(problem.code, problem.message) for problem in problems if problem.message]
+    assert len(stated) == len(set(stated)) and problems == sorted(problems, key=lambda problem: problem.harm or 0)
+    assert stated or report["verdict"] == "ready"
+
+    found = {"report": report, "reports": [report]}
+    summary = SummaryFields.from_result(build_readiness_summary(found, planned, {"hosts": [], "compared": []}))
+    assert list_problems(summary) == set(stated)
+    assert list(summary.next) == list(map(Way.from_dict, report["steps"]))
+
+    page = " ".join(html.unescape(re.sub("<[^>]*>", "", render_report_page(report))).split())
+    assert [message for _code, message in stated if message not in page] == []
+    assert [command for command in list_commands(summary.next) if command.line not in page] == []
+
+    # The health checks describe members that are down in their own words, but leave the steps to the assessment.
+    hostvars = {host.name: {"ansible_host": host.address} for host in seen.hosts}
+    answer = build_status_summary(members, hostvars, seen.reports["health_info"], "", (), report["problems"])
+    status = SummaryFields.from_result(answer["fields"])
+    if members and answer["found"]["state"] == "full" and not any(map(is_emergency, problems)):
+        of_planner = [one for one in problems if isinstance(one, Work) and one.code not in OF_HEALTH_CHECKS]
+        assert {(one.code, one.message) for one in of_planner if one.message} <= list_problems(status)
+        assert {code for code, _message in list_problems(status) - set(stated)} <= OF_HEALTH_CHECKS
+    offered = {command.playbook for command in list_commands(summary.next)}
+    looking = {"cluster_status", "recover_nodes", "report_readiness"}
+    assert {command.playbook for command in list_commands(status.next)} - looking <= offered
