@@ -12,11 +12,7 @@ import typing as t
 
 from ..._base.errors import Refused, refuse_unless_accepted
 from ..._base.output.playbook_commands import build_rerun
-from ..._base.parsers.entered_times import (
-    TIME_FORM,
-    check_rotation_time,  # noqa: F401  # LEGACY
-    parse_zoned_time,
-)
+from ..._base.parsers.entered_times import TIME_FORM, parse_zoned_time
 from ..._base.problems import Problem, Problems, Way
 from ..._store.backups.manifest import BACKUP_ID
 from ..observe.host_reports import Result

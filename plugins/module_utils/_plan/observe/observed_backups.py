@@ -14,12 +14,7 @@ from ..._base.problems import Problem, Way
 from ..._base.reasons import read_failure_reasons
 from ..._cluster.event_log import EventLog
 from ..._store.backups import backup_time
-from ..._store.backups.stored_backups import (
-    NO_TIMES,  # noqa: F401  # LEGACY
-    TimeSettings,  # noqa: F401  # LEGACY
-    describe_suspicion,
-    list_member_machines,
-)
+from ..._store.backups.stored_backups import describe_suspicion, list_member_machines
 from ..site import NO_TARGETS, Backup
 from .host_reports import Result
 from .node_identities import NodeIdentities

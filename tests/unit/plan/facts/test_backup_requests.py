@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.entered_times import check_rotation_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_requests
 
 
@@ -13,7 +14,7 @@ def test_no_remedy_has_a_time_or_a_backup_that_could_be_pasted() -> None:
     reasons = [
         *backup_requests.check_backup_request("before:22.11.2026 12:00"),
         *backup_requests.check_backup_request("yesterday"),
-        *backup_requests.check_rotation_time("monday"),
+        *check_rotation_time("monday"),
     ]
     assert len(reasons) == 3
     assert not any(re.search(r"\d{4}", reason.remedy) for reason in reasons)
