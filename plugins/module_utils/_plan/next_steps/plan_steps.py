@@ -12,7 +12,7 @@ from ..._base.harm import Harm
 from ..._base.manual_steps import Action
 from ..._base.output.playbook_commands import build_command
 from ..._base.output.run_notes import PlanDigest
-from ..._base.output.summary_fields import SummaryFields
+from ..._base.output.summary_fields import Entry, SummaryFields
 from ..._base.problems import Way
 from ..facts.cluster_overview import BEGUN, ClusterOverview
 from ..facts.goal_facts import find_move_sides
@@ -63,7 +63,9 @@ def _allow_requested_start(fields: SummaryFields, selected: t.Sequence[Work], go
     will_start = any(step.action is Action.START_APART for way in ways for step in way.first)
     if not cluster or not will_start:
         return fields
-    revised = dict(zip(warn_of_replaced_hosts(cluster, site), warn_of_replaced_hosts(cluster, site, will_start=True)))
+    revised: dict[Entry, Entry] = dict(
+        zip(warn_of_replaced_hosts(cluster, site), warn_of_replaced_hosts(cluster, site, will_start=True))
+    )
     return fields._replace(warning=[revised.get(warning, warning) for warning in fields.warning])
 
 

@@ -24,7 +24,7 @@ class Kind(str, enum.Enum):
     """The codes of work items. Problems with the same harm are listed in this order, before those with other codes."""
 
     @staticmethod
-    def _generate_next_value_(name: str, *_unused: t.Any) -> str:  # type: ignore[override]
+    def _generate_next_value_(name: str, *_unused: t.Any) -> str:
         return name
 
     OWN_CONNECTION = enum.auto()  # the controller may be offline, so nothing else is certain
