@@ -54,7 +54,7 @@ class Operator(NamedTuple):
             When.USED_AND_KEPT: lambda: _has_clients(world, cluster) and cluster == self._choose_cluster(world),
             When.UNUSED: lambda: not cluster or not world.clusters[cluster].written,
             When.UNUSABLE: lambda: not world.works(cluster),
-            When.WANTS_EARLIER_DATA: lambda: False,
+            When.WANTS_EARLIER_DATA: lambda: is_serving and cluster == self._choose_cluster(world),
             When.WANTS_FAILBACK: lambda: self.wants_failback and self.lost.isdisjoint(condition.hosts),
             When.NOT_TESTED: lambda: False,
             When.RESTORED_MANUALLY: lambda: is_serving and bool(world.clusters[cluster].restored),

@@ -102,6 +102,11 @@ def test_the_advice_leads_from_a_lost_region_back_to_a_protected_home_site() -> 
     assert (walked.world.groups.nodes, walked.world.groups.home_nodes) == (PRODUCTION, ())
 
 
+def test_a_used_manual_restore_is_not_wiped_in_a_loop_when_production_can_return() -> None:
+    story = f"{BALANCER}; prepare d1; power lost at A; {RESTORE_FAILS}; fail_over d1; clients write to d1"
+    assert walk(f"{story}; expand s1 with d1; follow advice and fail back").findings == ()
+
+
 def test_a_site_that_was_never_prepared_has_nothing_to_restore() -> None:
     assert walk(f"write; A burns; {WITHOUT_A}").end is End.NOTHING_TO_RESTORE
 
@@ -224,10 +229,6 @@ MISADVISED = {
         "open d1 before 2 accepting IS_IT_OFF:c1; power back at A; clients led to a1; power lost at A; fail_over d2; "
         "follow advice"
     ),
-    "a spare node that is offered to a manual restore behind a load balancer": (
-        f"{BALANCER}; prepare d1; power lost at A; {RESTORE_FAILS}; fail_over d1; clients write to d1; "
-        "expand s1 with d1; follow advice and fail back"
-    ),
     "a manual restore with a second node behind a load balancer": (
         f"{BALANCER}; prepare d1; power lost at A; {RESTORE_FAILS}; fail_over d1; expand s1 with d1; "
         f"clients write to d1; {WITHOUT_A}"
@@ -251,6 +252,9 @@ MISADVISED = {
     ),
     "a load balancer that points to a rehearsal": (
         f"{BALANCER}; prepare d1; rehearse d1 with s1,d2 cut after join d2; clients led to d1; follow advice"
+    ),
+    "earlier data that a load balancer already sends clients to": (
+        f"{BALANCER}; prepare d1; start_over d1 before now; clients led to d1; follow advice"
     ),
     "a blocked failover, and another DR node that is lost": (
         "prepare d2; no command to redirect clients; follow advice without a1,a2,a3,d1"

@@ -46,7 +46,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals im
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import (
-    observed_backups,
     observed_service,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
@@ -76,7 +75,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.me
     REPAIR,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import backup_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import backup_time, stored_backups
 
 #: Patches that bring an old rule back.
 Old = list[Any]
@@ -118,7 +117,8 @@ def goal(**functions: Callable[[Goal, Site], Step | None]) -> Old:
 
 def instead(name: str, function: Any, *modules: Any) -> Old:
     """A function or a constant was different."""
-    of_planner = [module for path, module in sys.modules.items() if "._plan." in path]
+    folders = ("._plan.", "._store.backups.", "._store.retention.")
+    of_planner = [module for path, module in sys.modules.items() if any(folder in path for folder in folders)]
     having = [module for module in modules or (*of_planner, story) if hasattr(module, name)]
     assert having, name
     return [mock.patch.object(module, name, function) for module in having]
@@ -428,7 +428,7 @@ KNOWN = (
     Known(
         "copies push out the history",
         f"prepare d1; newest backup damaged; {SAVED}; old backup delivered again; ship; power lost at A; fail_over d1",
-        instead("_merge_equal_backups", every_copy_is_new, observed_backups),
+        instead("_merge_equal_backups", every_copy_is_new, stored_backups),
         "done",
     ),
     Known(

@@ -82,34 +82,40 @@ def build_begun_work(begun: ClusterOverview, situation: Situation) -> Work:
 
 def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situation) -> Work:
     """Add the steps to resume an unfinished failover, or to clear it so that a new one can start."""
-    keep = _list_ways_to_keep_manual_restore(begun, situation)
+    cautions = []
+    if begun.led and begun.works:
+        cautions.append(
+            f"If the restore on {begun.names} was completed manually, do not change the service name. Rerun fail_over, "
+            "which will show how to keep that cluster."
+        )
     if _has_chosen_wrong_host(begun, situation):
         message = f"{work.message} {begun.short_names} cannot decrypt any backup, but another DR node can."
         blocks_other_hosts = _is_mistaken_for_production(begun, situation) or begun.led
         ways = (_build_clearing_way(begun, situation),) if blocks_other_hosts else ()
-        return replace(work, message=message, ways=(*keep, *ways))
+        return replace(work, message=message, ways=ways, cautions=tuple(cautions))
 
-    caution = "Before you continue the failover, make sure that no other operator is running it."
+    cautions.append("Before you continue the failover, make sure that no other operator is running it.")
     resume = _leave_cluster_if_needed(build_failover_way(begun, situation), begun, situation)
     # A failover wipes only its own host before it retries, so the other hosts would still list that host.
     is_still_listed = any(blocker.code == "STILL_LISTED" for blocker in plan_way(resume, situation).blocked)
+    last_ways = [resume]
     if is_still_listed and len(begun.hosts) > 1:
-        resume = _build_clearing_way(begun, situation)
-    return replace(work, ways=(*keep, *_list_ways_to_prepared_nodes(begun, situation), resume), cautions=(caution,))
+        last_ways = [*_list_ways_to_keep_manual_restore(begun, situation), _build_clearing_way(begun, situation)]
+    return replace(work, ways=(*_list_ways_to_prepared_nodes(begun, situation), *last_ways), cautions=tuple(cautions))
 
 
 def _list_ways_to_keep_manual_restore(begun: ClusterOverview, situation: Situation) -> list[Way]:
-    """Return the way for a failed restore that may be serving clients, because Fortanix support has finished it."""
+    """Return the way for a failed restore that may be serving clients through a load balancer. It cannot be wiped."""
     site = situation.site
     has_failed = site.clusters[begun.name].has_failed if begun.name in site.clusters else False
-    may_have_clients = begun.led or (site.service_is_assumed and site.service_answers)
+    may_have_clients = site.service_is_assumed and site.service_answers
     if not has_failed or not begun.works or not may_have_clients:
         return []
     keep = Way(
         condition=build_condition(When.RESTORED_MANUALLY, begun),
         first=_list_fencing_steps(situation),
         command=build_open_command(begun, situation),
-        text="leave the service name as it is, and find out how to keep that cluster",
+        text="rerun the failover, which will stop and show how to keep that cluster",
     )
     return [keep]
 
