@@ -61,7 +61,7 @@ def _validate_options(args: dict[str, t.Any]) -> dict[str, t.Any]:
     return dict(checked.validated_parameters)
 
 
-def _run_planner(context: ModuleContext, seen: PlannerInput) -> ModuleOutcome:
+def run_planner(context: ModuleContext, seen: PlannerInput) -> ModuleOutcome:
     """Return the plan based on the hosts' reports."""
     if not seen.hosts:
         raise Refused(
@@ -107,7 +107,7 @@ class ActionModule(ActionBase):
             typed = self._task.get_variable_manager().extra_vars
             observations = collect_planner_input(context, known, settings, window=window, places=places, typed=typed)
             expect_new_store(observations, params["goal"], known)
-            result.update(build_module_result(_run_planner(context, observations), context))
+            result.update(build_module_result(run_planner(context, observations), context))
             if known.get("__dsm_plan_is_not_followed"):
                 result["summary"] = {}
             for after in (result["progress"], result["round"]["after"]):
