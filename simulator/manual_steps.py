@@ -3,14 +3,14 @@
 """The manual steps that the simulated operator understands, and their effects on the simulated site.
 
 The operator does not know what has happened, so a step that would not help leaves the site as it is.
-``tests/unit/explore/test_person.py`` checks that the product still prints the words of each request.
+Steps that exist only as sentences are requests. ``tests/unit/explore/test_person.py`` checks that they are printed.
 """
 
 from __future__ import annotations
 
 import copy
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -25,6 +25,8 @@ class Asked(NamedTuple):
     words: str
     cause: str = ""
     lost: frozenset[str] = frozenset()
+    #: The release or inventory group of a manual step
+    detail: str = ""
 
 
 #: Performs a request, and yields a description of each change.
@@ -36,6 +38,13 @@ class Request(NamedTuple):
 
     words: str
     action: Action
+
+
+class Skills(NamedTuple):
+    """What an operator can do: manual steps by the name of their ``Action``, and requests by their words."""
+
+    steps: Mapping[str, Action]
+    requests: Sequence[Request]
 
 
 def list_hosts(site: GuideSite, text: str) -> list[str]:
@@ -89,7 +98,7 @@ def _power_off_production(site: GuideSite, _asked: Asked) -> Iterator[str]:
 
 
 def _install_release(site: GuideSite, asked: Asked) -> Iterator[str]:
-    release = asked.words.split()[2]
+    release = asked.detail or asked.words.split()[2]
     for name in _list_available_hosts(site, asked):
         yield from _change(site, lambda site, name=name: site.upgrade(release, name), f"installed {release} on {name}")
 
@@ -106,7 +115,7 @@ def _point_service_name(site: GuideSite, asked: Asked) -> Iterator[str]:
 
 
 def _add_to_group(site: GuideSite, asked: Asked) -> Iterator[str]:
-    group = asked.words.split()[-1]
+    group = asked.detail or asked.words.split()[-1]
 
     def add(name: str, site: GuideSite) -> None:
         site.groups[group] = list(dict.fromkeys([*site.groups.get(group, []), name]))
@@ -137,21 +146,21 @@ def _free_disk(name: str, site: GuideSite) -> None:
 
 _START = _do_to_hosts(failures.switch_on, "started {}")
 _REPAIR_DATABASE = _do_to_hosts(failures.start_database, "repaired the database of {}")
-_REPAIR_STORE = _do(failures.free_store, "repaired the store's disk")
 _REPAIR_BACKUP_JOB = _do(failures.repair_backup_job, "repaired the backup job")
 _ENTER_API_KEY = _do(failures.enter_api_key, "put the new API key into the vault")
 HOSTS = r"[\w.-]*\w(?:(?:, | and )[\w.-]*\w)*"
 START_HOSTS = Request(rf"\bstart (or repair )?{HOSTS}", _START)
-#: What the user of ``site do`` may type, although no summary prints it
+#: What the user of ``site do`` may type, although no summary has it as a sentence
 TYPED_REQUESTS = (
     Request(r"(switch|power) (the )?old production off", _power_off_production),
+    Request(r"power off the old production", _power_off_production),
     Request(rf"switch off {HOSTS}", _power_off),
+    Request(rf"install DSM \S+ on {HOSTS}", _install_release),
+    Request(rf"\badd {HOSTS} to dsm_\w+_nodes", _add_to_group),
 )
 POWER_REQUESTS = (
     Request(r"ssh \S+ sudo poweroff", _power_off),
     Request(rf"(?<!you )\bpower off {HOSTS}", _power_off),
-    Request(r"power off the old production cluster", _power_off_production),
-    Request(rf"make sure that the old cluster \({HOSTS}\) is powered off", _power_off),
     Request(r"start the store", _do(partial(failures.switch_on, failures.STORE_HOST), "started the store")),
     Request(r"start any hosts that are down", _START),
     Request(r"start that host if it is down", _START),
@@ -161,15 +170,12 @@ REQUESTS = (
     Request(r"in DNS or the load balancer\. Add: \S+", _point_service_name),
     Request(rf"point the service name or its load balancer to {HOSTS}", _point_service_name),
     *POWER_REQUESTS,
-    Request(r"\bon \S+, see why its database is down", _REPAIR_DATABASE),
+    Request(r"\bon \S+, see why the database is down", _REPAIR_DATABASE),
     Request(r"\bon \S+, find out why the database is down", _REPAIR_DATABASE),
     Request(rf"find out why DSM is not running on {HOSTS}", _REPAIR_DATABASE),
     Request(r"find out why the new node's database is down", _REPAIR_DATABASE),
-    Request(rf"install DSM \S+ on {HOSTS}", _install_release),
-    Request(rf"\badd {HOSTS} to dsm_\w+_nodes", _add_to_group),
     Request(rf"repair the disk of {HOSTS}", _do_to_hosts(_free_disk, "freed space on {}")),
-    Request(r"repair its disk", _REPAIR_STORE),
-    Request(r"repair the store's disk", _REPAIR_STORE),
+    Request(r"repair the store's disk", _do(failures.free_store, "repaired the store's disk")),
     Request(r"free space on the delivery host", _do(partial(failures.free_disk, LANDING), "freed delivery space")),
     Request(
         rf"(for {HOSTS}: )?this is a different machine, [^.]*\. If its hardware was replaced, correct the inventory",
@@ -189,3 +195,7 @@ REQUESTS = (
     Request(r"kubeadm certs check-expiration", _do(failures.renew_kubeadm_certificates, "renewed the certificates")),
     Request(r"fix the error, then rerun", _do(failures.repair_redirection, "repaired the redirection")),
 )
+_POWER_STEPS = {"START": _START, "START_APART": _START, "POWER_OFF": _power_off, "KEEP_OFF": _power_off}
+_OTHER_STEPS = {"POINT_DNS": _point_service_name, "INSTALL": _install_release, "ADD_TO_GROUP": _add_to_group}
+POWER_SKILLS = Skills(_POWER_STEPS, POWER_REQUESTS)
+ALL_SKILLS = Skills({**_POWER_STEPS, **_OTHER_STEPS}, (*TYPED_REQUESTS, *REQUESTS))

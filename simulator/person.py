@@ -12,12 +12,13 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
 from guide_site import GuideSite
-from manual_steps import HOSTS, REQUESTS, START_HOSTS, TYPED_REQUESTS, Asked, Request, list_hosts
+from manual_steps import ALL_SKILLS, START_HOSTS, Asked, Skills, list_hosts
 from playbook_site import NODES
-from summary_reader import ERROR, NEXT, Instruction, Passage, read_instructions, split_sentences
+from summary_data import Clause, Summary, Way
 
-#: The condition with which a step begins
-_CONDITION = re.compile(r"(Only if|If|Unless) ")
+#: The beginning of a last resort whose condition exists only as words
+_LAST_RESORT = re.compile(r"(?:^|[.:] )[Oo]nly if ")
+_PROHIBITION = re.compile(r"(?i)(^|, )do not ")
 
 
 @dataclass
@@ -40,27 +41,35 @@ class Person:
     #: Whether the operator has decided to undo a failover
     is_false_alarm: bool = False
     wants_failback: bool = False
-    requests: Sequence[Request] = (*TYPED_REQUESTS, *REQUESTS)
+    skills: Skills = ALL_SKILLS
 
-    def follow(self, summary: str, accepts: Callable[[str], bool] = lambda _command: True) -> Response:
-        """Fix every error, and then follow the instructions up to the first command that ``accepts`` agrees to."""
+    def follow(self, summary: Summary, accepts: Callable[[str], bool] = lambda _command: True) -> Response:
+        """Follow the next steps up to the first command that ``accepts`` agrees to.
+
+        If there is none, go on with the overrides, and then with the fixes of the warnings.
+        """
         response = Response()
-        instructions = read_instructions(summary)
-        for fix in (one for one in instructions if one.label == ERROR):
-            command = self._follow_fix(fix, accepts, response.done)
-            response.command = response.command or command
-        if not response.command:
-            self._follow_steps([one for one in instructions if one.label == NEXT], accepts, response)
-        for fix in (one for one in instructions if one.label not in (ERROR, NEXT)):
-            response.command = response.command or self._follow_fix(fix, accepts, response.done)
+        cause = " ".join(f"{error.subject} {error.text}" for error in summary.select("error"))
+        steps = [way for step in summary.select("next") for way in step.ways or [Way((Clause(step.text),))]]
+        self._follow_ways([*steps, *summary.ways("override")], cause, accepts, response)
+        for warning in summary.select("warning"):
+            if not response.command:
+                self._follow_ways(warning.ways, f"{warning.subject} {warning.text}", accepts, response)
         return response
 
-    def agrees(self, step: str) -> bool:
-        """Return whether the condition of a step holds. A step without a known condition applies unless it is rare."""
-        for words, holds in CONDITIONS.items():
-            if condition := re.match(words, step):
-                return holds(self, list_hosts(self.site, condition[0]))
-        return not step.startswith("Only if ")
+    def perform(self, clause: Clause, cause: str = "") -> list[str]:
+        """Do a manual step, or else what the words of a clause ask for, and return the changes."""
+        if action := self.skills.steps.get(clause.action):
+            hosts = " ".join(clause.hosts or NODES)
+            return list(action(self.site, Asked(hosts, lost=self.lost, detail=clause.detail)))
+        words = " ".join([_drop_prohibitions(clause.text), *clause.shell])
+        done: list[str] = []
+        for request in self.skills.requests:
+            # "Start the move" is not about the hosts in the cause.
+            subject = "" if request is START_HOSTS else " ".join(clause.hosts) or cause
+            for found in re.finditer(request.words, words, re.IGNORECASE):
+                done += request.action(self.site, Asked(found[0], subject, self.lost))
+        return done
 
     def may_return(self, hosts: Sequence[str]) -> bool:
         return not hosts or not self.lost.issuperset(hosts)
@@ -76,82 +85,67 @@ class Person:
             return not set(hosts).isdisjoint(NODES)
         return self.is_used(hosts)
 
-    def _follow_steps(self, steps: list[Instruction], accepts: Callable[[str], bool], response: Response) -> None:
-        has_chosen = False
-        for step in steps:
-            is_declined = has_chosen if step.words.startswith("Otherwise, ") else not self.agrees(step.words)
-            if is_declined:
+    def _follow_ways(self, ways: Sequence[Way], cause: str, accepts: Callable[[str], bool], response: Response) -> None:
+        has_chosen = is_blocked = has_passed_a_command = False
+        for way in ways:
+            continues_blocked_way = is_blocked and way.clauses[0].text.startswith("Then ")
+            is_declined = has_chosen if way.when == "OTHERWISE" else not self._agrees(way)
+            if is_declined or continues_blocked_way:
                 continue
             done_before = len(response.done)
-            for passage in step.passages:
-                if self._is_impossible(passage):
+            for whole in way.clauses:
+                clause = whole if way.when or has_passed_a_command else _drop_last_resort(whole)
+                if is_blocked := self._is_impossible(clause):
                     break
-                response.done += self._perform(passage.words, "")
-                if passage.command and accepts(passage.command):
-                    response.command = passage.command
+                response.done += self.perform(clause, cause)
+                if clause.command and accepts(clause.command):
+                    response.command = clause.command
                     return
-            has_chosen = bool(_CONDITION.match(step.words)) and len(response.done) > done_before
+            has_chosen = bool(way.when) and len(response.done) > done_before
+            has_passed_a_command = has_passed_a_command or is_blocked or bool(clause.command)
 
-    def _follow_fix(self, fix: Instruction, accepts: Callable[[str], bool], done: list[str]) -> str:
-        """Return the first usable command of a fix. The passages after the first one are its alternatives."""
-        for position, passage in enumerate(fix.passages):
-            is_alternative = position > 0
-            usual = passage if is_alternative else _drop_last_resort(passage)
-            if self._is_impossible(usual):
-                continue
-            done += self._perform(usual.words, fix.cause)
-            if usual.command and accepts(usual.command):
-                return usual.command
-        return ""
+    def _agrees(self, way: Way) -> bool:
+        """Return whether a way's condition holds. A condition without hosts refers to those of the first step."""
+        hosts = list_hosts(self.site, " ".join(way.hosts or way.clauses[0].hosts))
+        return not way.when or CONDITIONS[way.when](self, hosts)
 
-    def _is_impossible(self, passage: Passage) -> bool:
-        """Return whether a passage depends on starting hosts that are all lost."""
-        starts = re.finditer(START_HOSTS.words, _drop_prohibitions(passage.words), re.IGNORECASE)
-        return not self.may_return(list_hosts(self.site, " ".join(start[0] for start in starts)))
+    def _is_impossible(self, clause: Clause) -> bool:
+        """Return whether a clause asks to start hosts that are all lost."""
+        if clause.action in ("START", "START_APART"):
+            starts = list(clause.hosts or NODES)
+        else:
+            starts = [one[0] for one in re.finditer(START_HOSTS.words, _drop_prohibitions(clause.text), re.IGNORECASE)]
+        return not self.may_return(list_hosts(self.site, " ".join(starts)))
 
-    def _perform(self, words: str, cause: str) -> list[str]:
-        done: list[str] = []
-        for request in self.requests:
-            for found in re.finditer(request.words, _drop_prohibitions(words), re.IGNORECASE):
-                # "Start the move" is not about the hosts in the cause.
-                subject = "" if request is START_HOSTS else cause
-                done += request.action(self.site, Asked(found[0], subject, self.lost))
-        return done
+
+def split_sentences(words: str) -> list[str]:
+    return re.split(r"(?<=\.) +", words)
 
 
 def _drop_prohibitions(words: str) -> str:
-    return " ".join(sentence for sentence in split_sentences(words) if not re.search(r"(?i)(^|, )do not ", sentence))
+    return " ".join(sentence for sentence in split_sentences(words) if not _PROHIBITION.search(sentence))
 
 
-def _drop_last_resort(passage: Passage) -> Passage:
-    usual, last_resort, _rest = passage.words.partition("Only if ")
-    return Passage(usual) if last_resort else passage
+def _drop_last_resort(clause: Clause) -> Clause:
+    usual, *last_resort = _LAST_RESORT.split(clause.text)
+    return Clause(usual) if last_resort and not clause.action else clause
 
 
-#: The words that open a conditional step, and how the operator judges them, given the hosts that they mention
+#: How the operator judges each condition, given its hosts
 CONDITIONS: dict[str, Callable[[Person, list[str]], bool]] = {
-    r"If possible,.*?(\.( |$)|$)": Person.may_return,
-    r"If no failover has moved clients to another cluster,": lambda person, _hosts: (
-        person.site.world.service == person.site.production
-    ),
-    r"Only if you decide against the failover,": lambda person, _hosts: (
-        not person.wants_failover and person.may_return(list(NODES))
-    ),
-    rf"If {HOSTS} will not return in time,": lambda person, hosts: (
-        person.wants_failover or not person.may_return(hosts or list(NODES))
-    ),
-    rf"Only if {HOSTS} cannot be repaired,": lambda person, hosts: not person.may_return(hosts),
-    r"Unless another run is still working on": lambda _person, _hosts: True,
-    rf"If clients are using {HOSTS} and you want to keep that cluster,": lambda person, hosts: (
-        person.is_used(hosts) and person.keeps(hosts)
-    ),
-    rf"If clients are using {HOSTS}": Person.is_used,
-    rf"If you are keeping the cluster on {HOSTS}": Person.keeps,
-    rf"If no client has written to {HOSTS}": lambda person, hosts: not person.keeps(hosts),
-    r"Only if clients cannot use": lambda person, _hosts: person.wants_failover,
-    r"If you still want the earlier backup": lambda person, _hosts: person.wants_failover,
-    rf"If you want to fail back to {HOSTS} now,": lambda person, hosts: (
-        person.wants_failback and person.lost.isdisjoint(hosts)
-    ),
-    r"If test_dr_node has not passed": lambda _person, _hosts: False,
+    "MAY_RETURN": Person.may_return,
+    "NO_FAILOVER": lambda person, hosts: person.site.world.service == person.site.production or person.is_used(hosts),
+    "FAILOVER_CANCELLED": lambda person, _hosts: not person.wants_failover and person.may_return(list(NODES)),
+    "STAYS_DOWN": lambda person, hosts: person.wants_failover or not person.may_return(hosts or list(NODES)),
+    "BEYOND_REPAIR": lambda person, hosts: not person.may_return(hosts),
+    "NO_RUN_ACTIVE": lambda _person, _hosts: True,
+    "CLIENTS_USE": Person.is_used,
+    "KEEP_CLUSTER": Person.keeps,
+    "USED_AND_KEPT": lambda person, hosts: person.is_used(hosts) and person.keeps(hosts),
+    "UNUSED": lambda person, hosts: not person.keeps(hosts),
+    "UNUSABLE": lambda person, _hosts: person.wants_failover,
+    "WANTS_EARLIER_DATA": lambda person, _hosts: person.wants_failover,
+    "WANTS_FAILBACK": lambda person, hosts: person.wants_failback and person.lost.isdisjoint(hosts),
+    "NOT_TESTED": lambda _person, _hosts: False,
+    "RESTORED_MANUALLY": lambda _person, _hosts: False,
 }

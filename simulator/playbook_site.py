@@ -70,7 +70,7 @@ from site_constants import (
 )
 from site_results import Call, Planned, Played
 from site_world import Cluster, Host, Scripted, World, deliver, opened
-from summary_data import SUMMARY_FILE, Summary, load_summary
+from summary_data import SUMMARY_FILE, SUMMARY_VARIABLE, Summary, load_summary
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -404,7 +404,7 @@ class Site:
             self.world = world
         self._last_run_ended, self._rests_since = self.world.now(), machine_time()
         calls = [Call(*json.loads(line)) for line in (self.top / "calls").read_text().splitlines()]
-        summary = Summary.from_dict(load_summary(self.top))
+        summary = Summary.from_dict(load_summary(self.top / SUMMARY_FILE))
         # Unlike the output, this file has the values that Ansible masks.
         (self.top / SUMMARY_FILE).unlink(missing_ok=True)
         return Played(code, output, calls, summary)
@@ -461,7 +461,7 @@ class Site:
             "PATH": os.environ["PATH"],
             "PYTHONDONTWRITEBYTECODE": "1",
             "TMPDIR": str(self.top),
-            "_DSM_SUMMARY_FILE": str(self.top / SUMMARY_FILE),
+            SUMMARY_VARIABLE: str(self.top / SUMMARY_FILE),
             site_shortcuts.SWITCH: os.environ.get(site_shortcuts.SWITCH, ""),
         }
 

@@ -11,12 +11,13 @@ from typing import Any, NamedTuple
 
 Data = Mapping[str, Any]
 
+SUMMARY_VARIABLE = "_DSM_SUMMARY_FILE"
 #: The name of that file in the directory of a site
 SUMMARY_FILE = "summary.json"
 
 
 class Clause(NamedTuple):
-    """A sentence and the commands after it, as they are printed."""
+    """A sentence and the commands after it, each on one line."""
 
     text: str
     command: str = ""
@@ -29,9 +30,9 @@ class Clause(NamedTuple):
     @classmethod
     def from_dict(cls, data: Data, manual_steps: list[Data]) -> Clause:
         """Build a clause. A manual step counts only if a clause prints it."""
-        clause = cls(data["text"], data["command"], tuple(data["shell"]))
+        clause = cls(" ".join(data["text"].split()), data["command"], tuple(data["shell"]))
         for step in manual_steps:
-            if clause.text.lower().rstrip(".:").endswith(step["text"].lower().rstrip(".:")):
+            if data["text"].lower().rstrip(".:").endswith(step["text"].lower().rstrip(".:")):
                 return clause._replace(action=step["action"], hosts=tuple(step["hosts"]), detail=step["detail"])
         return clause
 
@@ -61,7 +62,7 @@ class Entry(NamedTuple):
     @classmethod
     def from_dict(cls, field: str, data: Data) -> Entry:
         ways = tuple(map(Way.from_dict, data["ways"]))
-        return cls(field, data["text"], data.get("code", ""), data.get("subject", ""), ways)
+        return cls(field, " ".join(data["text"].split()), data.get("code", ""), data.get("subject", ""), ways)
 
 
 class Summary(NamedTuple):
@@ -96,7 +97,6 @@ class Summary(NamedTuple):
         return [clause.command for clause in self.clauses(*fields) if clause.command]
 
 
-def load_summary(top: Path) -> Data:
-    """Return what the last run on a site has written. It is empty if that run was interrupted or killed."""
-    path = top / SUMMARY_FILE
+def load_summary(path: Path) -> Data:
+    """Return what a run has written. It is empty if the run was interrupted or killed."""
     return json.loads(path.read_text("utf-8")) if path.exists() else {}

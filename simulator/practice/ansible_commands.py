@@ -9,30 +9,16 @@ import os
 import sys
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any, TextIO
+from typing import Any
 
 import site_playbook
+from summary_data import SUMMARY_VARIABLE
 
 from .confinement import Confinement
 from .workspace import Workspace
 
 COMMAND_LINES = {"ansible": "adhoc", "ansible-inventory": "inventory", "ansible-playbook": "playbook"}
 NOTICE = "This run was SIMULATED: no DSM and no real host took part."
-
-
-class Transcript:
-    """A stream that also writes to a file."""
-
-    def __init__(self, stream: TextIO, path: Path) -> None:
-        self._stream = stream
-        self._file = path.open("w", encoding="utf-8", errors="replace", buffering=1)
-
-    def write(self, text: str) -> int:
-        self._file.write(text)
-        return self._stream.write(text)
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._stream, name)
 
 
 class Run:
@@ -120,7 +106,8 @@ class Run:
         from . import tasks
 
         if self._program == "ansible-playbook":
-            sys.stdout = Transcript(sys.stdout, self._workspace.last_run)
+            self._workspace.last_run.unlink(missing_ok=True)
+            os.environ[SUMMARY_VARIABLE] = str(self._workspace.last_run)
         else:
             site_modules.take_over()
         tasks.confine()

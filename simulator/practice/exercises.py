@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import random
-import re
 import sys
 import textwrap
 import time
@@ -15,6 +14,7 @@ from typing import NamedTuple
 import yaml
 from guide_site import FILLED_IN, HOST_LIST, LANDING, RECOVERY_PASSWORD, SCP_PASSWORD, SECRETS, VAULT_PASSWORD
 from playbook_site import API_KEY, DR_NODE, NODES, OUT_OF_REGION, SPARE_NODES, STORE_HOST
+from summary_data import Summary, load_summary
 
 from . import breakdowns, verdict
 from .practice_site import BY_HAND, HOUR, NEW_NODE, PracticeSite, clear
@@ -55,11 +55,9 @@ def write_time(moment: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
 
 
-def read_summary(workspace: Workspace) -> str:
-    """Return the last playbook's summary without colours."""
-    output = workspace.last_run.read_text("utf-8") if workspace.last_run.exists() else ""
-    _before, heading, summary = re.sub(r"\x1b\[[0-9;]*m", "", output).rpartition("\nSUMMARY ")
-    return summary.partition("\n")[2] if heading else ""
+def read_summary(workspace: Workspace) -> Summary:
+    """Return the last playbook's summary."""
+    return Summary.from_dict(load_summary(workspace.last_run))
 
 
 def _play(site: PracticeSite, playbook: str) -> None:
@@ -249,8 +247,7 @@ def _solve_false_alarm(site: PracticeSite) -> Iterator[str]:
     yield f"site point {next(iter(NODES))}"
     yield write_command(f"abort_recovery {CONFIRM} {ATTEST}")
     # Clients can have reached the recovery, so that run refuses, and prints a command with a token.
-    lines = read_summary(site.workspace).splitlines()
-    yield from [line.strip() for line in lines if "ansible-playbook" in line and "WAS_OPENED:" in line][-1:]
+    yield from [command for command in read_summary(site.workspace).commands() if "WAS_OPENED:" in command][-1:]
 
 
 @played_once

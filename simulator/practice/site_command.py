@@ -20,6 +20,7 @@ sys.path.append(str(Workspace.of_shell().top))
 
 from person import Person
 from playbook_site import Host
+from summary_data import Clause
 
 from . import breakdowns, exercises, verdict
 from .exercises import EXERCISES, write_time
@@ -211,15 +212,15 @@ def repair(workspace: Workspace, words: list[str]) -> None:
 def do(workspace: Workspace, words: list[str]) -> int:
     """perform the last summary's manual steps, or WORDS"""
     site = PracticeSite.load(workspace)
-    text = " ".join(words) or exercises.read_summary(workspace)
-    if not text:
+    summary = exercises.read_summary(workspace)
+    if not words and not summary.entries:
         raise Refusal(
             "The last playbook did not print a summary. Run a playbook, or specify an action: site do start fra-dsm1"
         )
     story = site.story
     is_false_alarm = story.exercise == "false-alarm"
     operator = Person(site, story.destroyed, wants_failover=bool(story.deleted), is_false_alarm=is_false_alarm)
-    done = operator.follow(text).done
+    done = operator.perform(Clause(" ".join(words))) if words else operator.follow(summary).done
     breakdowns.forget_mended(site)
     site.store()
     say(*[f"Done by hand: {what}." for what in done] or [NOTHING_DONE])

@@ -70,7 +70,7 @@ class Workspace:
         self.programs = self.own / "bin"
         self.shell_settings = self.own / "bashrc"
         self.lock_password = self.own / "lock-password"
-        #: the output of the last playbook
+        #: the summary of the last playbook, as data
         self.last_run = self.own / "last-run"
         #: the site as it is now
         self.state = self.own / "site"

@@ -149,8 +149,9 @@ def _deliver_hours_later(site: GuideSite, name: str) -> None:
 def _spend_day(operator: OnCall, failure: Failure) -> None:
     _deliver_hours_later(operator.site, "scheduled later")
     operator.keep_jobs_green(JOBS)
+    has_rehearsed = any("Passed on" in played.summary for _line, played in operator.shift.runs)
     # Only a restore shows these.
-    if failure.part in ("dr-node", "master-key") and not any("Passed on" in one for one in operator.summaries):
+    if failure.part in ("dr-node", "master-key") and not has_rehearsed:
         operator.keep_jobs_green([REHEARSE])
     if failure.part == "master-key":
         operator.keep_jobs_green([READINESS])

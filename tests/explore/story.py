@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NamedTuple
 
 from explore.judgement import RECOVERING, Finding, Outcome, again, judge
-from explore.paster import Paster, Shift
+from explore.on_call import Paster, Shift
 from explore.steps import DR_NODES, EVENTS, STANDBY, Step, happen, play
 from explore.view import View, look
 from guide_site import GuideSite
@@ -175,9 +174,6 @@ def _guests(one: Outcome) -> frozenset[str]:
 
 def codes(played: Played, soft: bool = False) -> list[str]:
     """Codes of the reasons why a playbook failed. ``soft``: only those that can be accepted."""
-    failed = [line for line in played.output.splitlines() if line.startswith("fatal: ")] if played.code else []
-    text = "\n".join(failed).replace("\\n", "\n").replace('\\"', '"')
-    if soft:
-        offers = re.findall(r"dsm_accept=([A-Z_,]+)", text)
-        return sorted({code for offer in offers for code in re.findall("[A-Z_]+", offer)})
-    return sorted(set(re.findall(r'(?:^|"msg": "|\. )([A-Z]+(?:_[A-Z]+)*): ', text, re.MULTILINE)))
+    found = played.data.codes("result", "error") if played.code else []
+    offers = " ".join(played.data.commands())
+    return sorted(code for code in found if not soft or code in offers)

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from explore.paster import Paster, Shift
+from explore.on_call import Paster, Shift
 from explore.view import look
 from guide_site import GuideSite
 from playbook_site import API_KEY, OWN_GROUPS, ROTATED_API_KEY, Played, Site

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from explore.paster import Paster
+from explore.on_call import Paster
 from playbook_site import Site
 
 

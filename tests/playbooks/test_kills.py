@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 
 import pytest
-from explore.paster import fill_in
+from explore.on_call import fill_in
 from guide_site import GuideSite
 from person import Person
 from playbook_site import NODES
@@ -27,7 +27,7 @@ def next_command(site: GuideSite, lost: frozenset[str] = frozenset()) -> str:
     status = site.play("cluster_status")
     assert status.code == 0, status.output
     print(*status.summary_lines, sep="\n")
-    return fill_in(Person(site, lost).follow("\n".join(status.summary_lines)).command)
+    return fill_in(Person(site, lost).follow(status.data).command)
 
 
 def killed_until_done(site: GuideSite, playbook: str, **variables: object) -> list[str]:

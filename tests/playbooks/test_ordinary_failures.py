@@ -60,7 +60,7 @@ def half_home(ready: GuideSite, tmp_path_factory: pytest.TempPathFactory) -> Gui
 )
 def test_the_advice_helps(cell: cells.Cell, request: pytest.FixtureRequest, tmp_path: Path) -> None:
     operator = cells.play(cell, request.getfixturevalue(BEGINNINGS[cell.occasion]), tmp_path)
-    assert not operator.faults, "\n".join(operator.transcript)
+    assert not operator.faults, operator.shift.transcript
 
 
 def test_a_production_that_cannot_be_asked_is_not_failed_over(ready: GuideSite, tmp_path: Path) -> None:
@@ -103,16 +103,18 @@ def test_the_status_leads_from_a_lost_region_to_ready_at_home(ready: GuideSite, 
     try:
         cells.replace_lost_region(operator)
         assert site.write("out of region")
-        operator.follow_status(lambda: "(status: READY)" in operator.summaries[-1])
+        operator.follow_status(lambda: "(status: READY)" in operator.shift.runs[-1].played.summary)
     finally:
-        print(*operator.transcript, sep="\n")
+        print(operator.shift.transcript)
     assert not operator.faults
-    assert "Next: Nothing to do" in operator.summaries[-1]
+    assert "Next: Nothing to do" in operator.shift.runs[-1].played.summary
     # discover has restored the inventory, so the operator has not had to edit it.
-    assert "(he has entered the home destination)" not in operator.transcript
+    assert "(he has entered the home destination)" not in operator.shift.transcript
     assert (site.groups["dsm_spare_nodes"], site.groups["dsm_backup_sources"]) == (list(SPARE_NODES), [LANDING])
     addresses = [site.world.hosts[name].address for name in SPARE_NODES]
-    assert any(re.search(rf"Add {'.*'.join(addresses)}.* to DNS", summary) for summary in operator.summaries)
+    assert any(
+        re.search(rf"Add {'.*'.join(addresses)}.* to DNS", played.summary) for _line, played in operator.shift.runs
+    )
 
     production = site.world.clusters[site.served_by()]
     assert set(production.nodes) == set(NODES)

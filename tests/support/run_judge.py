@@ -240,7 +240,7 @@ def check_size(run: Run, count: str) -> Objections:
 
 @judges(
     rf"Production runs on ({HOSTS})\.",
-    rf"Production is ({HOSTS})\.",
+    rf"Production is ({HOSTS})(?:\.| since )",
     rf"Production is now the cluster on ({HOSTS})\.",
     rf"The cluster has \d+ nodes?: ({HOSTS})",
 )

@@ -20,7 +20,7 @@ from unittest import mock
 from playbook_site import Call, Played, Site, opened
 from site_constants import DOMAIN
 from site_journal import keep_journal, make_plain
-from summary_data import load_summary
+from summary_data import SUMMARY_FILE, load_summary
 
 Record = dict[str, Any]
 
@@ -47,7 +47,7 @@ def record_runs() -> Iterator[list[Record]]:
             "groups": make_plain(site.groups),
             "code": code,
             "summary": Played(code, output, calls).summary_lines,
-            "data": load_summary(site.top),
+            "data": load_summary(site.top / SUMMARY_FILE),
             "asked": sorted(set(journal["asked"])),
             "probed": sorted(set(_list_probed_addresses(calls))),
             "asked_release": any("dsm-release" in str(call.args) for call in calls),

@@ -34,9 +34,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes im
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import readiness_verdict, wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, summary_layout
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import fix_steps, summary, summary_layout
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import backup_table as table
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping.ship_plan import build_shipment_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status import (
@@ -45,7 +45,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status import
     standby_report,
 )
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness import test_time_to_serve as served
-from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import READY
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import READY, judge_readiness
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.status import test_production_hosts as recorded
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.status.test_status import HOSTVARS, place
 
@@ -60,6 +60,13 @@ ALL = "p1 p2 p3"
 #: The names of hosts in unit tests -> their names on the simulated site
 HOSTS = {"p1": "dc1-n1", "p2": "dc2-n1", "p3": "dc3-n1", "d1": "dr1"}
 BACKUP = backup(taken=BackupTime(NOW, NOW))._replace(name=ID)
+
+
+def summarise(**entries: Any) -> dict[str, Any]:
+    """Return the printed ``summary`` with these entries, and its ``data``, as a run's record has them."""
+    run, fields = RunNotes("cluster_status"), fix_steps.move_fixes_to_steps(SummaryFields(**entries))
+    built = summary.RunSummary(fields, summary_layout.lay_out_fields(run, fields), run)
+    return {"summary": built.lines, "data": built.as_dict()}
 
 
 def _render(fields: SummaryFields | None = None, **entries: Any) -> Lines:
@@ -178,7 +185,7 @@ def absent_host() -> Lines:
 
 def absent_store() -> Lines:
     refusals = build_plan(Goal("fail_over", "d1"), site(empty="d1", store=None)).refusals
-    return _render(error=[refusal.why for refusal in refusals])
+    return _render(error=[refusal.as_dict() for refusal in refusals])
 
 
 # -- changes and backups -----------------------------------------------------------------------------------------------
@@ -194,7 +201,7 @@ def shipment(*kinds: str) -> Lines:
     for backup_id, kind in zip((ID, SECOND_ID), kinds):
         pairs = [{"node": "dr1", "kind": kind}]
         backups.append({"id": backup_id, "bytes": 9, "already": False, "published": True, "pairs": pairs})
-    return _render(backups=build_shipment_report({"backups": backups})["lines"])
+    return _render(**build_shipment_report({"backups": backups})["_summary"])
 
 
 def backup_table() -> Lines:
@@ -232,17 +239,18 @@ def standby_node() -> Lines:
 
 
 def readiness() -> Lines:
-    found = {"reports": [readiness_verdict.judge_readiness(READY)]}
+    report = judge_readiness(READY)
+    found = {"report": report, "reports": [report]}
     return _render(**readiness_summary.build_readiness_summary(found, {}, {"hosts": [], "compared": []}))
 
 
 def backup_outlook() -> Lines:
-    found = {"report": readiness_verdict.judge_readiness(READY)}
+    found = {"report": judge_readiness(READY)}
     return _render(**readiness_summary.build_backup_outlook(found, "store1"))
 
 
 def readiness_of_another_cluster() -> Lines:
-    return _render(result=wording.format_verdict_line(readiness_verdict.judge_readiness(READY)))
+    return _render(result=wording.format_verdict_line(judge_readiness(READY)))
 
 
 def started_failover() -> Lines:

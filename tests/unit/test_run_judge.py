@@ -21,6 +21,11 @@ from printed_summaries import ID, NOW, NOW_TEXT
 from run_judge import list_untruths
 from run_records import DIRECTORY, record_runs
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import awx_launch
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+
 STORED, DELIVERED = f"store1/srv/dsm-store/c/backups/{ID}/data/b", "store1/srv/dsm-drop/b"
 
 
@@ -205,6 +210,29 @@ def test_each_pattern_detects_a_false_claim(saved) -> None:
 def test_a_summary_may_not_deny_that_clients_are_served(saved, denial, words) -> None:
     untruths = judge(saved, {"summary": [*printed.served_clients(), *denial()]})
     assert f"it also says '{words.format(hosts='dc1-n1')}'" in " ".join(untruths), "\n".join(denial())
+
+
+@pytest.mark.parametrize("way", [Way("ship", build_command("ship_backups")), Way("look", shell=("ssh dr1 true",))])
+def test_each_command_in_the_data_must_have_a_command_line(saved, way) -> None:
+    run = printed.summarise(next=[way, way._replace(text="again")])
+    assert judge(saved, run) == []
+    assert judge(saved, {**run, "summary": [f" {line}" for line in run["summary"]]})
+
+
+def test_the_judge_knows_what_a_job_prints_in_place_of_a_command() -> None:
+    assert run_judge.AWX_REMARKS == (awx_launch.IN_A_LATER_STEP, awx_launch.NOT_NOW)
+
+
+def test_a_silent_host_is_judged_although_the_text_omits_it(saved) -> None:
+    run = printed.summarise(warning=[Problem("", "SSH timed out: 1 host", subject="dr1")])
+    assert judge(saved, {**run, **DR_NODE_DOWN}) == []
+    assert judge(saved, run)
+
+
+def test_a_step_that_starts_a_host_is_judged_without_its_words(saved) -> None:
+    run = {**printed.summarise(next=[Way(first=(ManualStep(Action.START, ("dr1",)),))]), "summary": []}
+    assert judge(saved, run) == []
+    assert judge(saved, {**run, "after hosts dr1 module_error": "Password expired."})
 
 
 def test_missing_backups_must_be_reported(saved) -> None:

@@ -12,6 +12,10 @@ from explore.steps import Step
 from explore.story import codes
 from explore.view import Copy, Group, Machine, View
 from playbook_site import Played
+from printed_summaries import summarise
+from summary_data import Summary
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem
 
 NODES = ("dc1-n1", "dc2-n1", "dc3-n1")
 OLD, NEW = frozenset({1}), frozenset({1, 2})
@@ -144,8 +148,8 @@ def test_the_same_command_again_changes_something() -> None:
 
 
 def test_the_codes_of_a_refusal() -> None:
-    message = r"Restores 1.\nSTRANDED_MEMBER: a node. To accept it: -e dsm_accept=STRANDED_MEMBER."
-    output = 'ok: {"code": "OTHER"}\nfatal: [dr1]: FAILED! => {"msg": "' + message + r'\nNO_BACKUP: there is none."}'
-    assert codes(Played(2, output, [])) == ["NO_BACKUP", "STRANDED_MEMBER"]
-    assert codes(Played(2, output, []), soft=True) == ["STRANDED_MEMBER"]
-    assert codes(Played(0, output, [])) == []
+    errors = [Problem("STRANDED_MEMBER", "a node", risk=UNCHECKED), Problem("NO_BACKUP", "there is none")]
+    summary = Summary.from_dict(summarise(error=errors, warning=[Problem("OTHER", "a warning")])["data"])
+    assert codes(Played(2, "", [], summary)) == ["NO_BACKUP", "STRANDED_MEMBER"]
+    assert codes(Played(2, "", [], summary), soft=True) == ["STRANDED_MEMBER"]
+    assert codes(Played(0, "", [], summary)) == []

@@ -8,14 +8,16 @@ import ast
 import re
 from collections.abc import Iterator
 from pathlib import Path
-from typing import cast
+from typing import Any, cast
 
 import pytest
 from explore.on_call import NO_RECOVERY
 from guide_site import GuideSite
-from manual_steps import REQUESTS, Request
+from manual_steps import ALL_SKILLS, REQUESTS, Request
 from person import CONDITIONS, Person
 from playbook_site import NODES, ROOT, Site
+from printed_summaries import summarise
+from summary_data import Clause, Summary
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import (
     Action,
@@ -24,15 +26,17 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_s
     When,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.dns_reading import DnsReading
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.dns_wording import describe_dns_change
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.remedies import Remedy, RemedyAction
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work_wording import format_way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.recovery_rules import NO_MACHINE_LEFT
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import (
+    NO_STORE_LEFT,
+    RERUN,
+    give_up_hosts,
+    start_apart,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import ServiceAddress
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary_layout
 
 PRODUCTION = tuple(NODES)
 
@@ -62,23 +66,15 @@ def describe_redirection(host: str, address: str) -> str:
 @pytest.fixture(scope="module")
 def messages() -> str:
     """Everything that the collection can print, one message on each line."""
-    texts = [Remedy(action, "dr1", "5.4").text for action in RemedyAction]
-    for action in Action:
-        texts += format_way(Way(first=(ManualStep(action, ("dr1",), "dsm_dr_nodes", ("192.0.2.1",)),)))
-    texts += format_way(Way(first=(ManualStep(Action.POINT_DNS, ("dr1",)),)))
-    texts.append(describe_redirection("dr1", "192.0.2.1"))
+    texts = [describe_redirection("dr1", "192.0.2.1"), *ManualStep(Action.POWER_OFF, ("dr1",), "", ("dr1",)).shell]
     for path in ROOT.glob("plugins/*_utils/**/*.py"):
         texts += list_message_strings(ast.parse(path.read_text("utf-8")))
     return "\n".join(" ".join(text.split()) for text in texts)
 
 
-def lay_out(*ways: Way, error: str = "") -> str:
+def lay_out(*ways: Way | str, **fields: Any) -> Summary:
     """Return the summary that offers these alternatives."""
-    steps = []
-    for position, way in enumerate(ways):
-        steps += format_way(way, is_alternative=position > 0)
-    fields = SummaryFields(result=["Something has happened."], error=[error] if error else [], next=steps)
-    return "\n".join(summary_layout.list_lines(summary_layout.lay_out_fields(RunNotes("cluster_status"), fields)))
+    return Summary.from_dict(summarise(next=ways, **fields)["data"])
 
 
 def build_way(when: When | None, playbook: str, *first: ManualStep) -> Way:
@@ -97,16 +93,12 @@ def test_the_product_still_prints_each_known_request(known: Request, messages: s
 
 
 def test_the_product_still_says_when_no_recovery_is_possible() -> None:
-    assert NO_RECOVERY in Remedy(RemedyAction.NO_MACHINE_LEFT).text
-    assert NO_RECOVERY in Remedy(RemedyAction.NO_STORE_LEFT).text
+    assert NO_RECOVERY in NO_MACHINE_LEFT.text and NO_RECOVERY in NO_STORE_LEFT.text
 
 
-def test_the_operator_knows_exactly_the_conditions_that_the_product_prints() -> None:
-    understood = []
-    for when in When:
-        (step,) = format_way(build_way(when, "rehearse"))
-        understood.append(next((words for words in CONDITIONS if re.match(words, step)), when.name))
-    assert sorted(understood) == sorted(CONDITIONS)
+def test_the_operator_knows_the_conditions_and_actions_of_the_product() -> None:
+    assert {*CONDITIONS, "OTHERWISE"} == set(When.__members__)
+    assert set(ALL_SKILLS.steps) <= set(Action.__members__)
 
 
 @pytest.mark.parametrize(
@@ -142,13 +134,12 @@ def test_the_cluster_that_clients_use_is_kept_except_after_a_false_alarm(site: G
 
 def test_a_fix_refers_to_the_hosts_of_its_error(site: GuideSite) -> None:
     site.lose_production()
-    summary = lay_out(error="SSH timed out: dc2-n1 Fix: start any hosts that are down.")
+    summary = lay_out(error=[Problem("DOWN", "a node is down", "start any hosts that are down", subject="dc2-n1")])
     assert Person(site).follow(summary).done == ["started dc2-n1"]
 
 
-def test_a_command_that_is_printed_once_serves_both_alternatives(site: GuideSite) -> None:
+def test_one_command_serves_both_alternatives(site: GuideSite) -> None:
     summary = lay_out(build_way(When.UNUSABLE, "expand_cluster"), build_way(None, "expand_cluster"))
-    assert summary.count("ansible-playbook") == 1
     assert Person(site).follow(summary).command.endswith("expand_cluster")
 
 
@@ -161,20 +152,42 @@ def test_the_service_name_is_updated_as_requested(site: GuideSite) -> None:
 
 
 @pytest.mark.parametrize(
-    "text",
+    "fix",
     [
         "Do not start dc1-n1.",
         "If there has been a failover, DO NOT start dc1-n1.",
-        "Warning:   SSH timed out: dc1-n1\nNext:      Start the move.",
-        "Error:     SSH timed out: dc1-n1\n           Fix: Start the move.",
-        "Error:     Down.\n           Fix: Find the cause. Only if it is harmless, start dc1-n1.",
+        "Start the move.",
+        "Find the cause. Only if it is harmless, start dc1-n1.",
     ],
 )
-def test_words_that_do_not_ask_for_a_start_leave_hosts_off(site: GuideSite, text: str) -> None:
+def test_words_that_do_not_ask_for_a_start_leave_hosts_off(site: GuideSite, fix: str) -> None:
     site.lose_production()
-    assert Person(site).follow(text).done == []
+    assert Person(site).follow(lay_out(error=[Problem("", "SSH timed out", fix, subject="dc1-n1")])).done == []
+
+
+@pytest.mark.parametrize(("lost", "gives_up"), [(frozenset(), False), (frozenset(NODES), True)])
+def test_a_last_resort_is_taken_only_if_the_fix_is_impossible(
+    site: GuideSite, lost: frozenset[str], gives_up: bool
+) -> None:
+    site.lose_production()
+    down = Problem("DOWN", "a node is down", [start_apart("dc1-n1"), RERUN, give_up_hosts("dc1-n1")])
+    response = Person(site, lost).follow(lay_out(error=[down]))
+    assert ("dsm_also_dead" in response.command) == gives_up and bool(response.done) != gives_up
+
+
+def test_the_fix_comes_before_the_override(site: GuideSite) -> None:
+    summary = lay_out(error=[Problem("OLD", "the backup is old", "wait", risk=UNCHECKED)])
+    rerun = Person(site).follow(summary).command
+    assert "dsm_accept" not in rerun
+    assert "dsm_accept=OLD" in Person(site).follow(summary, lambda command: command != rerun).command
+
+
+def test_a_step_that_a_preview_postpones_is_not_done(site: GuideSite) -> None:
+    fail_over = build_way(None, "fail_over", ManualStep(Action.KEEP_OFF, PRODUCTION))
+    response = Person(site).follow(lay_out(fail_over._replace(preview=AnsibleCommand("fail_over", {}, check=True))))
+    assert response.command.endswith("--check") and list_running(site) == list(NODES)
 
 
 def test_the_typed_request_of_the_practice_guide_works(site: GuideSite) -> None:
-    Person(site).follow("switch the old production off")
+    Person(site).perform(Clause("switch the old production off"))
     assert list_running(site) == []
