@@ -37,6 +37,7 @@ _FROM_BEST = list(VERDICTS.values())
 def add_observed_site(known: ReadinessInput, seen: PlannerInput) -> ReadinessInput:
     """Return the input with the planner's view of the site."""
     situation = observe_situation(seen)
+    overview = situation.overview
     surroundings = ProductionSurroundings(situation.site, seen.hosts, seen.reports["cluster_info"], situation.log)
     head = seen.reports["ledger"].get(seen.given.store, {}).get("head")
     return replace(
@@ -44,9 +45,9 @@ def add_observed_site(known: ReadinessInput, seen: PlannerInput) -> ReadinessInp
         site=situation.site,
         log_head_of_site=head["hash"] if head and situation.site.store else None,
         # If production may only be the last cluster that responds, the records count instead.
-        site_problems=[] if situation.overview.is_doubtful else list_work_for_summary(situation),
+        site_problems=[] if overview.is_doubtful else list_work_for_summary(situation),
         members=surroundings.list_members(),
-        is_inventory_outdated=situation.is_inventory_outdated,
+        is_inventory_outdated=situation.is_inventory_outdated or bool(overview.gone or overview.unjoined),
         inventory=seen.inventory,
     )
 

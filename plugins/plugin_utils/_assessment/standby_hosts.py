@@ -9,13 +9,15 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.output.playbook_commands import build_prepare_command
+from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_prepare_command
 from ...module_utils._base.problems import UNCHECKED, Problem, Way
 from ...module_utils._cluster.parsers import versions
 from ...module_utils._plan.facts.backup_choice import SkippedBackup
 from ...module_utils._plan.site import Backup, Node
 
 Result = t.Mapping[str, t.Any]
+
+_PREVIEW = Way("preview a failover", AnsibleCommand("fail_over", check=True))
 
 
 class StandbyHost(t.NamedTuple):
@@ -48,7 +50,13 @@ class StandbyHost(t.NamedTuple):
 def _read_refusal(reason: Result) -> Problem:
     """Return a refusal from a host's state. If it has a ``harm``, an operator can override it, if only with a name."""
     problem = Problem.from_dict(reason)
-    return replace(problem, risk=reason.get("harm") or problem.risk)
+    ways = tuple(way for way in problem.ways if not _changes_the_failover(way))
+    return replace(problem, risk=reason.get("harm") or problem.risk, ways=ways or (_PREVIEW,))
+
+
+def _changes_the_failover(way: Way) -> bool:
+    """Return whether a way repeats the failover with other options. A report would offer its own run instead."""
+    return way.is_override or bool(way.command and way.command.is_rerun and way.command.variables)
 
 
 class DrNodeCandidate(t.NamedTuple):

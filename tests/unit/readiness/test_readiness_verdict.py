@@ -567,3 +567,9 @@ def test_a_fix_for_a_host_names_that_host() -> None:
     assert find_fix("TOO_FEW_SPARES", host(), StandbyHost("spare1", "spare")).startswith("For spare1: start the host.")
     assert find_fix("ANY", refused({**refusal("ANY"), "subject": "dr1"}), *SPARES) == "For dr1: change it."
     assert find_fix("ANY", refused(refusal("ANY")), *SPARES) == "Change it."
+
+
+def test_an_option_for_the_failover_is_not_offered_for_the_report() -> None:
+    rerun = {"text": "to wipe it", "command": {"playbook": "THIS_RUN", "variables": {"dsm_start_over": "true"}}}
+    report = judge_readiness(replace(READY, standby=(refused({**refusal("ANY"), "ways": [rerun]}), *SPARES)))
+    assert [step["command"] for step in report["steps"]] == [{"playbook": "fail_over", "check": True}]

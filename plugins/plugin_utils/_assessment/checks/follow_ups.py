@@ -62,7 +62,7 @@ def check_size(known: ReadinessInput) -> Facts:
 
 def check_inventory(known: ReadinessInput) -> Facts:
     if not known.is_inventory_outdated:
-        yield Assurance("INVENTORY", "the inventory lists the production nodes")
+        yield Assurance("INVENTORY", "the inventory lists only current members as production")
         return
     yield _build_task(
         known,

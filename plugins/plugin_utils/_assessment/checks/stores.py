@@ -12,8 +12,9 @@ from ....module_utils._base.filesystem.full_store import STORE_FULL, advise_free
 from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_count, format_seconds, format_size
 from ....module_utils._base.output.playbook_commands import build_command
-from ....module_utils._base.problems import Way
+from ....module_utils._base.problems import Problem, Way
 from ....module_utils._plan.facts.backup_choice import list_backups_newest_first
+from ....module_utils._plan.next_steps.work import Kind
 from ....module_utils._plan.site import Site
 from ....module_utils._store.ad_hoc_commands import build_store_command
 from ....module_utils._store.retention.retention_notes import explain_hold
@@ -24,6 +25,12 @@ from ..readiness_input import ReadinessInput, SecondStore
 _REPLICATE = Way("copy the backups to the second store", build_command("replicate_backups"))
 
 
+def _find_unusable_store(known: ReadinessInput) -> Problem | None:
+    """Return the site's problem with the store that these records come from, which may be the second store."""
+    is_same_store = known.site_with_backups is known.site
+    return known.find_site_problem(Kind.STORE_UNUSABLE) if is_same_store else None
+
+
 def check_disk(known: ReadinessInput) -> Facts:
     if known.unwritable:
         path = known.store_path
@@ -32,8 +39,11 @@ def check_disk(known: ReadinessInput) -> Facts:
         repair = Way("repair the store's disk first. On the store, check dmesg, the directory's owner and the mount")
         # No fix that ships or records can work until the disk is repaired, so it comes before what may follow from it.
         has_no_usable_backup = not known.chosen or known.rate_data_loss(known.data_loss or 0) == BAD
+        same = _find_unusable_store(known)
         state = BAD if has_no_usable_backup else AT_RISK
-        yield Finding("STORE_UNWRITABLE", Harm.KEYS_AT_RISK, message, repair._replace(shell=(look,)), state=state)
+        yield Finding(
+            "STORE_UNWRITABLE", Harm.KEYS_AT_RISK, message, repair._replace(shell=(look,)), state=state, same_as=same
+        )
 
 
 def check_python(known: ReadinessInput) -> Facts:
@@ -51,7 +61,8 @@ def check_event_log(known: ReadinessInput) -> Facts:
             "ledger", state="repaired", store=known.store_path, cluster_id=known.cluster_id, events="false"
         )
         ways = [Way("repair the event log", repair), Way("verify the stored backups", build_command("verify_backups"))]
-        yield Finding("LEDGER_BROKEN", Harm.NO_BACKUPS, message, ways)
+        same = None if known.unwritable else _find_unusable_store(known)
+        yield Finding("LEDGER_BROKEN", Harm.NO_BACKUPS, message, ways, same_as=same)
 
 
 def check_space(known: ReadinessInput) -> Facts:
