@@ -141,7 +141,9 @@ def _build_override(
     *others, last = dict.fromkeys(problem.code for problem in soft)
     codes = f"{', '.join(others)} and {last}" if others else last
     risk = next((words for risk, words in _RISKS.items() if any(one.risk == risk for one in soft)), _RISKS[DATA_LOSS])
-    has_other_errors = any(problem.is_hard and not any(map(_only_confirms, problem.ways)) for problem in problems)
+    # An entry without a code or a fix, such as the list of unreachable hosts, does not stop the run.
+    hard = [problem for problem in problems if problem.is_hard and (problem.code or problem.ways)]
+    has_other_errors = any(not any(map(_only_confirms, problem.ways)) for problem in hard)
     condition = " once the other errors are fixed" if has_other_errors else ""
     command = _combine([*(way.command for way in confirmations if way.command), override])
     return [Way(f"if you override {codes}, {risk}. To continue anyway{condition}", command, is_override=True)]
