@@ -256,6 +256,12 @@ MISADVISED = {
     "earlier data that a load balancer already sends clients to": (
         f"{BALANCER}; prepare d1; start_over d1 before now; clients led to d1; follow advice"
     ),
+    "a DR node with the address of an empty host": (
+        "prepare d2; power lost at A; d2 has the address of a3; new machine for a3; follow advice without a1,a2,d1"
+    ),
+    "a damaged backup, and a good one on a dead delivery host": (
+        f"prepare d2; backup of a1; delivery host dies; newest backup damaged; {WITHOUT_A},d1,s1"
+    ),
     "a blocked failover, and another DR node that is lost": (
         "prepare d2; no command to redirect clients; follow advice without a1,a2,a3,d1"
     ),

@@ -173,7 +173,7 @@ def test_clients_on_a_former_production_node_are_noticed_although_the_inventory_
 
 def test_the_judge_finds_a_former_production_node_that_is_taken_for_a_load_balancer() -> None:
     world = play(f"{FAILED_OVER}; power back at A; clients led to a1; inventory without A")
-    with mock.patch.object(NodeIdentities, "_learn_former_addresses", lambda _known, _reports: None):
+    with mock.patch.object(NodeIdentities, "_learn_former_addresses", lambda *_unused: None):
         forget()
         outcome = tell(world, REPLACE).outcome
     forget()

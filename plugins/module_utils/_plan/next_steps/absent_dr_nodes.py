@@ -33,4 +33,13 @@ def list_steps_to_reach(host: str, situation: Situation) -> tuple[ManualStep, ..
     if situation.is_unreachable(host):
         reason = f"A failover requires {host}, which is also unreachable"
         steps.append(ManualStep(Action.START, (host,), reason))
+    if has_wrong_address(host, situation):
+        correct = f"correct the address of {host} in the inventory, which belongs to {situation.name_node(host)}"
+        steps.append(ManualStep(Action.REPAIR, (host,), correct))
     return tuple(steps)
+
+
+def has_wrong_address(host: str, situation: Situation) -> bool:
+    """Return whether the machine that responds for a host is another host of the inventory."""
+    node = situation.name_node(host)
+    return host in situation.site.nodes and node != host and situation.is_listed(node)

@@ -20,7 +20,7 @@ from ..facts.cluster_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, Cl
 from ..plan_types import Goal
 from ..planner import build_plan
 from ..rules import remedies
-from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
+from .absent_dr_nodes import has_wrong_address, list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
 from .common_ways import (
     NEW_HOST,
@@ -113,9 +113,20 @@ def list_failover_ways(situation: Situation) -> list[Way]:
         return list(dict.fromkeys([_build_best_failover_way(able, situation), best]))
     unlisted = [host for host in list_absent_dr_nodes(situation) if host not in candidates]
     if not unlisted:
-        return [best, *_list_last_resort_ways(candidates, situation)]
+        return [best, *_list_last_resort_ways(candidates, situation), *_list_shipping_ways(candidates, situation)]
     way = build_previewed_failover_way(unlisted[0], situation)
     return [best, way] if any(map(situation.is_unreachable, candidates)) else [way, best]
+
+
+def _list_shipping_ways(dr_nodes: list[str], situation: Situation) -> list[Way]:
+    """Suggest shipping if a prepared DR node has no usable backup left, but the delivery host may have one."""
+    site = situation.site
+    responding = [site.nodes[host].name for host in dr_nodes if host in site.nodes]
+    is_any_prepared = any(map(situation.log.find_last_join, responding))
+    may_have_backups = bool(site.unshipped or site.delivery_problems)
+    if not is_any_prepared or not may_have_backups:
+        return []
+    return [Way("ship any backups that are waiting on the delivery host", build_command("ship_backups"))]
 
 
 def _list_last_resort_ways(dr_nodes: list[str], situation: Situation) -> list[Way]:
@@ -162,7 +173,7 @@ def _list_unlisted_standby_hosts(situation: Situation) -> list[str]:
 def build_previewed_failover_way(host: str, situation: Situation) -> Way:
     """Return the steps for a new failover to a host, after checking them with the planner."""
     way = build_failover_way(ClusterOverview(kind=BEGUN, hosts={host: ""}), situation)
-    if situation.is_unreachable(host):
+    if situation.is_unreachable(host) or has_wrong_address(host, situation):
         way = way._replace(
             first=(*list_steps_to_reach(host, situation), *_list_steps_to_reach_store(situation), *way.first)
         )
