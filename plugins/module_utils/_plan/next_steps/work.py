@@ -54,7 +54,6 @@ class Kind(str, enum.Enum):
     LEFTOVER_REHEARSAL = enum.auto()
     LEFTOVER_ISOLATION = enum.auto()
     UNDETERMINED = enum.auto()  # this run cannot list the site's work
-    READINESS_FINDING = enum.auto()  # LEGACY
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,36 +74,6 @@ class Work(Problem):
 
     def as_dict(self) -> dict[str, t.Any]:
         return {**super().as_dict(), "cautions": list(self.cautions), "forbids_start": self.forbids_start}
-
-    # LEGACY: the rest of this class, and _init_legacy
-    kind = property(lambda self: Kind(self.code))
-    findings = property(lambda self: (self.message,) if self.message else ())
-    hosts = property(lambda self: list_hosts(self))  # noqa: PLW0108
-    has_command = property(lambda self: has_command(self))  # noqa: PLW0108
-    is_emergency = property(lambda self: is_emergency(self))  # noqa: PLW0108
-
-    def without_inventory_steps(self) -> Work:
-        return dataclasses.replace(self, ways=tuple(way.without_inventory_steps() for way in self.ways))
-
-    def _replace(self, **changes: t.Any) -> Work:
-        if "findings" in changes:
-            changes["message"] = " ".join(changes.pop("findings"))
-        if "hosts" in changes:
-            changes["subject"] = ",".join(changes.pop("hosts"))
-        if "kind" in changes:
-            changes["code"] = changes.pop("kind").value
-        return dataclasses.replace(self, **changes)
-
-
-def _init_legacy(self: Work, *args: t.Any, _init: t.Any = Work.__init__, **fields: t.Any) -> None:
-    if args and isinstance(args[1], Harm):
-        fields.update(zip(("kind", "harm", "hosts", "findings", "ways", "cautions", "forbids_start"), args))
-        vars(self).update(vars(build_work(args[0], args[1], (), "")._replace(**fields)))
-    else:
-        _init(self, *args, **fields)
-
-
-Work.__init__ = _init_legacy  # type: ignore[method-assign]
 
 
 def build_work(
