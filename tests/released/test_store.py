@@ -134,3 +134,13 @@ def test_all_events_and_records_of_release_0_7_0_are_read(store_of_0_7_0: str) -
         "drill-20270105T135357Z": "passed",
         "recovery-20270105T135405Z": "passed",
     }
+
+
+@pytest.mark.parametrize("packed", sorted(Path(__file__).parent.rglob("*.tar.gz")), ids=lambda path: path.name)
+def test_a_released_store_has_the_same_backups_without_its_store_json(packed: Path, tmp_path: Path) -> None:
+    unpack_tarball(packed, tmp_path)
+    (identity,) = tmp_path.rglob("store.json")
+    root = str(identity.parents[1])
+    before = read_store_info(root, "", "")["backups"]
+    identity.unlink()
+    assert read_store_info(root, "", "")["backups"] == before

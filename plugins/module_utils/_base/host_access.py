@@ -183,6 +183,14 @@ def diagnose_missing_store(result: Result) -> AccessProblem | None:
     return AccessProblem("lost store", "cannot list its directory", fix, _STORE_MISSING)
 
 
+def diagnose_unread_store(result: Result) -> AccessProblem | None:
+    """Return the module's own error if it ran on the store host but could not read the cluster's files."""
+    if not result.get("error_code"):
+        return None
+    error = str(result.get("introduction") or result.get("msg")).rstrip(".")
+    return AccessProblem("lost store", f"cannot be read: {error}", read_ways(result), result["error_code"])
+
+
 def is_new_store(result: Result) -> bool:
     """Return whether a module failed because the backup store has never been set up on its host."""
     return result.get("error_code") == _STORE_MISSING and bool((result.get("details") or {}).get("is_new"))

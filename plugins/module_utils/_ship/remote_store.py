@@ -22,6 +22,7 @@ from .._store.store_identity import StoreIdentity, parse_identity
 from .source_checksums import BESIDE
 
 _Answer = t.TypeVar("_Answer")
+_REBUILD_THERE = "If store.json is damaged or missing there, ship backups to that store, which rebuilds the file."
 
 
 class RemoteDirectory:
@@ -77,22 +78,24 @@ class RemoteDirectory:
         return data
 
 
-def read_remote_identities(root: RemoteDirectory) -> dict[str, StoreIdentity]:
-    """Return the clusters in a store, keyed by ID."""
-    documents = {name: root.read(f"{name}/store.json") for name in root.names() if CLUSTER_ID.match(name)}
+def read_remote_identities(root: RemoteDirectory, cluster_id: str) -> dict[str, StoreIdentity]:
+    """Return the clusters in a store, keyed by ID. If the store has ``cluster_id``, no other cluster is read."""
+    names = list(filter(CLUSTER_ID.match, root.names()))
+    wanted = [cluster_id] if cluster_id in names else names
+    documents = {name: root.read(f"{name}/store.json") for name in wanted}
     try:
         found = {name: parse_identity(data, name) for name, data in documents.items() if data is not None}
     except InvalidDocumentError as error:
         reasons = attach_fix(
             error.problems,
-            "Check the other store with backup_info, using the collection release that manages that store.",
+            _REBUILD_THERE,
         )
         raise Refused(f"store.json in {root.label} is not usable.", f"OTHER_{reasons[0].code}", "", reasons) from None
     if not found:
         raise Refused(
             f"There is no store in {root.label}.",
             "OTHER_MISSING",
-            "Set other.path to the other store's root directory.",
+            ["Set other.path to the other store's root directory.", _REBUILD_THERE],
         )
     return found
 
@@ -106,8 +109,7 @@ def read_remote_manifest(backups: RemoteDirectory, name: str, identity: StoreIde
     if data is None:
         return None
     manifest = parse_manifest(data, cluster_id=identity.cluster_id, backup_id=name)
-    generation = identity.generation_of(manifest.fingerprint)
-    if generation is None or generation.generation != manifest.generation:
+    if not identity.has_made(manifest):
         raise InvalidDocumentError(
             [Problem("FOREIGN", "its manifest specifies a generation that is not in store.json")]
         )

@@ -36,6 +36,7 @@ from .._store.archives import archive_check
 from .._store.backups.backup_status import BackupEntry
 from .._store.backups.manifest import BACKUP_ID, Manifest
 from .._store.backups.verify import check_files_against_manifest
+from .._store.identity_file import read_identity
 from .._store.ledger import events
 from .._store.ledger.log_lines import open_log, select_recorded_hashes
 from .._store.lock_queue import lock_in_turn
@@ -97,14 +98,16 @@ def replicate_store(options: arguments.Options, write: bool) -> tuple[State, Sta
     now = format_utc_time(time.time())
     with contextlib.closing(ReconnectingLink(arguments.build_endpoint(other, options))) as link:
         root = RemoteDirectory(link, path.rstrip("/"))
-        theirs = replica_rules.choose_cluster_to_replicate(
-            read_store_identities(options["store"]), remote_store.read_remote_identities(root), options
-        )
+        cluster_id = options["cluster_id"] or ""
+        chosen = ClusterStore.find(options["store"], cluster_id=cluster_id) if cluster_id else None
+        here = {cluster_id: chosen.identity} if chosen else read_store_identities(options["store"])
+        there = remote_store.read_remote_identities(root, cluster_id)
+        theirs = replica_rules.choose_cluster_to_replicate(here, there, options)
         store = ClusterStore(options["store"], theirs)
         if write:
             make_directory(store.path)
         with lock_in_turn(store, "replicate", options["if_locked"], write), contextlib.ExitStack() as opened:
-            mine = read_store_identities(options["store"]).get(theirs.cluster_id)
+            mine = read_identity(options["store"], theirs.cluster_id)
             store.identity = replica_rules.merge_identities(mine, theirs, site=site, now=now, run_id=options["run_id"])
             run = Replication(options, store, write, root / theirs.cluster_id, site, opened)
             if write and store.identity != mine:

@@ -13,9 +13,10 @@ import time
 import typing as t
 
 from .._base.errors import Refused
+from .identity_file import read_identity
 from .locks import hold_file_lock
 from .progress import write_progress_line
-from .store import ClusterStore, read_store_identities
+from .store import ClusterStore
 
 IfLocked = t.Literal["refuse", "look", "wait", "queue"]
 
@@ -36,7 +37,9 @@ def lock_in_turn(store: ClusterStore, job: str, if_locked: IfLocked, write: bool
             with _hold_place(store, job, busy) if needs_place else contextlib.nullcontext():
                 _wait_for_lock(store, write, held)
             # The other run may have added a generation.
-            store.identity = read_store_identities(store.root).get(store.identity.cluster_id, store.identity)
+            store.identity = read_identity(store.root, store.identity.cluster_id) or store.identity
+        if write:
+            store.repair_identity()
         yield
 
 

@@ -28,8 +28,8 @@ from .store_identity import StoreIdentity, check_store_owner
 #: Kinds of events about copies, which are not replicated.
 OF_COPIES = frozenset(("shipped", "verified", "pruned", "no_room"))
 _REMEDY = (
-    "Check the 'other' and 'store' options, and set cluster_id. To keep a second cluster in this store, set "
-    "new_cluster: true once."
+    "Check the 'other' and 'store' options. Give each cluster its own dsm_store_path. If a store already contains "
+    "several clusters, set dsm_cluster_id (in a module, cluster_id)."
 )
 Clusters = Mapping[str, StoreIdentity]
 
@@ -63,7 +63,7 @@ def merge_identities(
     """Return this store's identity, plus the generations that only the other store has."""
     identity = mine if mine is not None else StoreIdentity(theirs.cluster_id, ())
     for known, other in zip(identity.generations, theirs.generations):
-        if known.fingerprint != other.fingerprint:
+        if known.fingerprint != other.fingerprint and not (known.is_unknown or other.is_unknown):
             what = (
                 f"Generation {known.generation} is {known.fingerprint[:16]} in this store but "
                 f"{other.fingerprint[:16]} in the other store"

@@ -11,9 +11,12 @@ from typing import Any, Iterable, Mapping, Sequence
 
 from .._base.parsers.json_documents import format_utc_time
 from .._base.problems import Problem
-from .backups.manifest import BACKUP_ID
+from .backups.manifest import BACKUP_ID, Manifest
 from .document_formats import HASH, TIME, DocumentFormat, require_conditions
+from .ledger.events import Event
 
+#: The origin of a generation of which only the number could be rebuilt
+UNKNOWN = "unknown"
 _ORIGIN = {"run_id": str, "added_at": TIME, "because": str}
 _GENERATION = {"generation": int, "fingerprint": HASH, "uid": str, "members": [str], **_ORIGIN}
 _DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/store", {"cluster_id": str, "generations": [_GENERATION]})
@@ -31,6 +34,11 @@ class Generation:
     added_at: str
     because: str
 
+    @property
+    def is_unknown(self) -> bool:
+        """Whether the fingerprint is only a placeholder. Replication appends the other store's name to the origin."""
+        return self.because.split()[:1] == [UNKNOWN]
+
 
 @dataclass(frozen=True)
 class StoreIdentity:
@@ -43,12 +51,24 @@ class StoreIdentity:
         """Return the generation with this fingerprint, or None if the fingerprint belongs to another cluster."""
         return next((generation for generation in self.generations if generation.fingerprint == fingerprint), None)
 
+    def has_made(self, manifest: Manifest) -> bool:
+        """Return whether a backup is from one of these generations."""
+        generation = self.generation_of(manifest.fingerprint)
+        return generation is not None and generation.generation == manifest.generation
+
     def with_generation(self, fingerprint: str, **facts: Any) -> StoreIdentity:
         """Return the identity with a generation added, unless it is already known."""
         if self.generation_of(fingerprint):
             return self
         added = Generation(generation=len(self.generations) + 1, fingerprint=fingerprint, **facts)
         return StoreIdentity(self.cluster_id, (*self.generations, added))
+
+
+def describe_origin(event: Event) -> dict[str, str]:
+    """Return the origin fields of the generation that an event adds."""
+    data = event.data
+    because = f"restored {data['backup']}" if "backup" in data else f"declared by {data.get('by')}"
+    return {"run_id": event.run_id, "added_at": event.time, "because": because}
 
 
 def dump_identity(identity: StoreIdentity) -> bytes:

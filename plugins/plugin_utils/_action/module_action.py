@@ -176,8 +176,11 @@ class ModuleAction(ActionBase):
         if problem := host_access.diagnose_result(result):
             unasked = self._note_unasked(problem)
             return unasked if self._variable(SKIP_SILENT) else result
-        if missing_store := host_access.diagnose_missing_store(result):
-            self._cache.put("missing_store", self._host, missing_store.as_dict())
+        store_problem = host_access.diagnose_missing_store(result)
+        if self._module == "ledger" and not appends:
+            store_problem = store_problem or host_access.diagnose_unread_store(result)
+        if store_problem:
+            self._cache.put("missing_store", self._host, store_problem.as_dict())
         if "catalogue" in result:
             self._keep_catalogue(result)
         if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:

@@ -102,7 +102,7 @@ def test_neither_store_trusts_an_identity_that_was_edited(filler, empty_store):
     fill(filler, "ok")
     identity = filler.path / "store.json"
     identity.write_text(identity.read_text().replace("2026-01-01", "2026-01-02"))
-    assert prune(filler, keep=1, fails=True).error_code == "STORE_CHECKSUM"
+    assert run("backup_info", {"store": str(filler.path.parent)}).result["clusters"][0]["generations"][0]["uid"] == ""
     assert replicate(filler, empty_store)["error_code"] == "OTHER_CHECKSUM"
     assert list_stored(empty_store) == []
 

@@ -75,8 +75,6 @@ def test_a_new_id_is_higher_than_every_id_ever_seen_whatever_the_clock_says(seen
     assert all(new > old for old in seen if c.BACKUP_ID.match(old))
 
 
-def test_a_malformed_event_is_refused_and_a_damaged_identity_is_named(tmp_path: Any) -> None:
+def test_a_malformed_event_is_refused(tmp_path: Any) -> None:
     options = {"store": str(tmp_path), "fingerprint": FIRST, "state": "appended", "kind": "proved", "subject": "dr1"}
     assert run("ledger", options).result["error_code"] == "BAD_EVENT"
-    (tmp_path / FIRST[:16] / "store.json").write_text("{")
-    assert run("ledger", options).result["error_code"] == "STORE_UNREADABLE"

@@ -13,7 +13,7 @@ from ..._base import names
 from ..._base.errors import DsmError, refuse_unless_accepted
 from ..._base.module import ModuleContext
 from ..._base.problems import Problem, Problems
-from ..._store.store import ClusterStore, read_store_identities
+from ..._store.store import ClusterStore, list_clusters
 from ..recovery_places import BACKUP
 from . import account_owner, account_rules, local_account, login_routes, sshd_config, sshd_rule
 from .account_owner import Claim, Owner
@@ -135,7 +135,7 @@ def _read_claim(params: t.Mapping[str, t.Any]) -> Claim:
         return Claim(cluster)
     try:
         store = ClusterStore.find(params["store_path"], fingerprint=fingerprint)
-        stored_clusters = len(read_store_identities(params["store_path"]))
+        stored_clusters = len(list_clusters(params["store_path"]))
     except DsmError as error:
         if error.code != "STORE_MISSING":
             raise

@@ -189,6 +189,8 @@ class _LogBuilder:
 
     def _add_missing_generation(self, generation: Generation) -> None:
         """Add a generation and its nodes from ``store.json`` if the event log does not have them."""
+        if generation.is_unknown:
+            return
         if generation.generation == 1:
             if self.state.generations:
                 return
