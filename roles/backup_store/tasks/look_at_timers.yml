@@ -23,7 +23,12 @@
 
 - name: Check which timers are active
   ansible.builtin.command:
-    argv: [systemctl, show, --property=ActiveState, --property=UnitFileState, "kmsops-store-{{ __backup_store_timer.job }}.timer"]
+    argv:
+      - systemctl
+      - show
+      - --property=ActiveState
+      - --property=UnitFileState
+      - kmsops-store-{{ __backup_store_timer.job }}{{ __backup_store_suffix }}.timer
   loop: "{{ __backup_store_allowed_timers }}"
   loop_control:
     loop_var: __backup_store_timer

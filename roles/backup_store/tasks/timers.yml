@@ -71,19 +71,19 @@
 
 - name: Enable and start the timers
   ansible.builtin.systemd_service:
-    name: "kmsops-store-{{ __backup_store_timer.job }}.timer"
+    name: "kmsops-store-{{ __backup_store_timer.job }}{{ __backup_store_suffix }}.timer"
     daemon_reload: true
     enabled: true
     state: restarted
   loop: "{{ __backup_store_allowed_timers }}"
   loop_control:
     loop_var: __backup_store_timer
-    label: "kmsops-store-{{ __backup_store_timer.job }}"
+    label: "kmsops-store-{{ __backup_store_timer.job }}{{ __backup_store_suffix }}"
 
 - name: Find earlier copies of this collection on the store
   ansible.builtin.find:
     paths: "{{ __backup_store_venv | dirname }}"
-    patterns: collections-*
+    patterns: "collections-{{ '?' * 16 }}{{ __backup_store_suffix }}"
     file_type: directory
   register: __backup_store_old
 

@@ -309,3 +309,59 @@ def test_timers_that_are_listed_under_the_removed_option_stay_as_they_are(decide
     old = {**site, "backup_store_timers": [shipping, {"job": "prune", "calendar": "daily"}]}
     found = decide_all("backup_store", [site, old, {**old, "dsm_store_timers": [shipping]}], "__backup_store_decided")
     assert [one["__backup_store_decided"]["steps"] for one in found] == [["no_timers"], [], []]
+
+
+def look_at_units(units: pathlib.Path, store: str):
+    """Run look.py with another directory of units."""
+    program = (ROLE / "files" / "look.py").read_text(encoding="utf-8").replace("/etc/systemd/system", str(units))
+    argv = [sys.executable, "-", "true", "", str(units / "key"), str(units / "known_hosts"), store]
+    found = json.loads(subprocess.run(argv, input=program, capture_output=True, text=True, check=True).stdout)
+    return looked(**{name: found[name] for name in ("units", "unit_suffix", "has_other_units")})
+
+
+def test_two_clusters_on_one_host_keep_their_own_timers(decide_all, tmp_path):
+    def describe(name):
+        own = {"dsm_store_path": f"/srv/{name}", "dsm_store_metrics": f"/var/lib/node_exporter/{name}.prom"}
+        return {**own, "__backup_store_look": look_at_units(tmp_path, own["dsm_store_path"])}
+
+    installed = {}
+    for name in ("dsm-a", "dsm-b"):
+        installed[name] = rendered(decide_all, **describe(name))
+        for file, text in installed[name].items():
+            assert not (tmp_path / file).exists()
+            (tmp_path / file).write_text(text, encoding="utf-8")
+    first, second = installed.values()
+    assert "kmsops-store-ship.timer" in first
+    assert not any(word in text for text in second.values() for word in ("dsm-a", "timers.cfg", "timers.yml", "/lock "))
+    assert f"collections-{'f' * 16}\n" not in "".join(second.values())
+
+    # A cluster that no longer wants timers removes only its own, and leaves Ansible installed.
+    wanted = ("__backup_store_decided", "__backup_store_lists")
+    for name, one in zip(
+        installed, decide_all("backup_store", [STORE | describe(name) for name in installed], *wanted)
+    ):
+        units = {file for file in installed[name] if file.startswith("kmsops-store-")}
+        assert {pathlib.Path(path).name for path in one["__backup_store_decided"]["leftovers"]} == units
+        assert "timers.txt" in one["__backup_store_lists"]
+
+    suffix = json.loads(describe("dsm-b")["__backup_store_look"]["stdout"])["unit_suffix"]
+    for file in first:
+        (tmp_path / file).unlink()
+    assert json.loads(describe("dsm-b")["__backup_store_look"]["stdout"])["unit_suffix"] == suffix
+
+
+def test_a_second_cluster_neither_replaces_nor_removes_the_drop_box_of_the_first(decide_all):
+    second = {
+        **STORE,
+        "dsm_drop_user": "dsmdrop-b",
+        "dsm_drop_path": "/srv/dsm-drop-b",
+        "__backup_store_look": looked(),
+        "__backup_store_drop_account": {"rc": 2},
+        "__backup_store_drop_told": {"results": encoded(CONFINED, KEY + "\n", INCLUDES)},
+        "__backup_store_drop_seen": {"results": [{}, {}]},
+        "__backup_store_sshd": {"rc": 0},
+    }
+    found = decide_all("backup_store", [second, {**second, "dsm_drop_state": "absent"}], "__backup_store_decided")
+    created, removed = (one["__backup_store_decided"] for one in found)
+    assert [reason["code"] for reason in created["reasons"]] == ["DROP_USER_TAKEN"]
+    assert removed["steps"] == []

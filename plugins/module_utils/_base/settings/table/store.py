@@ -29,7 +29,7 @@ VARIABLES = (
         "str",
         "/srv/dsm-store",
         OPEN,
-        "The backup store's directory.",
+        "The backup store's directory. Each cluster needs its own.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(stops_playbooks=True),
         checks=[Check.BEFORE_PLAYBOOK],
