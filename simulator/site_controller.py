@@ -21,6 +21,7 @@ from site_files import TOP
 from site_network import Network
 from site_world import opened
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_options
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 
 
@@ -64,8 +65,22 @@ def kill_controller() -> None:
     os.kill(controller.pid, SIGKILL)
 
 
+def _keep_planner_input() -> None:
+    """Write the input of a run's first plan to the file ``planner_input``, if a test has created it."""
+    build_goal = plan_options.build_goal
+
+    def keep_and_build(params: Any, seen: Any, site: Any) -> Any:
+        path = TOP / "planner_input"
+        if path.exists() and not path.stat().st_size:
+            path.write_bytes(pickle.dumps((json.loads(json.dumps(params)), seen)))
+        return build_goal(params, seen, site)
+
+    mock.patch.object(plan_options, "build_goal", keep_and_build).start()
+
+
 def remembered(plan: Callable[..., Any]) -> Callable[..., Any]:
     """Let module ``plan`` also write what it planned, and on which observation, to a file for :meth:`Site.plan`."""
+    _keep_planner_input()
 
     def planned(goal: Any, site: Any) -> Any:
         if goal.done:
