@@ -26,7 +26,7 @@
       no_log: false
       when: awx_job_id is defined or tower_job_id is defined or lookup('ansible.builtin.env', 'DSM_KIT') | length > 0
 
-    - name: Test a job and email delivery, then write the crontab
+    - name: Test a job and email delivery, write the crontab and test the heartbeat
       kmsops.fortanix_dsm.job_schedule:
       no_log: false
       delegate_to: localhost
@@ -39,3 +39,10 @@
         result: "{{ __dsm_schedule.answer }}"
         warning: "{{ __dsm_schedule.cautions }}"
       no_log: false
+
+    - name: Fail if the test heartbeat was not accepted
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_schedule.problems }}"
+        is_refusal: false
+      no_log: false
+      when: __dsm_schedule.problems | length > 0

@@ -19,6 +19,7 @@ from site_world import opened
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule import account
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.account import Answer
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.job_trial import HEARTBEAT_TRIAL
 
 FOLDER = TOP / "cron"
 CRONTAB, MAILBOX, SENDMAIL = FOLDER / "crontab", FOLDER / "mailbox", FOLDER / "sendmail"
@@ -27,6 +28,9 @@ CRONTAB, MAILBOX, SENDMAIL = FOLDER / "crontab", FOLDER / "mailbox", FOLDER / "s
 def run_program(argv: Sequence[str], text: str = "", **_unused: Any) -> Answer:
     """Answer a program of ``schedule_jobs`` without starting it."""
     program = Path(argv[0]).name
+    if HEARTBEAT_TRIAL in argv:
+        # A real monitor must not receive a heartbeat from a simulated site.
+        return Answer(0)
     if program == "ansible-playbook":
         return _log_in(json.loads(argv[-1])["__dsm_scheduled_hosts"])
     if program == "crontab" and argv[1] == "-l":

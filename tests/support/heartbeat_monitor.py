@@ -1,9 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A heartbeat monitor on loopback, which records its requests and repeats their secret path in each response."""
+"""A heartbeat monitor on loopback, which records its requests and repeats their secret path in each response.
+
+It also serves as a mock proxy, which responds to each request itself instead of forwarding it.
+"""
 
 from __future__ import annotations
 
+import base64
 import ssl
 import threading
 from collections.abc import Iterator
@@ -25,7 +29,9 @@ class Monitor(HTTPServer):
             self.socket = context.wrap_socket(self.socket, server_side=True)
         self.url = f"{'https' if certificate else 'http'}://127.0.0.1:{self.server_port}{PATH}"
         self.status = 200
+        self.body = PATH
         self.requests: list[str] = []
+        self.proxy_logins: list[str] = []
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -33,10 +39,12 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         self.server.requests.append(self.path)
+        if login := self.headers["Proxy-Authorization"]:
+            self.server.proxy_logins.append(base64.b64decode(login.split()[1]).decode())
         self.send_response(self.server.status, self.path)
         self.send_header("Location", self.path)
         self.end_headers()
-        self.wfile.write(self.path.encode())
+        self.wfile.write(self.server.body.encode())
 
     def log_message(self, *_unused: Any) -> None:
         """Print nothing."""

@@ -25,6 +25,7 @@ from ...module_utils._base.output.pasteable_commands import RunInvocation, forma
 from ...module_utils._base.output.playbook_commands import AnsibleCommand
 from .._output.stdout_owner import STEPS
 from .crontab_text import COLLECTION
+from .job_proxies import read_proxies
 
 #: Jobs read the vault's password here if this run has asked for it.
 VAULT_PASSWORD_FILE = "~/.vault-password"
@@ -48,10 +49,12 @@ class JobCommand(t.NamedTuple):
     program: str
     options: list[str]
     directory: str
-    #: the whole environment
+    #: the whole environment, except for the proxy settings
     environment: dict[str, str]
     #: the ``ansible.cfg`` with which a command finds the same inventory without ``-i``, if there is one
     inventory_config: str = ""
+    #: variables such as ``https_proxy``, whose values may be secret
+    proxies: t.Mapping[str, str] = {}
 
 
 def build_job_command(run: RunInvocation, inventories: t.Sequence[str]) -> JobCommand:
@@ -68,7 +71,7 @@ def build_job_command(run: RunInvocation, inventories: t.Sequence[str]) -> JobCo
         list(constants.DEFAULT_HOST_LIST) == list(inventories) and "ANSIBLE_INVENTORY" not in os.environ
     )
     config = str(constants.CONFIG_FILE or "") if is_usual_inventory else ""
-    return JobCommand(program, options, _restore_link(os.getcwd()), _build_environment(program), config)
+    return JobCommand(program, options, _restore_link(os.getcwd()), _build_environment(program), config, read_proxies())
 
 
 def list_omitted_settings(run: RunInvocation, command: JobCommand) -> list[str]:

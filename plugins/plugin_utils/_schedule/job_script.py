@@ -18,6 +18,7 @@ import typing as t
 from pathlib import Path
 
 from .job_command import JobCommand
+from .job_proxies import PROXY_FILE, list_loader_words
 
 _TEMPLATE = Path(__file__).with_name("job_script.sh.in")
 _COMMAND = re.compile(r'(?ms)^ +cd (.*?) "\$@"$')
@@ -59,11 +60,12 @@ def list_command_words(script: str) -> list[str]:
 def format_job_script(site: str, folder: Path, command: JobCommand, mailer: Mailer) -> str:
     """Return the text of the job script.
 
-    :param folder: the directory for each job's lock file and latest output
+    :param folder: the directory for the proxy settings, and for each job's lock file and latest output
     """
     settings = [f"{name}={value}" for name, value in sorted(command.environment.items())]
+    loader = list_loader_words(str(folder / PROXY_FILE)) if command.proxies else []
     values = {
-        "command": " \\\n        ".join(map(shlex.quote, [*settings, command.program])),
+        "command": " \\\n        ".join(map(shlex.quote, [*settings, *loader, command.program])),
         "directory": shlex.quote(command.directory),
         "folder": shlex.quote(str(folder)),
         "headers": shlex.quote(mailer.headers),

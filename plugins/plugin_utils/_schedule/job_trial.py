@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Runs a test playbook in the environment of a scheduled job, and explains any failure."""
+"""Runs test playbooks in the environment of a scheduled job, and explains any failure."""
 
 from __future__ import annotations
 
@@ -16,14 +16,17 @@ from ...module_utils._base.output.entry_wording import format_cause
 from ...module_utils._base.output.failures import read_failure
 from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.output.tables import format_hosts, group_by_key
-from ...module_utils._base.problems import UNCHECKED, Problem, Way
+from ...module_utils._base.problems import UNCHECKED, Fix, Problem, Way
 from ...module_utils._base.settings.unreadable_variables import OPEN_THE_VAULT, is_closed_vault
 from .._output.ansible_messages import strip_ansible_prefixes
 from . import account
 from .crontab_text import COLLECTION
 from .job_command import VAULT_PASSWORD_FILE, JobCommand
+from .job_proxies import hide_passwords
 
-TRIAL = f"{COLLECTION}.private.try_job"
+_JOB_TRIAL = f"{COLLECTION}.private.try_job"
+HEARTBEAT_TRIAL = f"{COLLECTION}.private.try_heartbeat"
+_HEARTBEAT_FAILED = "HEARTBEAT_FAILED"
 _TRIAL_SECONDS = 600
 #: With these settings, Ansible prints the result of a failed task as one line of JSON, whatever ansible.cfg says.
 _TRIAL_OUTPUT = {
@@ -43,24 +46,50 @@ _LOGIN_ERROR = re.compile(r"(?i)permission denied [(]|authentication failures|in
 def try_job(command: JobCommand, hosts: t.Sequence[str]) -> list[Problem]:
     """Return the reasons why a scheduled job could not read its secrets or log in to these hosts."""
     expected = json.dumps({"__dsm_scheduled_hosts": hosts})
-    argv = [command.program, TRIAL, *command.options, "-e", expected]
-    job = command._replace(environment={**command.environment, **_TRIAL_OUTPUT})
-    answer = account.run_program(argv, like=job, seconds=_TRIAL_SECONDS)
+    answer = _run_like_a_job(command, _JOB_TRIAL, "-e", expected)
     if answer.code == 0:
         return []
-    failures = [
-        (host, cause)
-        for host, result in _FAILED_TASK.findall(answer.stdout)
-        for cause in read_failure(json.loads(result)).problems
-    ]
+    failures = _list_failures(answer)
     causes = [cause for _host, cause in failures] or [Problem("", answer.stderr or answer.stdout)]
     fixes = _list_credential_fixes(causes)
     problem = "a job would fail under cron"
     if fixes:
         problem += ", which has no SSH agent and cannot answer prompts"
-    quoted = _quote_failures(failures) or answer.complaint
+    quoted = hide_passwords(_quote_failures(failures) or answer.complaint, command.proxies)
     ways = [*map(Way, fixes or ["correct this error"]), Way("then rerun this playbook", build_rerun())]
     return [Problem("JOB_TRIAL_FAILED", f"{problem}. {quoted}", ways, risk=UNCHECKED)]
+
+
+def try_heartbeat(command: JobCommand) -> list[Problem]:
+    """Send a heartbeat as a scheduled job would, and return the reason if the monitor does not accept it."""
+    answer = _run_like_a_job(command, HEARTBEAT_TRIAL)
+    if answer.code == 0:
+        return []
+    rejections = [cause.message for _host, cause in _list_failures(answer) if cause.code]
+    cause = (
+        rejections[0] if rejections else f"the test did not run: {hide_passwords(answer.complaint, command.proxies)}"
+    )
+    ways: Fix = [
+        "check dsm_heartbeat_url, and make sure that the controller can reach the monitor",
+        "if the controller needs a proxy or a private CA, export https_proxy or SSL_CERT_FILE in this shell",
+        Way("then rerun this playbook", build_rerun()),
+    ]
+    return [Problem(_HEARTBEAT_FAILED, f"the jobs are scheduled, but in cron's environment {cause}", ways)]
+
+
+def _run_like_a_job(command: JobCommand, playbook: str, *options: str) -> account.Answer:
+    job = command._replace(environment={**command.environment, **command.proxies, **_TRIAL_OUTPUT})
+    argv = [command.program, playbook, *command.options, *options]
+    return account.run_program(argv, like=job, seconds=_TRIAL_SECONDS)
+
+
+def _list_failures(answer: account.Answer) -> list[tuple[str, Problem]]:
+    """Return each cause of a failed task, with the task's host."""
+    return [
+        (host, cause)
+        for host, result in _FAILED_TASK.findall(answer.stdout)
+        for cause in read_failure(json.loads(result)).problems
+    ]
 
 
 def _list_credential_fixes(causes: t.Sequence[Problem]) -> list[str]:

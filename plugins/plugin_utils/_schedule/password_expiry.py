@@ -17,6 +17,8 @@ from . import account
 _EXPIRY = re.compile(r"(?m)^(Password|Account) expires\s*:\s*(.*?)\s*$")
 #: chage prints this instead of a date if the password must be changed at the next login.
 _CHANGE_FORCED = "password must be changed"
+#: A date this many days ahead means "never". Since shadow 4.19, chage prints a date even for the usual 99,999 days.
+_NEVER_DAYS = 10_000
 
 
 def list_expiry_warnings(user: str, today: date) -> list[str]:
@@ -30,7 +32,8 @@ def list_expiry_warnings(user: str, today: date) -> list[str]:
         return [f"{unknown} Ask your administrator: once it expires, cron will stop all jobs without sending mail."]
     warnings = []
     for kind, when in _EXPIRY.findall(answer.stdout):
-        if when == "never":
+        days_left = _count_days_left(when, today)
+        if when == "never" or days_left >= _NEVER_DAYS:
             continue
         if kind == "Password":
             subject = f"The password of {user}"
@@ -38,15 +41,16 @@ def list_expiry_warnings(user: str, today: date) -> list[str]:
         else:
             subject = f"The account {user}"
             fix = f"Have root disable its expiry: chage -E -1 {shlex.quote(user)}"
-        if _has_expired(when, today):
+        if days_left < 0 or when == _CHANGE_FORCED:
             warnings.append(f"{subject} has expired, so cron will NOT start any job, and will send no mail. {fix}")
         else:
             warnings.append(f"{subject} expires on {when}. Cron will then stop all jobs without sending mail. {fix}")
     return warnings
 
 
-def _has_expired(when: str, today: date) -> bool:
+def _count_days_left(when: str, today: date) -> int:
+    """Return the number of days until a date that chage has printed, or 0 if the text is not a date."""
     try:
-        return datetime.strptime(when, "%b %d, %Y").date() < today  # noqa: DTZ007
+        return (datetime.strptime(when, "%b %d, %Y").date() - today).days  # noqa: DTZ007
     except ValueError:
-        return when == _CHANGE_FORCED
+        return 0

@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Schedules a site's jobs: tests their prerequisites, then writes the job script and the crontab lines."""
+"""Schedules a site's jobs: tests their prerequisites, writes their script and crontab, and tries the heartbeat."""
 
 from __future__ import annotations
 
@@ -18,12 +18,13 @@ from . import account
 from .crontab_plan import CrontabPlan
 from .crontab_text import split_command
 from .job_command import JobCommand
+from .job_proxies import PROXY_FILE, format_proxy_file
 from .job_script import Mailer, format_job_script, list_command_words
 from .job_times import choose_job_times
-from .job_trial import try_job
+from .job_trial import try_heartbeat, try_job
 from .kept_links import keep_links
 from .password_expiry import list_expiry_warnings
-from .site_jobs import SiteJobs, check_recipients
+from .site_jobs import Heartbeat, SiteJobs, check_recipients
 
 #: The package that provides each program that the controller needs
 _PACKAGES = {
@@ -32,6 +33,10 @@ _PACKAGES = {
     "sendmail": "a mail transfer agent that can reach your mail server, such as postfix or msmtp-mta",
 }
 _NOT_SCHEDULED = "No job was scheduled."
+_CONFIRM_HEARTBEAT = (
+    "A test heartbeat was sent. Check that your monitor shows it, because a monitor raises no alarm until it has "
+    "received its first request."
+)
 
 
 class Scheduler:
@@ -41,11 +46,14 @@ class Scheduler:
         self._site = site
         self._command = command
         self._mailer = Mailer(account.find_program("sendmail"), site.recipients)
-        #: whether the script or the crontab was written
+        #: whether a file or the crontab was written
         self.has_written = False
 
     def schedule(self, is_check: bool, accept: t.Sequence[str]) -> dict[str, t.Any]:
-        """Return the task result. Raises :class:`Refused` if jobs would not run or failures would go unreported."""
+        """Return the task result. Raises :class:`Refused` if jobs would not run or failures would go unreported.
+
+        A rejected heartbeat is returned in ``problems``, because backups must be shipped even without a monitor.
+        """
         reasons = [
             *check_recipients(self._site.recipients),
             *self._check_controller(),
@@ -58,19 +66,27 @@ class Scheduler:
             self._send_test_mail()
             # The user may have edited the crontab while the mail was sent.
             plan = self._plan_crontab()
-        old_script = _read_script(plan.script)
+        have_proxies_changed = self._update_proxy_file(plan.script.with_name(PROXY_FILE), is_check)
+        old_script = _read_file(plan.script)
         script = format_job_script(self._site.name, plan.script.parent, self._command, self._mailer)
         is_script_new, is_crontab_new = script != old_script, plan.new_crontab != plan.old_crontab
         if is_script_new and not is_check:
-            self._write_script(plan.script, script)
+            self._write_file(plan.script, script)
         if is_crontab_new and not is_check:
             account.write_crontab(plan.new_crontab)
         diff = _build_diff(str(plan.script), old_script, script)
         diff += _build_diff("crontab", plan.old_managed_lines, plan.new_managed_lines)
+        answer = self._describe_schedule(plan.jobs, is_check, has_trial_failed)
+        problems = []
+        if self._site.heartbeat is not Heartbeat.NOT_SET and not is_check:
+            problems = try_heartbeat(self._command)
+            if self._site.heartbeat is Heartbeat.CONFIGURED and not problems:
+                answer.append(_CONFIRM_HEARTBEAT)
         return {
-            "changed": is_script_new or is_crontab_new,
+            "changed": is_script_new or is_crontab_new or have_proxies_changed,
             "diff": diff,
-            "answer": self._describe_schedule(plan.jobs, is_check, has_trial_failed),
+            "answer": answer,
+            "problems": [problem.as_dict() for problem in problems],
             "cautions": [*self._list_cron_warnings(), *plan.describe_changes(is_check), *plan.describe_user_lines()],
         }
 
@@ -84,7 +100,7 @@ class Scheduler:
         words = []
         for line in plan.old_managed_lines.split("\n"):
             words += split_command(line.partition("/bin/sh ")[2])
-        return [*words, *list_command_words(_read_script(plan.script))] if words else []
+        return [*words, *list_command_words(_read_file(plan.script))] if words else []
 
     def _check_controller(self) -> t.Iterator[Problem]:
         for program, package in _PACKAGES.items():
@@ -106,16 +122,26 @@ class Scheduler:
             problem = f"{self._mailer.program} rejected the test mail: {answer.complaint}"
             raise Refused(problem, "COMMAND_FAILED", "correct dsm_mail_to or the mail transfer agent's settings")
 
-    def _write_script(self, path: Path, script: str) -> None:
-        """Replace the script atomically, because a running job may still be reading it."""
+    def _update_proxy_file(self, path: Path, is_check: bool) -> bool:
+        """Return whether the jobs' proxy settings differ from this run's. Except in check mode, replace them."""
+        settings = format_proxy_file(self._command.proxies)
+        has_changed = settings != _read_file(path)
+        if has_changed and not is_check:
+            self._write_file(path, settings)
+        return has_changed
+
+    def _write_file(self, path: Path, text: str) -> None:
+        """Write a file that only this account can read. It is replaced atomically, because a job may be reading it."""
         draft = path.with_suffix(".new")
         try:
             path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            draft.write_bytes(os.fsencode(script))
+            draft.unlink(missing_ok=True)
+            draft.touch(mode=0o600)
+            draft.write_bytes(os.fsencode(text))
             draft.replace(path)
         except OSError as error:
-            problem = f"cannot write the job script to {path.parent}: {error.strerror}"
-            raise Refused(problem, "CRONTAB_UNUSABLE", "check that directory's owner and free space") from None
+            problem = f"cannot write {path}: {error.strerror}"
+            raise Refused(problem, "CRONTAB_UNUSABLE", "check its directory's owner and free space") from None
         self.has_written = True
 
     def _describe_schedule(self, jobs: t.Mapping[str, str], is_check: bool, has_trial_failed: bool) -> list[str]:
@@ -131,6 +157,8 @@ class Scheduler:
             f"Not scheduled: a timer on the second store runs {job}." for job in self._site.second_store.timed_jobs
         ]
         lines += [f"Not scheduled: {job} needs {what} in the inventory." for job, what in self._site.forbidden.items()]
+        if self._command.proxies:
+            lines.append(f"Jobs use this shell's proxy settings: {', '.join(self._command.proxies)}.")
         lines.append(self._site.heartbeat.value.format(store=self._site.hosts[0]))
         trial = "failed, but you overrode the failure" if has_trial_failed else "passed"
         mail = "" if is_check else f" Check that the test mail to {', '.join(self._site.recipients)} arrives."
@@ -143,7 +171,7 @@ class Scheduler:
             yield "No cron process was found. Jobs will not start unless the cron or crond service is running."
 
 
-def _read_script(path: Path) -> str:
+def _read_file(path: Path) -> str:
     return os.fsdecode(path.read_bytes()) if os.access(path, os.R_OK) else ""
 
 

@@ -38,7 +38,10 @@ class Heartbeat(enum.Enum):
     CONFIGURED = "A heartbeat is configured."
     NOT_SET = "No heartbeat is configured: dsm_heartbeat_url is not set for {store}."
     UNUSABLE = "No heartbeat will be sent: dsm_heartbeat_url is unreadable, or is not an HTTP or HTTPS URL."
-    TYPED = "Jobs send a heartbeat only if the inventory sets dsm_heartbeat_url for {store}; -e does not count."
+    TYPED = (
+        "Jobs send a heartbeat only if the inventory sets dsm_heartbeat_url for {store}; -e does not count. If it "
+        "does, check that your monitor receives the requests."
+    )
 
 
 class SiteJobs(t.NamedTuple):
