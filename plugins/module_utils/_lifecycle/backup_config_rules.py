@@ -104,13 +104,18 @@ def check_backup_blocks(
     return reasons
 
 
+def uses_password(scp: Mapping[str, Any]) -> bool:
+    """Return whether an ``scp`` section logs in with a password. A ``config.yaml`` may use any letter case."""
+    return str(scp.get("authmode") or "password").strip().lower() == "password"
+
+
 def list_missing_scp_keys(block: Mapping[str, Any] | None) -> list[str]:
     """Return the required keys that are missing from a block's ``scp`` section, if it has one."""
     if block is None or block.get("scp") is None:
         return []
     scp = _coerce_mapping(block["scp"])
     required = ["server_ip", "username", "path"]
-    if scp.get("authmode", "password") == "password":
+    if uses_password(scp):
         required.append("password")
     return [name for name in required if not scp.get(name)]
 

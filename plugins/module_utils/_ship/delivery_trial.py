@@ -14,6 +14,7 @@ from .._base import names
 from .._base.errors import DsmError
 from .._base.module import ModuleContext
 from .._drills.delivery_tries import DELIVERY, FAILED, PULL, SCP_DOUBT, UNTRIED, WORKED, DeliveryTry
+from .._lifecycle.backup_config_rules import uses_password
 from .._sftp import password_delivery
 from .._sftp.endpoint import SftpEndpoint
 from .._sftp.password_delivery import ACCOUNT, DIRECTORY, HOST, PASSWORD, SPACE, TRIAL_FILE, UndeliverableError
@@ -83,7 +84,7 @@ def try_delivery(scp: Known, login: SshTarget, needed: int, senders: Senders = _
         return DeliveryTry(
             DELIVERY, place, UNTRIED, "no host and directory are set, and DSM's delivery to a bucket cannot be tested"
         )
-    if (scp["authmode"] or "password") != "password":
+    if not uses_password(scp):
         return DeliveryTry(DELIVERY, place, UNTRIED, "only DSM has the key for this login")
     if not scp["username"] or not scp["password"]:
         return DeliveryTry(DELIVERY, place, UNTRIED, "the account or its password is not set")

@@ -23,6 +23,7 @@ from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.problems import Way
 from ...module_utils._cluster.config import config_yaml
+from ...module_utils._lifecycle.backup_config_rules import uses_password
 from . import discovery, inventory_file
 from .inventory_file import HostLines, UnchangeableFileError, parse_plain_values
 
@@ -163,10 +164,9 @@ def _would_inherit_wrong_password(backup: t.Any, configured: t.Sequence[Result])
     scp = _read_scp_section(backup)
     if not scp or scp.get("password"):
         return False
-    uses_password = _read_text(scp, "authmode") in ("", "password")
     account = (_read_text(scp, "server_ip"), _read_text(scp, "username"))
     accounts_in_files = {(str(other.get("server_ip")), str(other.get("username"))) for other in configured}
-    return uses_password and bool(accounts_in_files - {account})
+    return uses_password(scp) and bool(accounts_in_files - {account})
 
 
 def _read_scp_section(backup: t.Any) -> Result:

@@ -22,14 +22,9 @@ class AllowedKeys(t.NamedTuple):
 
     required: tuple[str, ...]
     optional: tuple[str, ...] = ()
-    choices: t.Mapping[str, tuple[str, ...]] = {}
 
 
-_SOURCE = AllowedKeys(
-    ("path",),
-    ("name", "address", "port", "user", "layout", "host_key_file", "bucket", "audit_log"),
-    {"layout": ("single", "per_node")},
-)
+_SOURCE = AllowedKeys(("path",), ("name", "address", "port", "user", "layout", "host_key_file", "bucket", "audit_log"))
 _WITH_TASKS = AllowedKeys(("tasks",), ("name", "settings"))
 #: The keys that each check allows. Steps have no required keys here, because the command check covers them.
 KEYS = {
@@ -43,7 +38,7 @@ KEYS = {
     Check.RESTORE_STEP_KEYS: AllowedKeys((), ("name", "argv", "key_error")),
     Check.SOURCE_KEYS: _SOURCE,
     Check.STEP_KEYS: AllowedKeys((), ("name", "argv")),
-    Check.TIMER_KEYS: AllowedKeys(("job", "calendar"), choices={"job": ("ship", "replicate", "verify", "prune")}),
+    Check.TIMER_KEYS: AllowedKeys(("job", "calendar")),
 }
 
 
@@ -109,11 +104,6 @@ def _check_entry(place: str, entry: t.Any, shape: AllowedKeys) -> list[Problem]:
     for key in shape.required:
         if not entry.get(key):
             reasons.add("VARIABLE_MISSING", f"{place} is missing {key}", "add it (see docs/reference/variables.md)")
-    for key, choices in shape.choices.items():
-        if entry.get(key) and entry[key] not in choices:
-            reasons.add(
-                "VARIABLE_TYPE", f"{key} in {place} has an unsupported value", f"set it to {' or '.join(choices)}"
-            )
     if shape is _SOURCE:
         reasons += _check_source(place, entry)
     return reasons

@@ -16,12 +16,12 @@ from ...module_utils._base.parsers import durations
 from ...module_utils._base.parsers.entered_times import TIME_FORM
 from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import appliance, unquoted_arguments, variables
-from ...module_utils._base.settings.declaration import Check, OneOf, Variable
+from ...module_utils._base.settings.declaration import Check, Variable
 from ...module_utils._lifecycle import backup_config_rules
 from ...module_utils._lifecycle.firewall import firewall_policy
 from ...module_utils._plan.facts.backup_requests import check_backup_request
 from ...module_utils._store.retention import retention_history
-from . import bandwidth, entry_checks, scenarios, typed_values
+from . import bandwidth, entry_checks, fixed_values, scenarios, typed_values
 
 Known = t.Mapping[str, t.Any]
 
@@ -113,9 +113,10 @@ def check_variable_value(name: str, value: t.Any) -> list[Problem]:
         wrong_type = _check_type(variable, value)
         if wrong_type:
             return wrong_type
-    found = []
+    found = fixed_values.check_fixed_values(variable, value)
     for check in variable.checks:
-        found += _apply_check(check, name, value)
+        if isinstance(check, Check):
+            found += _apply_check(check, name, value)
     return found + _check_quoting(variable, value)
 
 
@@ -139,21 +140,13 @@ def _build_mistake(name: str, predicate: str, remedy: str) -> Problem:
     return Problem("VARIABLE_TYPE", f"{name} {predicate}", remedy, subject=name)
 
 
-def _apply_check(check: Check | OneOf, name: str, value: t.Any) -> list[Problem]:
+def _apply_check(check: Check, name: str, value: t.Any) -> list[Problem]:
     """Apply one declared check. Checks that need more than the value are applied elsewhere, and return nothing here."""
-    if isinstance(check, OneOf):
-        return _check_choice(name, value, check.choices)
     if check in FORMAT_CHECKS:
         return FORMAT_CHECKS[check](name, value)
     if check in entry_checks.KEYS:
         return entry_checks.check_variable_keys(name, value)
     return []
-
-
-def _check_choice(name: str, value: t.Any, choices: t.Sequence[str]) -> list[Problem]:
-    if value in choices:
-        return []
-    return [Problem("VARIABLE_TYPE", f"{name} has an unsupported value", f"set it to {' or '.join(choices)}")]
 
 
 def _check_history_counts(name: str, value: t.Any) -> list[Problem]:

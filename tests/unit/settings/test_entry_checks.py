@@ -18,7 +18,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
     [
         ("dsm_backup_source: {prefix: /a/*, bucket: {name: b}}", "dsm_backup_source has an unknown key: prefix"),
         ("dsm_backup_source: {prefix: /a/*, bucket: {name: b}}", "dsm_backup_source is missing path"),
-        ("dsm_backup_source: {path: /a/*, layout: per-node}", "layout in dsm_backup_source has an unsupported value"),
+        ("dsm_backup_source: {path: /a/*, layout: per-node}", "dsm_backup_source.layout has an unsupported value"),
         ("dsm_backup_source: {path: backup/*}", "the path in dsm_backup_source is not absolute"),
         (
             "dsm_recovery_sources: [{path: /a/*}, {path: /b/*, adress: x}]",

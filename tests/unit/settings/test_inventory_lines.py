@@ -33,7 +33,7 @@ def test_every_decision_but_the_confirmations_is_for_the_command_only():
 
 @pytest.mark.parametrize("name", variables.COMMAND_ONLY)
 def test_a_decision_counts_unless_it_comes_from_the_inventory(read_hostvars, name):
-    value = VALUE_OF_TYPE[variables.BY_NAME[name].type]
+    value = "probe" if name == "dsm_probe_phase" else VALUE_OF_TYPE[variables.BY_NAME[name].type]
     line = {name: value}
     assert look_up(read_hostvars(line), name) == [variables.find_variable_default(name)] * 2
     assert look_up(read_hostvars(line, typed=line), name) == [value] * 2

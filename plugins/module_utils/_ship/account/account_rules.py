@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from ..._base.problems import Problem, Problems
+from ..._lifecycle.backup_config_rules import uses_password
 from ..recovery_places import BACKUP, SOURCES, Known
 
 BY_HAND = 'docs/reference/backups.md, "Create the account by hand"'
@@ -95,7 +96,7 @@ class HomeState(t.NamedTuple):
 
 def check_scp_section(scp: Known, store_path: str) -> list[Problem]:
     """Return the reasons why an account cannot be created from the ``scp`` section."""
-    if (scp["authmode"] or "password") != "password":
+    if not uses_password(scp):
         remedy = (
             "set its authmode to password. For key authentication, create an account with dsm_drop_user "
             "(docs/reference/backups.md)"
