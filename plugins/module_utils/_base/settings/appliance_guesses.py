@@ -359,6 +359,13 @@ GUESSES = (
         "`dsm_replication_steps` for moves",
     ),
     Guess(
+        "etcd_member",
+        "`sdkms-cluster remove` also removes the node's etcd member. A member that is left behind still counts towards "
+        "the quorum, so one node failure could stop Kubernetes in a cluster of three.",
+        "`kubeadm reset` removes the member, but `kubectl delete node` does not",
+        f"an operator, with `etcdctl member list` after {JOINING}",
+    ),
+    Guess(
         "new_cluster",
         "A new cluster starts within half an hour. Its certificate need not be trusted.",
         _INFERRED,
