@@ -42,6 +42,8 @@ def set_environment(site: GuideSite, **variables: str) -> None:
 
 def test_a_successful_run_sends_one_heartbeat(prepared: GuideSite, monitor: Monitor) -> None:
     set_environment(prepared, ANSIBLE_LOG_PATH=str(prepared.top / "ansible.log"))
+    # The simulator lets requests reach only the monitor's port.
+    set_environment(prepared, http_proxy=f"http://ada:{TOKEN}@proxy.example.test", no_proxy="a.test,127.0.0.1")
     monitor.status = 202
     played = report(prepared)
     assert played.code == 0, played.output
@@ -74,13 +76,18 @@ def test_a_run_that_has_failed_on_another_host_sends_nothing(prepared: GuideSite
     assert monitor.requests == []
 
 
-def test_a_redirect_is_not_followed_and_only_gives_a_warning(prepared: GuideSite, monitor: Monitor) -> None:
-    monitor.status = 302
-    played = report(prepared)
-    assert played.code == 0, played.output
-    assert "The heartbeat request failed (HTTP status 302)" in played.summary
+@pytest.mark.parametrize(
+    ("status", "body", "cause"), [(302, PATH, "HTTP status 302"), (200, "OK (not found)", "does not know this check")]
+)
+def test_a_rejection_fails_the_run(prepared: GuideSite, monitor: Monitor, status: int, body: str, cause: str) -> None:
+    monitor.status, monitor.body = status, body
+    # The monitor is its own proxy.
+    set_environment(prepared, http_proxy=f"http://ada:{TOKEN}@127.0.0.1:{monitor.server_port}", no_proxy="")
+    played = report(prepared, dsm_fail_when="never")
+    assert played.code != 0 and "HEARTBEAT_FAILED" in played.codes, played.output
+    assert cause in played.summary
     assert "AT RISK" in played.summary
-    assert monitor.requests == [PATH]
+    assert (monitor.requests, monitor.proxy_logins) == ([monitor.url], [f"ada:{TOKEN}"])
 
 
 def test_an_untrusted_certificate_gets_no_request(prepared: GuideSite, monitor: Monitor) -> None:
@@ -90,7 +97,7 @@ def test_an_untrusted_certificate_gets_no_request(prepared: GuideSite, monitor: 
     with run_monitor(pem) as untrusted:
         prepared.vault["vault_dsm_heartbeat_url"] = untrusted.url
         played = report(prepared)
-    assert played.code == 0, played.output
+    assert played.code != 0, played.output
     assert "certificate verify failed" in played.summary
     assert untrusted.requests == []
 
@@ -99,9 +106,9 @@ def test_an_untrusted_certificate_gets_no_request(prepared: GuideSite, monitor: 
     ("value", "code"),
     [("monitor/{{ vault_dsm_heartbeat_url }}", "VARIABLE_TYPE"), ("{{ vault_mistyped }}", "VARIABLE_UNREADABLE")],
 )
-def test_an_unusable_url_only_gives_a_warning(prepared: GuideSite, monitor: Monitor, value: str, code: str) -> None:
+def test_an_unusable_url_fails_the_run(prepared: GuideSite, monitor: Monitor, value: str, code: str) -> None:
     prepared.variables["dsm_heartbeat_url"] = value
     played = report(prepared)
-    assert played.code == 0, played.output
-    assert f"No heartbeat was sent. {code}: dsm_heartbeat_url" in played.summary
+    assert played.code != 0, played.output
+    assert f"{code}: dsm_heartbeat_url" in played.summary
     assert played.ran("uri") == []

@@ -113,7 +113,7 @@ def test_a_first_day_a_kit_and_a_failover_leave_no_secret_behind(site: GuideSite
     play("test_dr_node", dsm_confirm="dr1")
     play("prepare_dr_node", dsm_confirm="dr1")
     play("rehearse", dsm_rehearsal_host="dr1")
-    assert "The heartbeat request failed" in play("report_readiness", dsm_fail_when="never").summary
+    assert "HEARTBEAT_FAILED" in play("report_readiness", fails=True, dsm_fail_when="never").codes
     play("build_recovery_kit")
 
     site.lose_production()

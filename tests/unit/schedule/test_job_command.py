@@ -38,3 +38,11 @@ def test_paths_follow_the_link_in_pwd_unless_it_is_stale(
     assert command.directory == str(tmp_path / expected)
     assert command.options == ["-i", f"{command.directory}/inventory", "-i", f"{release}0"]
     assert command.environment["ANSIBLE_CONFIG"] == f"{command.directory}/ansible.cfg"
+
+
+def test_proxy_settings_are_kept_apart_from_the_environment(monkeypatch: pytest.MonkeyPatch) -> None:
+    proxies = {"HTTP_PROXY": "http://ada:hunter2@proxy.example.test", "https_proxy": "", "no_proxy": "a.test"}
+    monkeypatch.setattr(job_command.os, "environ", {**proxies, "GOPROXY": "other"})
+    command = job_command.build_job_command(RunInvocation("schedule_jobs"), ["/inventory"])
+    assert command.proxies == proxies
+    assert "hunter2" not in str(command.environment)
