@@ -290,7 +290,7 @@ def test_a_setting_that_cannot_be_read_stops_the_pruning_timer(decide_all):
         one["__backup_store_pruning"] for one in decide_all("backup_store", [site | slip for slip in slips], *fact)
     ]
     assert [one["is_stopped"] for one in found] == [True, True, False]
-    assert all("refers to gone" in one["warnings"][-1] for one in found)
+    assert all("refers to gone" in one["warnings"][-1]["message"] for one in found)
 
 
 def test_a_removed_pruning_option_stops_the_pruning_timer(decide_all):

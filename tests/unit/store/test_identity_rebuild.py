@@ -16,6 +16,7 @@ from store_runs import gauges, module, prune, verify
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import host_access
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import read_ways
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.account import account_owner, account_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.identity_rebuild import RebuiltIdentity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -158,3 +159,15 @@ def test_a_second_cluster_is_sent_to_its_own_directory_where_it_has_its_own_metr
         verify(cluster, metrics=str(path))
     for cluster, path in files.items():
         assert f'cluster="{cluster.cluster_id}"' in path.read_text() and gauges(path)["last_success_bytes"]
+
+
+def test_a_cluster_with_its_own_directory_does_not_get_the_account_of_another(filler: Filler, tmp_path: Path) -> None:
+    def claim(cluster: Filler) -> account_owner.Claim:
+        given = {"fingerprint": cluster.fingerprint, "service_name": "dsm.example.test", "id": ""}
+        return account_plan._read_claim({"cluster": given, "store_path": str(cluster.path.parent)})
+
+    other = Filler(tmp_path / "store-b", 9, STRANGER)
+    owner = claim(filler).cluster
+    assert account_owner.check_owner("dsmbackup", owner, claim(filler)) == []
+    (problem,) = account_owner.check_owner("dsmbackup", owner, claim(other))
+    assert problem.code == "DROP_USER_TAKEN" and problem.is_hard
