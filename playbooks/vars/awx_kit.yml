@@ -68,19 +68,22 @@ credentials:
   # Lets the failover report look up the outcome of each approval. Without verify_ssl, any certificate would be trusted.
   awx: {name: AWX, type: Red Hat Ansible Automation Platform, for: report_failover, switches: {verify_ssl: true}}
 
-# AWX renders these templates. Workflows, updates and killed jobs have no summary.
+# AWX renders these templates. Workflows, updates and killed jobs have no summary, and only a workflow's report has a subject.
+mail_subject: !unsafe >-
+  {% if (job.artifacts | default({})).kmsops_subject is defined %}{{ job.artifacts.kmsops_subject }}{% else -%}
+  {{ job_friendly_name }} #{{ job.id }} '{{ job.name }}' {{ job.status }}{% endif %}: {{ url }}
 failure_mail: !unsafe |-
-  {{ job.name }}: {{ url }}
-
   {% if job.type | default('') == 'workflow_job' -%}
   The workflow did not complete. Unless it was cancelled, its last step reports the state of the site and what to do next.
   {%- else -%}
   {{ (job.artifacts | default({})).kmsops_summary | default(job_metadata) }}
   {%- endif %}
-success_mail: !unsafe |-
-  {{ job.name }}: {{ url }}
 
+  {{ job.name }}: {{ url }}
+success_mail: !unsafe |-
   {{ (job.artifacts | default({})).kmsops_summary | default(job_metadata) }}
+
+  {{ job.name }}: {{ url }}
 # This text follows the approval question. AWX does not provide a summary for this mail.
 question_mail: !unsafe |-
   Answer "{{ approval_node_name }}" here: {{ workflow_url }}
@@ -154,6 +157,7 @@ schedules:
   build_recovery_kit: {name: 'Recovery kit, weekly', every: week, day: SU, at: '04:00', template: build_recovery_kit}
   rehearse: {name: 'Rehearse, monthly', every: month, day: 1, at: '09:00', template: rehearse, confirms: dsm_rehearsal_host}
 
+# operation: what the report calls the workflow.
 # The steps run in this order. A failed step leads to a report, as does an approval that is denied or expires.
 # anyway: the next step runs even if this one fails, because its output only informs the decision.
 # confirms: the variable that is set to the DR node's name, for this step only.
@@ -166,6 +170,7 @@ schedules:
 # A survey's default reaches the playbooks like a typed answer, so no question about a decision may have one.
 workflows:
   - name: fail over
+    operation: failover
     description: Restores production on the DR node. The restore and client redirection each require approval.
     steps:
       - {step: status, template: cluster_status, anyway: true}
@@ -292,6 +297,7 @@ workflows:
   # While both sites have the same number of members, losing either one stops writes. The only approval in that state is the
   # wait for a manual redirection.
   - name: fail back
+    operation: failback
     leads_home: true
     description: Moves production back to the home site. The joins, client redirection and removal of the other nodes each require approval.
     steps:
@@ -307,8 +313,9 @@ workflows:
       - step: approve the redirection of clients
         approval: >-
           Can clients be redirected to the home site? The remaining home nodes join first, which can leave both sites with the same number of nodes.
-          Losing either site will then stop writes, until clients are redirected and one node has left the DR site.
-          If you change DNS or the load balancer manually, have the network team ready before you approve. The failback can still be undone.
+          Losing either site will then stop writes. Once clients are at home, nodes at the DR site are therefore removed and wiped until the home
+          site has the majority (one node, if the numbers are equal). The others stay until the last approval, so the failback can still be undone.
+          If you change DNS or the load balancer manually, have the network team ready before you approve.
       - step: clients follow
         by_hand: false
         template: fail_back
@@ -322,8 +329,17 @@ workflows:
         approval: >-
           Does DNS or the load balancer now point to the home site? The summary of the "clients follow" step lists the addresses, unless clients
           already use them. Approve as soon as the change is made: while both sites have the same number of nodes, losing either site stops writes.
-          If the numbers are equal, the next step removes and wipes one node at the DR site. Denying undoes nothing and leaves the risk in place.
+          The next step removes and wipes nodes at the DR site until the home site has the majority (one node, if the numbers are equal).
+          The workflow cannot see where a load balancer or a virtual address sends clients. If you use one, check it first: your approval is the only
+          evidence that clients have moved. If you deny this approval or it expires, the home site still gets the majority if DNS points directly
+          to the home nodes only. Otherwise the workflow stops, wipes nothing more and leaves the risk in place.
         if_not_given: Relaunching repeats the approvals but not the finished work, so have an approver ready.
+        # Operators may have changed DNS without answering. The approval of the redirection covers this step's wipes.
+        on_failure:
+          - step: give home the majority if clients are at home
+            template: fail_back
+            variables: {dsm_open_service: true, __dsm_only_if_served: true}
+            goes_on_with: approve the removal
       - step: check clients and give home the majority
         by_hand: true
         template: fail_back

@@ -272,7 +272,10 @@ class Awx:
             fields["inputs"] = {**fields["inputs"], **kept}
         if fields.get("messages"):
             # AWX tries a text on a job without artefacts before it saves it.
-            render_mail(fields["messages"]["error"]["body"], artifacts={})
+            for mail in filter(None, map(fields["messages"].get, ("error", "success"))):
+                render_mail(mail.get("body") or "", artifacts={})
+                if "\n" in render_mail(mail.get("message") or "", artifacts={}) + (mail.get("message") or ""):
+                    wrong["messages"] = ["Messages cannot contain newlines"]
             for message in (fields["messages"].get("workflow_approval") or {}).values():
                 render_approval_mail(message["body"], "any approval", "approved", {})
         if "rrule" in fields:
@@ -424,7 +427,8 @@ class Awx:
 def render_mail(body: str, **job: Any) -> str:
     """Return the text of a notification. Only jobs of job templates have the field ``artifacts``."""
     template = ImmutableSandboxedEnvironment(undefined=jinja2.StrictUndefined).from_string(body)
-    return template.render(job={"name": "a job", **job}, url="https://awx.example.com/7", job_metadata="its fields")
+    job = {"id": 7, "name": "a job", "status": "failed", **job}
+    return template.render(job=job, job_friendly_name="Job", url="https://awx.example.com/7", job_metadata="its fields")
 
 
 def render_approval_mail(body: str, name: str, status: str, survey: Record) -> str:

@@ -21,6 +21,7 @@ pytestmark = pytest.mark.slow(reason="plays a failover and a workflow of several
 
 SURVEY = {"dsm_attested_by": "Ada", "dsm_confirm": "dr1,spare1,spare2"}
 CONFIRM, CHECK = "confirm that clients are redirected home", "check clients and give home the majority"
+IF_AT_HOME = "give home the majority if clients are at home"
 RISK = "3 nodes at the home site, 3 at the DR site. Losing either site will stop writes."
 
 
@@ -31,6 +32,7 @@ class Failback:
         self.site = site
         self.summaries: dict[str, str] = {}
         self.played: dict[str, Played] = {}
+        self.subject = ""
         self.output = ""
         wanted = walker.objects("dr1", "store1", by_hand=True)
         self.status, steps = walker.walk(wanted, self._run, answers, survey, "DSM fail back")
@@ -44,6 +46,7 @@ class Failback:
         played, artefacts = play_job(self.site, job)
         self.summaries[job.step] = artefacts["kmsops_summary"].replace("\n  ", " ")
         self.played[job.step] = played
+        self.subject = artefacts.get("kmsops_subject", "")
         self.output += played.output
         print(f"\n-- {job.step}", artefacts["kmsops_summary"], sep="\n")
         return walker.JobResult(played.code, played.output, artefacts)
@@ -93,11 +96,40 @@ def test_a_manual_failback_takes_one_launch_and_no_job_fails(away: GuideSite, ha
     assert [*members_at_approval, count_members(away)] == [6, 5, 3]
     assert RISK in launch.played["clients follow"].field("Warning")
     assert away.world.hosts["dc1-n1"].address in launch.summaries["clients follow"]
+    assert launch.subject == "DSM failback complete"
+    assert launch.report.startswith("Result:    FAILBACK COMPLETE.")
+    assert "DSM discover" not in launch.report
+
+
+@pytest.mark.parametrize("has_balancer", [False, True])
+def test_an_expired_confirmation_wipes_one_node_only_if_clients_are_seen_at_home(
+    away: GuideSite, has_balancer: bool
+) -> None:
+    away.world.balancer = has_balancer
+
+    def redirect_without_answering() -> Iterator[str]:
+        yield from (APPROVED, APPROVED)
+        away.world.lead_to(away.world.hosts["dc1-n1"])
+        yield from (TIMED_OUT, TIMED_OUT)
+
+    launch = Failback(away, redirect_without_answering())
+    attempt = launch.played[IF_AT_HOME]
+    assert launch.subject == "DSM failback incomplete"
+    if has_balancer:
+        assert launch.failed == [CONFIRM, IF_AT_HOME, f"report: {CONFIRM}"]
+        assert "CLIENTS_ELSEWHERE" in attempt.data.codes("error")
+        assert not attempt.ran("cluster_remove", "cluster_reset")
+        assert RISK in launch.played[launch.end].field("Warning")
+    else:
+        assert launch.failed == [CONFIRM, "approve the removal", "report: approve the removal"]
+    wiped = [host for host in ("dr1", "spare1", "spare2") if not away.cluster_on(host)]
+    assert (count_members(away), len(wiped)) == ((6, 0) if has_balancer else (5, 1))
+    assert launch.read_next_survey() == SURVEY
 
 
 def test_each_report_warns_of_the_risk_and_prints_the_launch_that_continues(away: GuideSite) -> None:
     expired = Failback(away, [APPROVED, APPROVED, TIMED_OUT])
-    assert expired.failed == [CONFIRM, f"report: {CONFIRM}"]
+    assert expired.failed == [CONFIRM, IF_AT_HOME, f"report: {CONFIRM}"]
 
     away.variables["open_service_timeout"] = 185
     too_early = Failback(away, [APPROVED] * 3, expired.read_next_survey())

@@ -78,7 +78,7 @@ class Goal(t.NamedTuple):
     start_over: bool = False  # abandon the recovery on the host and start a new one
     accepted_by_person: bool = True  # dsm_accepted_by is set
     wanted_size: int = 3  # the number of members that a cluster needs to survive the loss of one
-    only_if_served: bool = False  # the run is automatic, so a restored cluster without clients is left unchanged
+    only_if_served: bool = False  # the run is automatic, so it changes nothing unless clients have arrived
     asks_gate: bool = False  # check the gate now, so that no operator approves a redirection that it would refuse
     minimum_size: int = 0  # the number of members that production must have, excluding a node being prepared
     dead_nodes: frozenset[str] = NONE  # nodes that will never return, so steps do not wait for them

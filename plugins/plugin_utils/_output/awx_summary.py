@@ -9,22 +9,24 @@ No side effects.
 
 from __future__ import annotations
 
+import json
 import re
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.output.awx_launch import LAUNCH_WORKFLOW
+from ...module_utils._base.output import awx_launch
 from ...module_utils._base.output.entry_wording import Clause, word_entry
 from ...module_utils._base.output.line_wrapping import wrap_messages
 from ...module_utils._base.output.playbook_commands import build_rerun, format_person
 from ...module_utils._base.output.run_notes import RunNotes
-from ...module_utils._base.output.summary_fields import Entry, SummaryFields, list_entries
+from ...module_utils._base.output.summary_fields import Entry, SummaryFields, list_commands, list_entries
 from ...module_utils._base.problems import Way
 from .failure_fields import merge_host_failures
 from .fix_steps import move_fixes_to_steps
+from .masked_secrets import mask_secrets
 from .reported_fields import merge_reported_fields
 from .summary import RunSummary, build_run_summary
-from .summary_layout import Block, lay_out_fields, list_lines, read_blocks, sort_blocks
+from .summary_layout import lay_out_fields, list_lines
 from .unreachable_hosts import add_unreachable_hosts
 
 #: Artefacts for the report of a workflow. Each stays until a later step sets it again.
@@ -34,6 +36,34 @@ _ACCEPTED_LOSS = "__dsm_accepted_loss"
 #: The first character of what begins a Jinja template
 _TEMPLATE_BRACE = re.compile(r"\{(?=[{%#])")
 _LAUNCH_AGAIN = Way("to continue with the same survey answers", build_rerun())
+
+
+class _FailedJob(t.NamedTuple):
+    """The failure of the job that stopped a workflow, and how that job was launched."""
+
+    fields: SummaryFields
+    #: The attributes of :class:`RunNotes` that determine what a command in these fields launches
+    invocation: t.Mapping[str, t.Any]
+
+    @classmethod
+    def from_run(cls, run: RunNotes, fields: SummaryFields) -> _FailedJob:
+        names = ("playbook", "template", "check", "dr_node", "unneeded")
+        return cls(fields, {**{name: getattr(run, name) for name in names}, "typed": run.awx_job.shown})
+
+    @classmethod
+    def from_artefact(cls, text: str) -> _FailedJob:
+        data = json.loads(text)
+        return cls(SummaryFields.from_result(data["fields"]), data["invocation"])
+
+    def as_artefact(self) -> str:
+        """Return JSON text, because Ansible would change the type of a value such as "007" in a structure."""
+        return json.dumps(_mask_values({"fields": self.fields.as_result(), "invocation": self.invocation}))
+
+    def adopt(self, report: RunNotes) -> RunNotes:
+        """Return the report's run as if it were this job, so that a rerun repeats this job and not the report."""
+        of_workflow = {name: report.typed.get(name) for name in ("awx_workflow_job_name", awx_launch.PRESET)}
+        run = replace(report, **self.invocation)
+        return replace(run, typed={**run.typed, **of_workflow})
 
 
 def add_awx_names(given: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
@@ -59,18 +89,32 @@ def build_job_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
 
 
 def build_job_artefacts(run: RunNotes, failed: t.Collection[str], summary: RunSummary) -> dict[str, str]:
-    """Return a job's artefacts. Later jobs receive them as extra variables, so they must not contain templates."""
+    """Return a job's artefacts, with secrets masked.
+
+    Later jobs receive them as extra variables, so they must not contain templates.
+    """
     run = replace(run, has_failed=bool(failed))
-    failure = _select_failure_blocks(run, summary)
+    failure = _select_failure_fields(run, summary.fields)
     steps = [block for block in summary.blocks if block.has_command or block.field in ("next", "override")]
-    artefacts = {
+    texts = {
         "kmsops_verdict": _choose_verdict(run, summary.fields),
         "kmsops_summary": "\n".join(summary.lines),
-        "kmsops_next_step": "\n".join(list_lines(steps or failure)),
+        "kmsops_next_step": "\n".join(list_lines(steps or lay_out_fields(summary.run, failure))),
+        **_build_workflow_artefacts(run),
     }
-    if run.awx_job.workflow:
-        artefacts.update(_build_report_artefacts(run, failure))
+    artefacts: dict[str, str] = _mask_values(texts)
+    if run.awx_job.stops_workflow and failure.error:
+        artefacts[_FAILURE] = _FailedJob.from_run(run, failure).as_artefact()
     return {name: _TEMPLATE_BRACE.sub("{ ", text) for name, text in artefacts.items()}
+
+
+def _mask_values(data: t.Any) -> t.Any:
+    """Mask the secrets in each text. Once a secret is encoded as JSON, it may no longer be recognised."""
+    if isinstance(data, t.Mapping):
+        return {key: _mask_values(value) for key, value in data.items()}
+    if isinstance(data, (list, tuple)):
+        return list(map(_mask_values, data))
+    return mask_secrets(data) if isinstance(data, str) else data
 
 
 def _is_workflow_report(run: RunNotes) -> bool:
@@ -82,14 +126,12 @@ def _find_workflow_ending(run: RunNotes) -> SummaryFields:
     return next((message.fields for message in run.list_messages() if message.fields.result), SummaryFields())
 
 
-def _select_failure_blocks(run: RunNotes, summary: RunSummary) -> list[Block]:
+def _select_failure_fields(run: RunNotes, fields: SummaryFields) -> SummaryFields:
     if not run.has_failed or _is_workflow_report(run):
-        return []
-    blocks = [block for block in summary.blocks if block.field in ("error", "warning", "next", "override")]
-    if summary.fields.error:
-        return blocks
+        return SummaryFields()
     # A job that stops for a manual step gives the reason and its code in the result.
-    return [*lay_out_fields(run, SummaryFields(error=summary.fields.result[:1])), *blocks]
+    errors = fields.error or fields.result[:1]
+    return SummaryFields(error=errors, warning=fields.warning, next=fields.next, override=fields.override)
 
 
 def _choose_verdict(run: RunNotes, fields: SummaryFields) -> str:
@@ -108,14 +150,18 @@ def _read_first_line(entries: t.Sequence[Entry]) -> str:
     return word_entry(entries[0])[0].text.partition("\n")[0]
 
 
-def _build_report_artefacts(run: RunNotes, failure: t.Sequence[Block]) -> dict[str, str]:
-    """Return the artefacts that a step passes to the report.
+def _build_workflow_artefacts(run: RunNotes) -> dict[str, str]:
+    """Return the subject of the report's mail, or the data loss that a step passes to the report.
 
     A planned backup is omitted, because a different one may be restored.
     """
+    workflow = run.awx_job.workflow
+    if not workflow:
+        return {}
+    if _is_workflow_report(run):
+        outcome = "incomplete" if run.has_failed else "complete"
+        return {"kmsops_subject": f"{run.awx_job.prefix}{workflow.operation} {outcome}"}
     artefacts = {}
-    if failure and not run.awx_job.may_fail:
-        artefacts[_FAILURE] = "\n".join(list_lines(failure))
     is_only_planned = run.check and run.last_plan.goes_on
     if run.playbook == "fail_over" and not is_only_planned:
         artefacts[_DATA_LOSS] = run.last_plan.data_loss
@@ -129,12 +175,6 @@ def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSumma
     """Return a workflow's outcome. The next steps come from the failed job, if any, and otherwise from the status."""
     ending = _find_workflow_ending(run)
     status = merge_reported_fields(run)
-    failure = "\n".join(_read_artefact(run, _FAILURE))
-    of_failed_job = read_blocks(failure.splitlines())
-    steps = [] if failure else list(run.outlook.next)
-    planned_steps = list_lines(lay_out_fields(run, SummaryFields(next=steps)))
-    if failed and LAUNCH_WORKFLOW not in "\n".join([failure, *planned_steps]):
-        steps.append(_LAUNCH_AGAIN)
     repeats_ending = _read_first_line(ending.result)
     errors = [error for error in merge_host_failures(run, failed).problems if error.message != repeats_ending]
     fields = ending._replace(next=()).extended(
@@ -144,13 +184,19 @@ def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSumma
             error=[*errors, *status.error],
             warning=[*status.warning, *_read_artefact(run, _ACCEPTED_LOSS)],
             note=[_describe_launcher(run)],
-            next=steps,
         )
     )
     fields = move_fixes_to_steps(add_unreachable_hosts(run, failed, fields))
-    # An invalid variable fails the report in the same way as it failed the job.
-    own_blocks = [block for block in lay_out_fields(run, fields) if block not in of_failed_job]
-    return RunSummary(fields, sort_blocks([*of_failed_job, *own_blocks]), run)
+    if run.typed.get(_FAILURE):
+        job = _FailedJob.from_artefact(run.typed[_FAILURE])
+        fields = job.fields.extended(fields)
+        run = job.adopt(run)
+    else:
+        fields = fields.extended(SummaryFields(next=run.outlook.next))
+    commands = list_commands([*fields.error, *fields.next])
+    if failed and not any(awx_launch.launches_workflow(run.awx_job, command) for command in commands):
+        fields = fields.extended(SummaryFields(next=[_LAUNCH_AGAIN]))
+    return RunSummary(fields, lay_out_fields(run, fields), run)
 
 
 def _describe_launcher(run: RunNotes) -> str:

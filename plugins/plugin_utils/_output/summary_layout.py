@@ -66,27 +66,6 @@ def list_lines(blocks: t.Iterable[Block]) -> list[str]:
     return [line for block in blocks for line in block.lines]
 
 
-def read_blocks(lines: t.Iterable[str]) -> list[Block]:
-    """Parse the lines of an earlier job's summary into blocks.
-
-    Any lines before the first label are treated as an error.
-    """
-    fields = {f"{label}:": name for name, label in LABELS.items()}
-    blocks: list[Block] = []
-    for line in lines:
-        name = fields.get(line[: len(_INDENT)].rstrip())
-        if name or not blocks:
-            blocks.append(Block(name or "error", []))
-        blocks[-1].lines.append(line)
-    return blocks
-
-
-def sort_blocks(blocks: t.Iterable[Block]) -> list[Block]:
-    """Return blocks in print order."""
-    order = list(LABELS)
-    return sorted(blocks, key=lambda block: order.index(block.field))
-
-
 def _group_by_code(entries: t.Iterable[Entry]) -> list[list[Entry]]:
     """Group the problems that have the same code. Any other entry is a group of its own."""
     groups: dict[Entry, list[Entry]] = {}

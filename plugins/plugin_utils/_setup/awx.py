@@ -685,7 +685,8 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
             step = {**step, "variables": {**step.get("variables", {}), awx_launch.AFTER_RESTORE: True}}
         nodes.append({**_build_node(step, wish, site, templates), "related": related})
 
-    def add_report(name: str, ended: str, complete: bool) -> None:
+    def add_report(name: str, outcome: str, complete: bool) -> None:
+        ended = f"{given['operation'].upper()} {outcome}"
         variables = {"dsm_failover_ended": ended, "dsm_failover_complete": complete}
         add_node({"step": name, "template": given["report"], "variables": variables})
 
@@ -703,8 +704,8 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
                 add_node(rescue, success=rescue["goes_on_with"], failure=after)
             else:
                 add_node(rescue, always=after)
-        add_report(way_out[-1], _describe_early_end(step), complete=False)
-    add_report("report", "The workflow is complete.", complete=True)
+        add_report(way_out[-1], f"INCOMPLETE. {_describe_early_end(step)}", complete=False)
+    add_report("report", "COMPLETE.", complete=True)
     return {
         "name": _build_object_name(wish, given["name"]),
         "unfinished": _build_object_name(wish, given["name"]) + UNFINISHED,

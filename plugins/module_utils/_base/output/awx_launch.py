@@ -15,7 +15,7 @@ import typing as t
 from ..parsers.host_keys import CHANGED
 from ..problems import Way
 from ..reasons import parse_accepted_codes
-from .playbook_commands import HOST, THIS_RUN, YOUR_NAME, build_rerun, format_value
+from .playbook_commands import HOST, THIS_RUN, YOUR_NAME, AnsibleCommand, build_command, build_rerun, format_value
 
 Values = t.Mapping[str, t.Any]
 
@@ -29,7 +29,7 @@ AFTER_RESTORE = "__dsm_after_restore"
 WIPE_ANSWERS = ("dsm_start_over", "dsm_attested_by")
 #: Printed instead of a launch that is not needed
 IN_A_LATER_STEP = "this workflow does that in a later step"
-NOT_NOW = "nothing to launch while this workflow runs"
+NOT_NOW = "do not launch this while the workflow is running"
 LAUNCH_WORKFLOW = "launch the workflow"
 #: Playbooks that need a DR node to themselves
 _ON_A_DR_NODE = ("prepare_dr_node", "rehearse", "test_dr_node")
@@ -59,6 +59,8 @@ class AwxWorkflow(t.NamedTuple):
     """A workflow. Its only inputs are the answers to its survey."""
 
     name: str
+    #: what its report calls it
+    operation: str
     #: the playbook whose steps are approved in this workflow
     playbook: str
     #: the variables of the questions that must be answered, each with a placeholder
@@ -73,6 +75,7 @@ class AwxWorkflow(t.NamedTuple):
 WORKFLOWS = (
     AwxWorkflow(
         name="fail over",
+        operation="failover",
         playbook="fail_over",
         required={"dsm_accepted_by": YOUR_NAME, _DISASTER_AT: "YYYY-MM-DDTHH:MM:SSZ"},
         optional=("dsm_backup_id", *WIPE_ANSWERS, *_OF_BOTH_SURVEYS),
@@ -81,6 +84,7 @@ WORKFLOWS = (
     ),
     AwxWorkflow(
         name="fail back",
+        operation="failback",
         playbook="fail_back",
         required={"dsm_attested_by": YOUR_NAME, "dsm_confirm": HOST},
         optional=_OF_BOTH_SURVEYS,
@@ -139,6 +143,10 @@ def describe_awx_launch(job: AwxJob, playbook: str, values: Values, check: bool)
         return IN_A_LATER_STEP
     if job.may_fail and playbook in _ON_A_DR_NODE:
         return NOT_NOW
+    if playbook == "discover":
+        # A job cannot change the inventory, which comes from Git.
+        outside = build_command(playbook, dsm_accept=values.get("dsm_accept", ""))
+        return f"{outside.line}  # in a checkout of the AWX project, then push the changes"
     workflow = _find_workflow(job, playbook, check)
     if workflow and _accepts_variables(workflow, job, values):
         answers = _drop_preset_values(job, _build_survey_answers(workflow, job, values))
@@ -149,6 +157,12 @@ def describe_awx_launch(job: AwxJob, playbook: str, values: Values, check: bool)
     # A user who may launch the workflow may not be allowed to launch anything else.
     who = "have an administrator " if job.workflow else ""
     return f'{who}launch "{name}"{mode}{"," if check and values else ""}{_format_extra_vars(values)}'
+
+
+def launches_workflow(job: AwxJob, command: AnsibleCommand) -> bool:
+    """Return whether operators carry out a command by launching a workflow."""
+    workflow = _find_workflow(job, command.playbook, command.check)
+    return workflow is not None and _accepts_variables(workflow, job, command.variables)
 
 
 def build_host_key_fix(hosts: t.Iterable[str]) -> list[Way]:

@@ -38,6 +38,7 @@ from ..steps.recovery_steps import CREATE
 
 #: The stages in which a running recovery may hold production's data. A failed restore may have been finished manually.
 _MAY_HAVE_DATA = (Stage.RESTORED, Stage.FAILED)
+_READ_THE_REPORT = "read the report at the end of this workflow"
 
 
 def check_goal(goal: Goal, site: Site) -> list[Refusal]:
@@ -45,6 +46,7 @@ def check_goal(goal: Goal, site: Site) -> list[Refusal]:
     rules = (
         hosts_respond,
         clients_have_come,
+        clients_have_followed,
         nobody_has_ended_the_recovery,
         spares_are_still_free,
         rehearsal_cluster_is_healthy,
@@ -123,7 +125,21 @@ def clients_have_come(goal: Goal, site: Site) -> t.Iterator[Refusal]:
             f"cannot confirm that clients are using a cluster on {goal.host}, and client redirection has not been "
             "approved"
         )
-        yield Refusal("CLIENTS_ELSEWHERE", goal.host, why, "read the report at the end of this workflow")
+        yield Refusal("CLIENTS_ELSEWHERE", goal.host, why, _READ_THE_REPORT)
+
+
+def clients_have_followed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """Without a confirmation, a move may only continue if the service name points directly to the new site only.
+
+    Both sites run the same cluster, so not even a canary value shows where a load balancer sends clients.
+    """
+    if goal.kind != "move" or not goal.only_if_served:
+        return
+    staying = find_move_sides(goal, site).staying
+    has_hidden_targets = site.is_balanced or site.service_answers
+    if has_hidden_targets or not site.service <= staying:
+        why = f"cannot confirm that clients are using only {join_names(staying)}, and no approver has confirmed it"
+        yield Refusal("CLIENTS_ELSEWHERE", "service", why, _READ_THE_REPORT)
 
 
 def nobody_has_ended_the_recovery(goal: Goal, site: Site) -> t.Iterator[Refusal]:

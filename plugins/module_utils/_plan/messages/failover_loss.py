@@ -15,7 +15,6 @@ from ..._base.output.playbook_commands import format_person
 from ..._store.backups.freshness import format_age
 from ..client_gate import list_named_times, list_newer_backups, measure_backup_gap, measure_data_age
 from ..facts.disaster_time import find_reported_disaster_time
-from ..facts.site_facts import serves_clients
 from ..plan_types import Goal
 from ..rules.loss_wording import describe_age, format_gap, may_have_diverged
 from ..rules.newer_data import check_data_loss, read_given_up_time
@@ -72,5 +71,4 @@ def describe_accepted_loss(goal: Goal, recovery: Cluster, site: Site, accepted_b
         return ""
     person = format_person(accepted_by)
     who = f"by {person}" if person else "in this command"
-    accepted = f"THIS LOSS IS ACCEPTED {who}: {question.message}."
-    return accepted if serves_clients(recovery, site) else f"{accepted} Redirecting clients will make it final."
+    return f"THIS LOSS IS ACCEPTED {who}: {question.message}."

@@ -15,7 +15,7 @@ from ..execution.run_facts import ObservedRun
 from ..facts.back_out_facts import find_guest
 from ..facts.backup_choice import should_decrypt
 from ..facts.disaster_time import find_reported_disaster_time
-from ..facts.site_facts import list_guests
+from ..facts.site_facts import list_guests, serves_clients
 from ..notes import plan_notes
 from ..notes.data_loss import describe_existing_restore, describe_newer_data, describe_selection
 from ..observe.host_reports import list_reported_endpoints
@@ -58,7 +58,7 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         standing_meanwhile=_format_state_during_step(goal, planned, site),
         alarm=move_wording.warn_of_equal_sites(goal, site, planned)
         or plan_notes.warn_before_first_backup(goal, planned),
-        warning=planned.warning,
+        warning=[*loss.warn_of_redirection(), *planned.warning],
         data_loss=loss.describe_in_full(),
         unneeded=_list_unneeded_acceptances(goal, planned, site),
         accepted_loss=loss.describe_acceptance(),
@@ -199,6 +199,12 @@ class _FailoverLoss:
         if not self._recovery or self._goal.kind != "fail_over" or self._planned.refusals:
             return ""
         return failover_loss.describe_accepted_loss(self._goal, self._recovery, self._site, self._run.given.accepted_by)
+
+    def warn_of_redirection(self) -> list[str]:
+        """Return the warning that follows an accepted loss, until clients have been redirected."""
+        if not self._recovery or not self.describe_acceptance() or serves_clients(self._recovery, self._site):
+            return []
+        return ["Redirecting clients will make this loss final."]
 
     def list_entries(self) -> list[str]:
         """Return the Data loss field. It is empty if the plan is refused, because the refusal reports the loss."""

@@ -73,8 +73,10 @@ def test_an_accepted_data_loss_is_still_reported_when_clients_are_served() -> No
     assert question
     accepting = goal._replace(accept=frozenset({question.token}))
 
-    assert summarise(accepting, isolated).accepted_loss.endswith("Redirecting clients will make it final.")
-    assert summarise(accepting, served).accepted_loss == f"THIS LOSS IS ACCEPTED by Ada: {question.message}."
+    for seen, is_final in ((isolated, False), (served, True)):
+        digest = summarise(accepting, seen)
+        assert digest.accepted_loss == f"THIS LOSS IS ACCEPTED by Ada: {question.message}."
+        assert ("Redirecting clients will make this loss final." not in digest.warning) is is_final
     assert not summarise(goal, served).accepted_loss
 
 
