@@ -12,6 +12,7 @@ from plan_sites import HARD, Refused, offers, start, verdict, warning_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import node_regions
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_rules import check_goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import move_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     Goal,
@@ -205,6 +206,27 @@ def test_only_a_recovered_production_grows_without_that_question(purpose: Any, a
 
 
 # -- a move that is half done ------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("seen", "continues"),
+    [
+        ({"service": HOME}, True),
+        ({"service": frozenset({"a1"})}, True),
+        ({"service": AWAY}, False),
+        ({"service": HOME | {"d1"}}, False),
+        ({"service": HOME, "service_answers": True}, False),
+        ({"service": HOME, "is_balanced": True}, False),
+        ({"service": HOME | AWAY, "is_balanced": True}, False),
+    ],
+)
+def test_an_unconfirmed_move_continues_only_if_clients_are_seen_at_home(seen: dict[str, Any], continues: bool) -> None:
+    nodes = {name: Node(name, name, cluster="new") for name in sorted(HOME | AWAY)}
+    production = away().clusters["new"]._replace(members=HOME | AWAY, up=HOME | AWAY)
+    site = away()._replace(nodes=nodes, clusters={"new": production}, **seen)
+    goal = Goal("move", hosts=tuple(sorted(HOME)), accepted_by_person=False, only_if_served=True)
+    assert [one.code for one in check_goal(goal, site)] == ([] if continues else ["CLIENTS_ELSEWHERE"])
+    assert not check_goal(goal._replace(only_if_served=False), site)
 
 
 @pytest.mark.parametrize(
