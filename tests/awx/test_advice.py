@@ -308,6 +308,7 @@ def test_the_report_states_a_problem_once_that_it_shares_with_the_failed_job() -
     problem = Problem("VARIABLE_INVALID", "a is wrong", "correct it")
     run = failover_step("report: plan", **fail_job(failover_step("plan"), problem))
     run.note_message("", "localhost", SummaryFields(result=["It has ended."]))
+    run.note_message("status", "dr1", SummaryFields(warning=[Problem(problem.code, problem.message)]))
     told = fail_job(run, problem)
     assert (told["kmsops_summary"].count("a is wrong"), told["kmsops_summary"].count("Correct it")) == (1, 1)
     assert told["kmsops_subject"] == "Acme KMS failover incomplete"

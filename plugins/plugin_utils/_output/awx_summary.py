@@ -190,6 +190,7 @@ def _build_workflow_report(run: RunNotes, failed: t.Collection[str]) -> RunSumma
     if run.typed.get(_FAILURE):
         job = _FailedJob.from_artefact(run.typed[_FAILURE])
         fields = job.fields.extended(fields)
+        fields = fields._replace(warning=[entry for entry in fields.warning if entry not in fields.error])
         run = job.adopt(run)
     else:
         fields = fields.extended(SummaryFields(next=run.outlook.next))
