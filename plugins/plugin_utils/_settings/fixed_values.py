@@ -82,7 +82,8 @@ def _check_word(place: str, given: str, fixed: FixedValues) -> list[Problem]:
         return []
     for word in fixed.words:
         if word.lower() == given.lower():
-            return [Problem("VARIABLE_TYPE", f"{place} is {given}, but this value is case-sensitive", f"write {word}")]
+            message = f"{place} is {given}, but this value is case-sensitive"
+            return [Problem("VARIABLE_TYPE", message, f"change it to {word}")]
     if fixed.allows_others:
         return []
     return [Problem("VARIABLE_TYPE", f"{place} has an unsupported value", f"set it to {' or '.join(fixed.words)}")]

@@ -36,7 +36,7 @@ CHOICES = [(one.name, check.choices[0]) for one in VARIABLES for check in one.ch
 )
 def test_another_letter_case_is_refused_with_the_right_word(name: str, value: Any, word: str) -> None:
     (problem,) = check_variable_value(name, value)
-    assert (problem.code, problem.remedy, problem.is_hard) == ("VARIABLE_TYPE", f"write {word}", True)
+    assert (problem.code, problem.remedy, problem.is_hard) == ("VARIABLE_TYPE", f"change it to {word}", True)
 
 
 def test_the_other_values_of_the_vendor_are_passed_on() -> None:
