@@ -16,6 +16,8 @@ import os
 import re
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ...module_utils._base import names
 from ...module_utils._base.settings import site_task_files
 from .._redirect import task_files
@@ -307,7 +309,7 @@ def _read_argument(arguments: t.Any, name: str) -> str:
 
 def _find_input_file(module: str, arguments: t.Any) -> str:
     """Return the controller file that a task reads, or an empty string."""
-    if module not in _READ_FILES or _read_argument(arguments, "remote_src").lower() in ("true", "yes"):
+    if module not in _READ_FILES or boolean(_read_argument(arguments, "remote_src"), strict=False):
         return ""
     name = _read_argument(arguments, _READ_FILES[module])
     # The arguments of a script may be secrets.

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.settings import site_task_files
@@ -19,8 +21,6 @@ Data = t.Mapping[str, t.Any]
 _TTL = 60
 #: A longer TTL gets a warning (s).
 _LONG_TTL = 300
-#: Values that Ansible treats as true
-_TRUE = ("true", "yes", "on", "y", "t", "1")
 _ADD_ZONES = "add a step with the hosted_zone_id of each zone that clients use"
 #: Fixes for DNS server responses and for errors from the ``nsupdate`` module
 _REMEDIES = {
@@ -243,7 +243,7 @@ def _select_zones(zones: t.Sequence[Data], settings: Data) -> list[str]:
     ]
     if wanted := _parse_zone_id(settings.get("hosted_zone_id") or ""):
         return [wanted for zone in named if _parse_zone_id(zone["id"]) == wanted]
-    is_private = str(settings.get("private_zone")).strip().lower() in _TRUE
+    is_private = boolean(str(settings.get("private_zone")), strict=False)
     return [_parse_zone_id(zone["id"]) for zone in named if zone["config"].get("private_zone", False) == is_private]
 
 

@@ -9,18 +9,18 @@ from __future__ import annotations
 import math
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import BOOLEANS, boolean
+
 from ...module_utils._base.errors import refuse_unless_accepted
 from ...module_utils._base.problems import Problem
 
 TYPES = ("int", "float", "bool")
-_TRUE = ("true", "yes", "on", "y", "t", "1")
-_FALSE = ("false", "no", "off", "n", "f", "0")
 
 
 def check_typed_value(name: str, kind: str, value: t.Any) -> list[Problem]:
     """Return a reason if a variable's value is not valid for its type, which is one of :data:`TYPES`."""
     text = _read_text(value)
-    if kind == "bool" and text not in (*_TRUE, *_FALSE):
+    if kind == "bool" and text not in BOOLEANS:
         return [Problem("VARIABLE_TYPE", f"{name} must be true or false", f"write {name}: true or {name}: false")]
     if kind != "bool" and not _is_number(text):
         return [Problem("VARIABLE_TYPE", f"{name} must be a number", "remove any unit or other text")]
@@ -34,7 +34,7 @@ def parse_typed_value(name: str, kind: str, value: t.Any) -> int | float | bool:
     refuse_unless_accepted(check_typed_value(name, kind, value), (), "A setting has an invalid value.")
     text = _read_text(value)
     if kind == "bool":
-        return text in _TRUE
+        return boolean(text)
     return int(float(text)) if kind == "int" else float(text)
 
 

@@ -13,6 +13,8 @@ import re
 import shlex
 import typing as t
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.parsers import host_keys
 from ...module_utils._base.problems import UNCHECKED, Problem, Way
@@ -32,7 +34,6 @@ _PATTERN = re.compile(r"[\w.:%\[\]-]+", re.ASCII)
 _STRICT_CHECKING = re.compile(r"(?:-o\s*)?StrictHostKeyChecking[=\s]+(\S+)", re.IGNORECASE)
 #: ``accept-new`` is not among these values, because every host is new to a job's container.
 _REFUSES_UNKNOWN_KEYS = ("yes", "true", "ask")
-_TRUE = ("true", "yes", "on", "y", "t", "1")
 #: The variables with ssh options, in the order in which Ansible passes them
 SSH_ARGUMENTS = ("ansible_ssh_args", "ansible_ssh_common_args", "ansible_ssh_extra_args")
 #: The variables that enable host key checking. The first one takes precedence.
@@ -102,7 +103,7 @@ def are_host_keys_checked(variables: t.Mapping[str, t.Any], by_default: t.Any = 
     :param by_default: Ansible's own setting for host key checking, which ansible-runner turns off
     """
     setting = next((variables[name] for name in CHECKING if variables.get(name) is not None), by_default)
-    of_ansible = [] if str(setting).strip().lower() in _TRUE else ["no"]
+    of_ansible = [] if boolean(str(setting), strict=False) else ["no"]
     first, common, extra = (_list_checking_options(str(variables.get(name) or "")) for name in SSH_ARGUMENTS)
     # ssh uses the first value of an option.
     in_effect, *_ignored = [*first, *of_ansible, *common, *extra, "ask"]
