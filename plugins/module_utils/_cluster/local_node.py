@@ -146,7 +146,13 @@ def read_kubeconfig_expiry(kubeconfig: str) -> datetime.datetime | None:
 def _read_certificate(kubeconfig: str, of: str, name: str) -> str | None:
     """Return a PEM certificate that is embedded in a kubeconfig or referenced by it."""
     text = _read_text(kubeconfig)
-    entry = getattr(parse_current_context(text), of) if text is not None else {}
+    if text is None:
+        return None
+    try:
+        text_encoding.require_text(text)
+    except ValueError as error:
+        raise Unreadable(f"{kubeconfig} cannot be read: {error}.", remedy="Save it as UTF-8, or restore it.") from None
+    entry = getattr(parse_current_context(text), of)
     if not entry.get(f"{name}-data"):
         path = entry.get(name)
         return _read_text(os.path.join(os.path.dirname(kubeconfig), str(path))) if path else None

@@ -24,7 +24,7 @@ from .._cluster import appliance_mismatch, local_node, topology
 from .._cluster.cluster_model import Member, NodeIdentity
 from .._cluster.cluster_reader import build_cluster_reader, poll_until_met
 from .._cluster.config import config_addresses
-from .._cluster.config.config_file import ConfigFile
+from .._cluster.config.config_file import ConfigFile, encode_config_text
 from .._cluster.config.config_yaml import ConfigTextError, list_other_keys
 from .._cluster.local_node import (
     RUNS,
@@ -218,7 +218,7 @@ class ClusterCreation:
     def _write_config(self) -> None:
         if self._derived is not None:
             os.makedirs(os.path.dirname(self._path), mode=0o700, exist_ok=True)
-            write_atomic(self._path, self._derived.text.encode())
+            write_atomic(self._path, encode_config_text(self._derived.text))
         if self._params["purpose"] == "recovery" and self._source != self._params["config"]:
             self._adopt_config()
 

@@ -11,7 +11,6 @@ from datetime import datetime, timezone
 from typing import Any, Mapping, Sequence
 
 from .._base import names
-from .._base.filesystem import text_encoding
 from .._base.output.playbook_commands import YOUR_NAME, build_rerun
 from .._base.problems import DATA_LOSS, UNCHECKED, Problem, Problems, Way
 from .._base.process.site_commands import PLACEHOLDER
@@ -46,7 +45,7 @@ NO_CANDIDATE = Problem("NO_CANDIDATE", "no backup was specified", "Copy a backup
 _SECRET = re.compile(r"""\bkind["']?\s*:\s*["']?Secret(List)?\b""")
 #: Patterns for files that are commonly mistaken for the secrets file, each with a description
 _MISTAKEN = (
-    (r"[\x00-\x08\x0e-\x1f]", "is not text, which can happen if it was decrypted with the wrong key or certificate"),
+    (r"[\x00-\x08\x0e-\x1f]", "is not UTF-8 text (it was saved as UTF-16, or decrypted with the wrong key)"),
     (r"\bNAME +TYPE +DATA\b|^Data\s+====", "lists only the secret names, because kubectl was run without -o yaml"),
     (r"""\bkind["']?\s*:""", "contains Kubernetes objects, but none of kind Secret"),
     (r"^(backup|auditBackup):", "is a config.yaml"),
@@ -58,7 +57,7 @@ def describe_wrong_secrets_file(data: bytes) -> str:
 
     Only obvious mistakes are detected, because the expected format depends on the operator's restore steps.
     """
-    text = text_encoding.decode_text(data)
+    text = data.decode("utf-8-sig", "surrogateescape")
     if _SECRET.search(text):
         return ""
     return next((problem for pattern, problem in _MISTAKEN if re.search(pattern, text, re.MULTILINE)), "")

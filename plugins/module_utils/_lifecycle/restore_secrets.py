@@ -16,7 +16,6 @@ import re
 import shlex
 import typing as t
 
-from .._base.filesystem import text_encoding
 from .._base.filesystem.atomic_write import delete_file, write_atomic
 from .._base.problems import UNCHECKED, Problem, Problems
 from .._base.process.runner import DetachedOperations
@@ -32,7 +31,7 @@ _HOW_TO_GET_THEM = (
 )
 _HOW_TO_CORRECT_THEM = "Set it to the decrypted secrets (see docs/options/without-sgx.md)."
 #: Matches a secret's value, which Kubernetes encodes in base64
-_VALUE = re.compile(r"(?<=[\s\"'])[A-Za-z0-9+/]{16,}={0,2}(?=[\s\"']|\Z)")
+_VALUE = re.compile(rb"(?<=[\s\"'])[A-Za-z0-9+/]{16,}={0,2}(?=[\s\"']|\Z)")
 
 
 def choose_secrets_path(params: Params) -> str:
@@ -112,10 +111,12 @@ def _check_secrets_content(data: bytes, where: str, remedy: str) -> list[Problem
 
 def _read_secret_values(file: str) -> list[str]:
     try:
-        return _VALUE.findall(text_encoding.decode_text(_read_secrets_file(file)))
+        data = _read_secrets_file(file)
     except OSError:
         # The steps that needed the file have already finished.
         return []
+    # The values of a UTF-16 file must also be redacted, because the operator can override its refusal.
+    return [value.decode("ascii") for value in _VALUE.findall(data.replace(b"\0", b""))]
 
 
 def _read_secrets_file(file: str) -> bytes:

@@ -4,8 +4,7 @@
 
 """Loads private keys in every format that ``ssh`` accepts: OpenSSH, PKCS#8 and traditional PEM, encrypted or not.
 
-paramiko cannot read PKCS#8, so cryptography reads the key and converts it to OpenSSH format in memory. cryptography
-cannot distinguish a damaged encrypted key from a wrong passphrase, so the key's length is checked first.
+paramiko cannot read PKCS#8, so cryptography reads the key and converts it to OpenSSH format in memory.
 """
 
 from __future__ import annotations
@@ -17,20 +16,10 @@ import shlex
 import typing as t
 
 from .._base.errors import Refused
-from .._base.filesystem import text_encoding
-from .._base.parsers import certificate, pem
 
 _USUAL = "Use a private key of type Ed25519, ECDSA or RSA ('ssh-keygen -t ed25519')."
-_AGAIN = "Copy the whole file again from its original location, and check it with 'ssh-keygen -y -f KEY'."
-_OWN = b"openssh-key-v1\0"
-_PUBLIC = ("is a public key", "Use the private key, which usually has the same name without .pub.")
-#: Files that are often mistaken for a private key: prefix -> description and fix
-_MISTAKEN = {
-    "PuTTY-User-Key-File": ("is a PuTTY key", "Convert it: 'puttygen KEY -O private-openssh -o NEW'."),
-    "ssh-": _PUBLIC,
-    "ecdsa-": _PUBLIC,
-    "---- BEGIN SSH2 PUBLIC KEY": _PUBLIC,
-}
+_NO_KEY = "is damaged, or is not a private key in OpenSSH or PEM format"
+_CONVERT = "Copy the original private key again. Public keys, PuTTY keys, DER and UTF-16 files cannot be used."
 
 
 def load_private_key(library: t.Any, path: str, passphrase: str) -> t.Any:
@@ -49,42 +38,35 @@ def load_private_key(library: t.Any, path: str, passphrase: str) -> t.Any:
     try:
         with open(path, "rb") as file:
             mode = os.fstat(file.fileno()).st_mode & 0o7777
-            text = text_encoding.decode_text(file.read())
+            data = file.read()
         if mode & 0o077:
             remedy = f"chmod 0600 {quoted}, and consider creating a new key."
             raise refusal(f"has mode {mode:04o}, so other users may be able to access it", remedy, "KEY_PERMISSIONS")
-        found = next(pem.parse_pem_blocks(text, "PRIVATE KEY"))
     except OSError as error:
         raise refusal(f"cannot be read: {error.strerror}", "Check key_file on the store.") from None
-    except pem.DamagedPemError as error:
-        mistaken = (explanation for begin, explanation in _MISTAKEN.items() if text.lstrip().startswith(begin))
-        raise refusal(*next(mistaken, (f"cannot be used: {error}", _AGAIN))) from None
-    if not _is_complete(found):
-        raise refusal(f"is damaged: a part is missing from the block that starts at line {found.line}", _AGAIN)
 
     # OpenSSH's own format looks like PEM, but needs another loader.
-    own = found.content.startswith(_OWN)
-    load = serialization.load_ssh_private_key if own else serialization.load_pem_private_key
-    encrypted = not found.content.startswith(_OWN + b"\0\0\0\4none") if own else "ENCRYPTED" in found.text
-    if encrypted and not passphrase:
-        remedy = "Set passphrase, or load the key into an agent and omit key_file."
-        raise refusal("is encrypted and no passphrase was given", remedy, "PASSPHRASE")
-    if passphrase and not encrypted:
-        remedy = f"Omit passphrase, or check key_file. To encrypt this key: `ssh-keygen -p -f {quoted}`."
-        raise refusal("is not encrypted, but a passphrase was given", remedy, "PASSPHRASE")
+    is_openssh = b"BEGIN OPENSSH PRIVATE KEY" in data
+    load = serialization.load_ssh_private_key if is_openssh else serialization.load_pem_private_key
     try:
-        key: t.Any = load(found.text.encode("ascii"), passphrase.encode("utf-8") or None)
+        key: t.Any = load(data, passphrase.encode("utf-8") or None)
+    except TypeError:
+        if passphrase:
+            remedy = f"Omit passphrase, or check key_file. To encrypt this key: `ssh-keygen -p -f {quoted}`."
+            raise refusal("is not encrypted, but a passphrase was given", remedy, "PASSPHRASE") from None
+        remedy = "Set passphrase, or load the key into an agent and omit key_file."
+        raise refusal("is encrypted and no passphrase was given", remedy, "PASSPHRASE") from None
     except UnsupportedAlgorithm:
         remedy = f"Re-encrypt it with a common cipher: `ssh-keygen -p -Z aes256-ctr -f {quoted}`."
         raise refusal("uses an unsupported algorithm", remedy) from None
-    except (ValueError, TypeError):
-        if encrypted:
+    except ValueError:
+        if _is_encrypted(load, data):
             remedy = (
                 f"Check the passphrase with `ssh-keygen -y -f {quoted}`. If no passphrase works, copy the whole "
                 "file again."
             )
             raise refusal("cannot be decrypted with the given passphrase", remedy, "PASSPHRASE") from None
-        raise refusal("is damaged: its content is not a valid key", _AGAIN) from None
+        raise refusal(_NO_KEY, _CONVERT) from None
 
     try:
         public = key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
@@ -106,21 +88,10 @@ def list_keys_to_offer(key: t.Any, path: str) -> list[t.Any]:
     return [certified, key]
 
 
-def _is_complete(key: pem.PemBlock) -> bool:
-    """Return whether a key's actual length matches its declared length.
-
-    For traditional encrypted PEM, the only check is that it consists of whole blocks.
-    """
-    if key.cipher:
-        return len(key.content) % (8 if "DES" in key.cipher else 16) == 0
-    if key.content.startswith(_OWN):
-        end = len(_OWN)
-        # There are five length-prefixed fields. The number of keys precedes the fourth.
-        for gap in (0, 0, 0, 4, 0):
-            end += gap + 4 + int.from_bytes(key.content[end + gap : end + gap + 4], "big")
-        # Ciphers with authentication (AEAD) append a tag of 16 bytes.
-        return len(key.content) - end in (0, 16)
+def _is_encrypted(load: t.Callable[[bytes, None], object], data: bytes) -> bool:
+    """Return whether cryptography asks for a passphrase, which it does by raising :class:`TypeError`."""
     try:
-        return certificate.parse_der_element(key.content).end == len(key.content)
-    except ValueError:
-        return False
+        load(data, None)
+    except (TypeError, ValueError) as error:
+        return isinstance(error, TypeError)
+    return False

@@ -300,12 +300,14 @@ def _read_pinned_keys(library: t.Any, target: SshTarget) -> PinnedHostKeys:
         raise Refused(what, "HOST_KEY_UNREADABLE", remedy)
     try:
         with open(target.known_hosts, "rb") as file:
-            return PinnedHostKeys(
-                library, target.known_hosts, text_encoding.decode_text(file.read()), target.host, target.port
-            )
+            text = text_encoding.require_text(text_encoding.decode_text(file.read()))
     except OSError as error:
         what = f"known_hosts {target.known_hosts} cannot be read: {error.filename}: {error.strerror}."
         raise Refused(what, "HOST_KEY_UNREADABLE", "Create the file with the host's key, or set host_key.") from None
+    except ValueError as error:
+        what = f"known_hosts {target.known_hosts} cannot be read: {error}."
+        raise Refused(what, "HOST_KEY_UNREADABLE", "Save it as UTF-8.") from None
+    return PinnedHostKeys(library, target.known_hosts, text, target.host, target.port)
 
 
 def _read_agent_keys(target: SshTarget) -> list[t.Any]:

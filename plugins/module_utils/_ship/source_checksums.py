@@ -63,6 +63,20 @@ def check_source_checksums(
     return reasons, kept
 
 
+def describe_unreadable_checksums(delivery: Delivery, files: t.Iterable[TransferFile]) -> list[str]:
+    """Return a warning for each checksum file that has content, but no checksum that can be read."""
+    warnings = []
+    for item in files:
+        if sidecar_files.is_checksum_file(posixpath.basename(item.path), item.attributes.size):
+            text = _read_sidecar(delivery.source.link, item)
+            if text.strip() and not sidecar_files.parse_checksum_file(text):
+                warnings.append(
+                    f"No backup was checked against {item.source}, because it contains no checksum in UTF-8 text. "
+                    "Write it with sha256sum, or convert it from UTF-16."
+                )
+    return warnings
+
+
 @functools.lru_cache(maxsize=2 * sidecar_files.MOST_SIDECARS)
 def _read_sidecar(link: ReconnectingLink, item: TransferFile) -> bytes:
     """Read and cache a sidecar file, which may cover many backups. A link or unreadable file reads as empty."""

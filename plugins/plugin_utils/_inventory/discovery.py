@@ -16,6 +16,7 @@ from ...module_utils._base.output.formatting import format_count
 from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_rerun
 from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.parsers import certificate
+from ...module_utils._base.parsers.pem import CERTIFICATE
 from ...module_utils._base.problems import Problem, Problems, Way, read_ways
 from ...module_utils._base.settings import variables
 from ...module_utils._cluster.config import config_yaml
@@ -46,7 +47,6 @@ _EXAMPLES = {
     "dsm_backup_sources": "landing: {ansible_host: 192.0.2.50}",
     "dsm_store": "oor-store: {ansible_host: 203.0.113.50, dsm_datacenter: madrid}",
 }
-_PEM = re.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 #: Strings that need no quotes in YAML, not even in braces, except for the words below
 _PLAIN = re.compile(r"[A-Za-z_/][A-Za-z0-9_./-]*|\d+\.\d+\.\d+\.\d+")
 _WORDS = ("y", "n", "yes", "no", "on", "off", "true", "false", "null")
@@ -882,7 +882,7 @@ def _read_service_name_and_ca(member: DiscoveredHost) -> tuple[str, str, str]:
 
     The CA certificate and its name are empty if the system already trusts the API certificate.
     """
-    pems = _PEM.findall(member.tls)
+    pems = CERTIFICATE.findall(member.tls)
     try:
         ders = [ca_fingerprint.convert_pem_to_der(pem) for pem in pems]
         certified_names = certificate.parse_certificate(ders[0]).names

@@ -233,12 +233,9 @@ def test_the_authority_that_signed_is_enough(tmp_path: Path) -> None:
     [
         lambda text: ("Autorit\u00e9 de certification\n" + text).encode("latin-1"),
         lambda text: ("Autorit\u00e9 de certification\n" + text).encode("utf-8-sig"),
-        lambda text: ("Autorit\u00e9 de certification\n" + text).encode("utf-16"),
-        lambda text: text.replace("\n", "\\n").encode(),
-        lambda text: text.replace("\n", "\r").encode(),
-        ssl.PEM_cert_to_DER_cert,
+        lambda text: ("\ufeff" + text).replace("\n", "\r\n").encode(),
     ],
-    ids=["latin-1", "utf-8", "utf-16", "\\n", "mac", "der"],
+    ids=["latin-1", "utf-8", "windows"],
 )
 def test_the_authority_is_read_however_it_was_saved(server: Scripted, save: Callable[[str], bytes]) -> None:
     server.answer = http(204)
@@ -252,17 +249,18 @@ def test_what_is_wrong_with_the_file_of_the_authority_is_told(server: Scripted) 
     text = path.read_text()
     lines = text.splitlines(keepends=True)
     for damaged, why in (
-        ("", "it is empty"),
-        (text[:200], "starts at line 1 has no END line"),
-        ("above\n" + "".join(lines[:3] + lines[4:]), "block that starts at line 2"),
-        (path.with_name("api.key").read_text(), "no certificate (found: private key)"),
-        ("dsm.example.test", "contains no certificate"),
+        (b"", "no certificate"),
+        (path.with_name("api.key").read_bytes(), "no certificate"),
+        ((text + text[:200]).encode(), "not enclosed"),
+        ("".join([text, *lines[:3], *lines[4:]]).encode(), "missing or altered"),
+        (text.encode("utf-16"), "UTF-16"),
+        (ssl.PEM_cert_to_DER_cert(text), "binary"),
     ):
-        path.write_text(damaged)
+        path.write_bytes(damaged)
         with pytest.raises(DsmError) as caught:
             server.api()
         assert caught.value.code == "CA_UNREADABLE" and "dsm_api_ca" in caught.value.remedy
-        assert why in caught.value.message
+        assert why in caught.value.message and str(path) in caught.value.message
 
 
 @pytest.mark.parametrize(

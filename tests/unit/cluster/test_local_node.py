@@ -162,17 +162,23 @@ def test_names_that_do_not_resolve_lead_nowhere():
     assert "127.0.0.1" in local_node.resolve_host_name("localhost")
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le"])
-def test_a_kubeconfig_may_have_any_encoding(tmp_path, pem, encoding):
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "cp1252"])
+def test_a_kubeconfig_may_have_comments_with_accents(tmp_path, pem, encoding):
     data = base64.b64encode(f"Autorit\u00e9\n{pem}".encode("latin-1")).decode()
     clusters = (
         f"clusters:\n- name: lab\n  cluster: {{}}\n- name: prod\n  cluster: {{certificate-authority-data: {data}}}\n"
     )
-    contexts = "contexts:\n- name: prod\n  context: {cluster: prod}\ncurrent-context: prod\n"
+    contexts = "contexts:\n- name: prod\n  context: {cluster: prod}\ncurrent-context: prod\n# Z\u00fcrich\n"
     (tmp_path / "conf").write_bytes((clusters + contexts).encode(encoding))
     assert local_node.read_cluster_fingerprint(
         str(tmp_path / "conf"), "/nonexistent"
     ) == ca_fingerprint.compute_ca_fingerprint(pem)
+
+
+def test_a_kubeconfig_in_utf_16_does_not_pass_for_one_without_a_cluster(tmp_path):
+    (tmp_path / "conf").write_text("clusters: []\n", "utf-16")
+    with pytest.raises(Unreadable, match=r"/conf .*UTF-16"):
+        local_node.read_cluster_fingerprint(str(tmp_path / "conf"), "/nonexistent")
 
 
 @pytest.mark.parametrize(

@@ -226,15 +226,26 @@ def test_a_missing_file_and_one_that_is_no_text(node: Node) -> None:
     node.path.write_bytes(b"\xff\xfe\x00")
     assert node.call().result["error_code"] == "CONFIG_UNREADABLE"
     for data, why in (
-        (REST.encode("utf-16"), "saved as UTF-16"),
-        (REST.encode("utf-16-le"), "saved as UTF-16"),
-        (REST.encode() + "a: 1\nb: \u00fc\n".encode("cp1252"), f"line {REST.count(chr(10)) + 2} contains a character"),
+        (REST.encode("utf-16"), "UTF-16"),
+        (REST.encode("utf-16-le"), "UTF-16"),
+        (REST.encode() + "a: 1\nb: \u00fc\n".encode("cp1252"), f"line {REST.count(chr(10)) + 2} "),
+        (b"a: 'x #\xfc'\n", "line 1 "),
     ):
         node.path.write_bytes(data)
         answer = node.call().result
         assert answer["error_code"] == "CONFIG_UNREADABLE" and why in answer["msg"] and "UTF-8" in answer["remedy"]
     node.path.unlink()
     assert node.call().result["error_code"] == "CONFIG_MISSING"
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "cp1252", "cp850"])
+@pytest.mark.parametrize("ending", ["\n", "\r\n"])
+def test_comments_keep_their_bytes(node: Node, encoding: str, ending: str) -> None:
+    data = f"# l'\u00e9t\u00e9\n{REST}site: 1  # Z\u00fcrich\n".replace("\n", ending).encode(encoding)
+    node.path.write_bytes(data)
+    assert not node.call().failed
+    assert node.path.read_bytes().startswith(data + b"backup:")
+    assert node.path.with_name(f"{node.path.name}.previous").read_bytes() == data
 
 
 def test_a_symbolic_link_is_followed(node: Node) -> None:

@@ -109,7 +109,8 @@ CONFIG_MAP = SECRET.replace("Secret", "ConfigMap")
     "content",
     [
         SECRET.encode(),
-        SECRET.replace("\n", "\r\n").encode("utf-16"),  # PowerShell on Windows
+        SECRET.replace("\n", "\r\n").encode("utf-8-sig"),
+        f"# cl\u00e9s\n{SECRET}".encode("cp1252"),
         f"# of production\n---\n{CONFIG_MAP}---\n{SECRET}".encode(),
         b"apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: Secret\nkind: List\n",
         b'{"kind":"Secret","apiVersion":"v1"}',
@@ -127,6 +128,7 @@ def test_secrets_that_a_site_may_have_are_taken(content: bytes) -> None:
     ("content", "told"),
     [
         (bytes(range(256)), "wrong key"),
+        (SECRET.encode("utf-16"), "UTF-16"),
         (CONFIG_MAP.encode(), "none of kind Secret"),
         (b'{"apiVersion": "v1", "items": [], "kind": "List"}', "none of kind Secret"),
         (b"NAME       TYPE     DATA   AGE\nkey-store  Opaque   1      9d\n", "-o yaml"),

@@ -2,49 +2,29 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decodes text from any editor or program, and finds invisible characters. No side effects."""
+"""Decodes text files and program output, and finds invisible characters. No side effects."""
 
 from __future__ import annotations
 
-import codecs
 import re
 import unicodedata
 
-#: UTF-32 comes before UTF-16, because its little-endian mark begins with that of UTF-16.
-_MARKS = (
-    (codecs.BOM_UTF8, "utf-8"),
-    (codecs.BOM_UTF32_LE, "utf-32-le"),
-    (codecs.BOM_UTF32_BE, "utf-32-be"),
-    (codecs.BOM_UTF16_LE, "utf-16-le"),
-    (codecs.BOM_UTF16_BE, "utf-16-be"),
-)
 #: Matches, in JSON, an escaped backslash, a surrogate pair, or a byte that Python could not decode
 _JSON_ESCAPE = re.compile(r"\\\\|\\ud[89ab]\w\w\\ud[c-f]\w\w|\\udc(?P<byte>[89a-f]\w)")
 #: An escape sequence that sets a colour, moves the cursor or sets the terminal's title
 _TERMINAL_SEQUENCE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*\x07?|[ -/]*[0-~])")
 
 
-def detect_encoding(data: bytes) -> str:
-    """Detect the encoding from a byte-order mark, or UTF-16 from the zero bytes next to ASCII letters.
-
-    The default is ``utf-8``, or ``latin-1`` if the data is not valid UTF-8.
-    """
-    for mark, name in _MARKS:
-        if data.startswith(mark):
-            return name
-    for name, zeros in (("utf-16-le", data[1::2]), ("utf-16-be", data[::2])):
-        if zeros.count(0) > len(data) // 4:
-            return name
-    try:
-        data.decode("utf-8")
-    except UnicodeDecodeError:
-        return "latin-1"
-    return "utf-8"
-
-
 def decode_text(data: bytes) -> str:
-    """Decode text and remove its byte-order mark. In 8-bit encodings other than Latin-1, only ASCII is reliable."""
-    return data.decode(detect_encoding(data), "replace").lstrip("\ufeff")
+    """Decode UTF-8 without its byte-order mark. Invalid bytes are replaced, so do not use this for secrets."""
+    return data.decode("utf-8-sig", "replace")
+
+
+def require_text(text: str) -> str:
+    """Return a decoded file unchanged. Raises :class:`ValueError` if it would be misread as having no content."""
+    if "\0" in text:
+        raise ValueError("it is UTF-16 or binary data, not UTF-8 text")
+    return text
 
 
 def decode_stray_bytes_in_json(text: str) -> str:

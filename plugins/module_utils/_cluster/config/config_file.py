@@ -6,33 +6,37 @@
 from __future__ import annotations
 
 import os
+import re
 import stat
 import time
 
 from ..._base.errors import Refused, Unreadable
-from ..._base.filesystem import small_files, text_encoding
+from ..._base.filesystem import small_files
 from ..._base.filesystem.atomic_write import delete_file, read_json, write_atomic, write_json
 from ..._base.parsers.json_documents import format_utc_time
+from .config_yaml import strip_comment
 
 _JOINED = "joined.json"
+#: A zero byte, as in UTF-16, or a byte that is not valid UTF-8
+_NOT_UTF8 = re.compile("[\0\udc80-\udcff]")
 
 
 def decode_config_text(path: str, data: bytes) -> str:
-    """Decode a ``config.yaml`` as UTF-8. Other encodings raise :class:`Unreadable`, since DSM may not support them."""
-    encoding = text_encoding.detect_encoding(data)
-    if encoding == "utf-8":
-        return data.decode("utf-8")
-    why = f"it was saved as {encoding.upper()}"
-    if encoding == "latin-1":
-        wrong = next(
-            number for number, line in enumerate(data.splitlines(), 1) if text_encoding.detect_encoding(line) != "utf-8"
-        )
-        why = f"line {wrong} contains a character in a legacy encoding such as Windows-1252"
-    raise Unreadable(
-        f"{path} is not UTF-8 text: {why}.",
-        "CONFIG_UNREADABLE",
-        "Open it in an editor and save it as UTF-8, or restore it from escrow.",
-    )
+    """Decode a ``config.yaml``. Raises :class:`Unreadable` unless everything but its comments is UTF-8."""
+    text = data.decode("utf-8", "surrogateescape")
+    for number, line in enumerate(text.lstrip("\ufeff").split("\n"), 1):
+        if _NOT_UTF8.search(strip_comment(line)):
+            raise Unreadable(
+                f"{path} is not UTF-8 text: line {number} is in another encoding, such as UTF-16 or Windows-1252.",
+                "CONFIG_UNREADABLE",
+                "Open it in an editor and save it as UTF-8, or restore it from escrow.",
+            )
+    return text
+
+
+def encode_config_text(text: str) -> bytes:
+    """Reverse :func:`decode_config_text`, so that comments keep their bytes."""
+    return text.encode("utf-8", "surrogateescape")
 
 
 def record_join(state_dir: str) -> None:
@@ -87,8 +91,8 @@ class ConfigFile:
     def replace(self, old: str, new: str) -> None:
         """Write ``new`` with mode 0600. If ``old`` differs, it is saved to the ``previous`` file."""
         if new != old:
-            write_atomic(self.previous, old.encode())
-        write_atomic(self.path, new.encode())
+            write_atomic(self.previous, encode_config_text(old))
+        write_atomic(self.path, encode_config_text(new))
         self.mode = 0o600
 
     def pending_since(self) -> str:

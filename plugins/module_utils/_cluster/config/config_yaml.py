@@ -160,7 +160,7 @@ def hash_other_blocks(text: str, keys: Container[str], secret: re.Pattern[str]) 
             content = [line.rstrip() for line in lines[block.start : block.end]]
             content = [line for line in content if line and not line.lstrip().startswith("#")]
             content = [line for line in content if not secret.search(line.partition(":")[0].strip("\"' -"))]
-            found[block.key] = hashlib.sha256("\n".join(content).encode()).hexdigest()
+            found[block.key] = hashlib.sha256("\n".join(content).encode("utf-8", "surrogateescape")).hexdigest()
     return found
 
 
@@ -211,6 +211,11 @@ def write_block(text: str, key: str, wanted: Mapping[str, Any] | None) -> str:
             *_edit_entries(lines, block.start + 1, block.end, entries, wanted, indent, ending),
         ]
     return "\n".join(lines[: block.start] + new + lines[block.end :])
+
+
+def strip_comment(line: str) -> str:
+    """Return a line without its comment."""
+    return _QUOTED_OR_COMMENT.sub(lambda found: "" if found[0].lstrip().startswith("#") else found[0], line)
 
 
 def _split_lines(text: str) -> list[str]:

@@ -11,9 +11,10 @@ its own CA, which all of its nodes share (inferred).
 from __future__ import annotations
 
 import hashlib
+import ssl
 
-from ..._base.parsers import pem as pem_text
 from ..._base.parsers.certificate import parse_certificate_fields
+from ..._base.parsers.pem import list_certificates
 
 
 def compute_ca_fingerprint(pem: str) -> str:
@@ -30,4 +31,4 @@ def convert_pem_to_der(pem: str) -> bytes:
 
     :raises ValueError: there is no certificate, or it cannot be decoded
     """
-    return next(pem_text.parse_pem_blocks(pem, "CERTIFICATE")).content
+    return ssl.PEM_cert_to_DER_cert(list_certificates(pem)[0])

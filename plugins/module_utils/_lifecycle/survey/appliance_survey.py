@@ -20,6 +20,7 @@ from ..._base import names
 from ..._base.errors import DsmError, TimedOut
 from ..._base.module import ModuleContext
 from ..._base.parsers import certificate
+from ..._base.parsers.pem import CERTIFICATE
 from ..._base.settings import appliance_redaction
 from ..._base.settings.appliance import ASSUMED, Appliance
 from ..._base.settings.appliance_guesses import VENDOR_DIRECTORY
@@ -48,7 +49,6 @@ SEARCH = "; ".join(
     )
 )
 _USUAL_PORTS = (443, 8443)
-_PEM = re.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 _LONGEST = 500_000
 #: Timeout multipliers for successive attempts. An attempt that times out is retried with a longer limit.
 _PATIENCE = (1, 3)
@@ -218,7 +218,8 @@ class ApplianceSurvey:
         Other output is discarded because it contains session keys.
         """
         place = f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
-        return _PEM.findall(self._run("openssl", "s_client", "-showcerts", "-connect", place, *options)["stdout"])
+        shown = self._run("openssl", "s_client", "-showcerts", "-connect", place, *options)
+        return CERTIFICATE.findall(shown["stdout"])
 
     # -- commands -----------------------------------------------------------------------------------------------------
 

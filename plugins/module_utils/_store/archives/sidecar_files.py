@@ -10,7 +10,6 @@ Parses checksum files written on any system by ``sha256sum``, ``shasum``, ``md5s
 
 from __future__ import annotations
 
-import codecs
 import fnmatch
 import functools
 import posixpath
@@ -136,7 +135,7 @@ def match_sidecars_to_deliveries(sidecars: Iterable[str], deliveries: Collection
 def parse_checksum_file(data: bytes) -> list[ChecksumLine]:
     """Return the checksums in a checksum file. Other lines are ignored."""
     found = []
-    for line in _decode_text(data).splitlines():
+    for line in data.decode("utf-8-sig", "surrogateescape").splitlines():
         match = _TAGGED.match(line.strip()) or _PLAIN.match(line.strip())
         algorithm = _ALGORITHMS.get(len(match["value"])) if match else None
         if match is None or algorithm is None:
@@ -155,13 +154,6 @@ def parse_checksum_file(data: bytes) -> list[ChecksumLine]:
             name = name.replace("\\", "/")
         found.append(ChecksumLine(algorithm, match["value"].lower(), name))
     return found
-
-
-def _decode_text(data: bytes) -> str:
-    """Decode a checksum file, allowing for PowerShell's UTF-16 with a byte-order mark."""
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return data.decode("utf-16", "replace")
-    return data.decode("utf-8-sig", "surrogateescape")
 
 
 def match_checksums_to_files(
