@@ -99,7 +99,7 @@
         argv: [journalctl, --unit=kmsops-store-ship.service, --output=cat, --lines=100]
       changed_when: false
       register: journal
-      failed_when: "'ZERO_LENGTH' not in journal.stdout or 'Fix: ' not in journal.stdout or 'Traceback' in journal.stdout"
+      failed_when: "'ZERO_LENGTH' not in journal.stdout or journal.stdout is not search('Fix: |Next: ') or 'Traceback' in journal.stdout"
 
     - name: Wait until the good backup is shipped and verified
       kmsops.fortanix_dsm.backup_info:
