@@ -147,6 +147,7 @@ def _free_disk(name: str, site: GuideSite) -> None:
 _START = _do_to_hosts(failures.switch_on, "started {}")
 _REPAIR_DATABASE = _do_to_hosts(failures.start_database, "repaired the database of {}")
 _REPAIR_BACKUP_JOB = _do(failures.repair_backup_job, "repaired the backup job")
+_REPAIR_REDIRECTION = _do(failures.repair_redirection, "repaired the redirection")
 _ENTER_API_KEY = _do(failures.enter_api_key, "put the new API key into the vault")
 HOSTS = r"[\w.-]*\w(?:(?:, | and )[\w.-]*\w)*"
 START_HOSTS = Request(rf"\bstart (or repair )?{HOSTS}", _START)
@@ -193,7 +194,8 @@ REQUESTS = (
     Request(r"set ansible_pipelining: false", _allow_modules("requiretty", "disabled pipelining")),
     Request(r"starting with /tmp", _allow_modules("tmp-full", "freed space in /tmp")),
     Request(r"kubeadm certs check-expiration", _do(failures.renew_kubeadm_certificates, "renewed the certificates")),
-    Request(r"fix the error, then rerun", _do(failures.repair_redirection, "repaired the redirection")),
+    Request(r"fix the error, then rerun", _REPAIR_REDIRECTION),
+    Request(r"correct the problem", _REPAIR_REDIRECTION),
 )
 _POWER_STEPS = {"START": _START, "START_APART": _START, "POWER_OFF": _power_off, "KEEP_OFF": _power_off}
 _OTHER_STEPS = {"POINT_DNS": _point_service_name, "INSTALL": _install_release, "ADD_TO_GROUP": _add_to_group}

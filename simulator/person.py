@@ -18,6 +18,8 @@ from summary_data import Clause, Summary, Way
 
 #: The beginning of a last resort whose condition exists only as words
 _LAST_RESORT = re.compile(r"(?:^|[.:] )[Oo]nly if ")
+#: The operator does not know when the disaster happened, so a command that asks for a time is of no use.
+_TIME_PLACEHOLDER = "YYYY-MM-DD"
 _PROHIBITION = re.compile(r"(?i)(^|, )do not ")
 
 
@@ -98,7 +100,8 @@ class Person:
                 if is_blocked := self._is_impossible(clause):
                     break
                 response.done += self.perform(clause, cause)
-                if clause.command and accepts(clause.command):
+                is_usable = clause.command and _TIME_PLACEHOLDER not in clause.command
+                if is_usable and accepts(clause.command):
                     response.command = clause.command
                     return
             has_chosen = bool(way.when) and len(response.done) > done_before

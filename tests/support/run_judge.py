@@ -29,7 +29,7 @@ COMMAND_LINE = re.compile(r" {4}\S")
 #: What a job in AWX says in place of a command that cannot be launched
 AWX_REMARKS = ("this workflow does that in a later step", "nothing to launch while this workflow runs")
 #: Ansible prints this in place of a vault value.
-MASK = "********"
+MASK = "$REDACTED$"
 #: Table rows have no label.
 TABLE = "table"
 #: Seconds by which times may differ, because they are rounded and runs take time

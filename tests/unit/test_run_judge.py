@@ -23,7 +23,10 @@ from run_records import DIRECTORY, record_runs
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import awx_launch
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
+    MASK,
+    build_command,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 
 STORED, DELIVERED = f"store1/srv/dsm-store/c/backups/{ID}/data/b", "store1/srv/dsm-drop/b"
@@ -219,7 +222,8 @@ def test_each_command_in_the_data_must_have_a_command_line(saved, way) -> None:
     assert judge(saved, {**run, "summary": [f" {line}" for line in run["summary"]]})
 
 
-def test_the_judge_knows_what_a_job_prints_in_place_of_a_command() -> None:
+def test_the_judge_knows_what_is_printed_in_place_of_a_command_or_a_secret() -> None:
+    assert run_judge.MASK == MASK
     assert run_judge.AWX_REMARKS == (awx_launch.IN_A_LATER_STEP, awx_launch.NOT_NOW)
 
 

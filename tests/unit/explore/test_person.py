@@ -25,7 +25,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_s
     ManualStep,
     When,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
+    AnsibleCommand,
+    build_rerun,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.entered_times import TIME_FORM
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.dns_reading import DnsReading
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.dns_wording import describe_dns_change
@@ -180,6 +184,12 @@ def test_the_fix_comes_before_the_override(site: GuideSite) -> None:
     rerun = Person(site).follow(summary).command
     assert "dsm_accept" not in rerun
     assert "dsm_accept=OLD" in Person(site).follow(summary, lambda command: command != rerun).command
+
+
+def test_a_command_that_asks_for_a_time_is_passed_over(site: GuideSite) -> None:
+    when = Way("specify when", build_rerun(dsm_disaster_at=TIME_FORM))
+    summary = lay_out(error=[Problem("OLD", "the backup is old", when, risk=UNCHECKED)])
+    assert "dsm_accept=OLD" in Person(site).follow(summary).command
 
 
 def test_a_step_that_a_preview_postpones_is_not_done(site: GuideSite) -> None:
