@@ -43,9 +43,12 @@ def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: 
         refused = {host: result for host, result in refused.items() if result["error_code"] != "CONFIG_EMPTIED"}
 
     refusals = []
-    for host, result in refused.items():
-        refusals += read_failure_reasons(result, host, "BACKUP_UNREADABLE", "check the file on that host")
-    reasons = Problems(merge_host_reasons(refusals) + _check_configs_agree(read, path))
+    alike = group_by_key(((result["error_code"], result.get("msg")), host) for host, result in refused.items())
+    for same in alike.values():
+        refusals += read_failure_reasons(
+            refused[same[0]], ", ".join(same), "BACKUP_UNREADABLE", "check the file on that host"
+        )
+    reasons = Problems(refusals + _check_configs_agree(read, path))
     some_host_has_it = bool(read or refused)
     if not some_host_has_it:
         if without:

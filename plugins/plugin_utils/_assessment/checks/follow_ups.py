@@ -62,7 +62,9 @@ def check_size(known: ReadinessInput) -> Facts:
 
 def check_inventory(known: ReadinessInput) -> Facts:
     if not known.is_inventory_outdated:
-        yield Assurance("INVENTORY", "the inventory lists only current members as production")
+        # Until a move has finished, its members are not compared with the inventory.
+        if not (known.site and known.site.move):
+            yield Assurance("INVENTORY", "the inventory lists only current members as production")
         return
     yield _build_task(
         known,
