@@ -10,8 +10,8 @@ import json
 import os
 import pickle
 import secrets
+import ssl
 import time
-from base64 import b64encode
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -307,10 +307,7 @@ class World:
 
     def found(self) -> str:
         """Create a cluster without nodes, and return its fingerprint."""
-        body = b"\x02\x01\x01" + b"\x30\x00" * 4 + b"\x30\x10" + secrets.token_bytes(16)
-        for _sequence in range(2):
-            body = bytes([0x30, len(body)]) + body
-        ca = f"-----BEGIN CERTIFICATE-----\n{b64encode(body).decode()}\n-----END CERTIFICATE-----\n"
+        ca = _build_certificate()
         fingerprint = ca_fingerprint.compute_ca_fingerprint(ca)
         self.clusters[fingerprint] = Cluster(ca)
         return fingerprint
@@ -348,3 +345,19 @@ def opened(top: Path) -> Iterator[World]:
         file.seek(0)
         pickle.dump(world, file)
         file.truncate()
+
+
+def _build_certificate() -> str:
+    """Return a certificate with a random key and no valid signature. OpenSSL can load it."""
+
+    def encode(tag: int, *parts: bytes) -> bytes:
+        content = b"".join(parts)
+        is_long = len(content) > 0x7F
+        return bytes([tag, *[0x81] * is_long, len(content)]) + content
+
+    sequence, integer, bits, identifier, time = 0x30, 0x02, 0x03, 0x06, 0x17
+    ed25519, nobody = encode(sequence, encode(identifier, b"\x2b\x65\x70")), encode(sequence)
+    validity = encode(sequence, encode(time, b"200101000000Z"), encode(time, b"491231000000Z"))
+    key = encode(sequence, ed25519, encode(bits, b"\0", secrets.token_bytes(32)))
+    signed = encode(sequence, encode(integer, b"\1"), ed25519, nobody, validity, nobody, key)
+    return ssl.DER_cert_to_PEM_cert(encode(sequence, signed, ed25519, encode(bits, bytes(65))))

@@ -27,7 +27,7 @@ SILENT = r"(?:do(?:es)? not respond|(?:is|are) (?:not responding|unreachable))(?
 LABEL = re.compile(r"(Result|Clients|Data loss|Backups|Error|Warning|Plan|Note|Report|Next|Override): +")
 COMMAND_LINE = re.compile(r" {4}\S")
 #: What a job in AWX says in place of a command that cannot be launched
-AWX_REMARKS = ("this workflow does that in a later step", "nothing to launch while this workflow runs")
+AWX_REMARKS = ("this workflow does that in a later step", "do not launch this while the workflow is running")
 #: Ansible prints this in place of a vault value.
 MASK = "$REDACTED$"
 #: Table rows have no label.
