@@ -15,8 +15,10 @@ from __future__ import annotations
 
 import base64
 import hashlib
-from datetime import datetime, timezone
+from datetime import datetime
 from typing import Any, Mapping, NamedTuple
+
+from .._base.parsers.entered_times import parse_zoned_time
 
 SCHEMA = "1"
 PREFIX = "kmsops-canary-"
@@ -99,10 +101,10 @@ def read_canary_marker(metadata: Mapping[str, Any] | None) -> CanaryMarker | Non
 
 def parse_iso_time(text: str) -> datetime:
     """Parse a time such as ``2026-11-22T01:02:03Z``. Raises ``ValueError`` if it has no time zone."""
-    moment = datetime.fromisoformat(text.replace("Z", "+00:00").replace("z", "+00:00"))
-    if moment.tzinfo is None:
-        raise ValueError(f"{text!r} has no time zone; specify UTC with a trailing Z")
-    return moment.astimezone(timezone.utc)
+    moment = parse_zoned_time(text)
+    if moment is None:
+        raise ValueError(f"{text!r} is not a time with a time zone; specify UTC with a trailing Z")
+    return moment
 
 
 def compute_recovery_point(written_at: str, reference: str) -> float:

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from datetime import datetime, timezone
 from typing import Any, Mapping, Sequence
 
 from .._base import names
 from .._base.output.playbook_commands import YOUR_NAME, build_rerun
+from .._base.parsers.entered_times import parse_zoned_time
 from .._base.problems import DATA_LOSS, UNCHECKED, Problem, Problems, Way
 from .._base.process.site_commands import PLACEHOLDER
 from .._cluster.log_records import (
@@ -275,8 +275,5 @@ def _build_soft_reason(code: str, message: str) -> Problem:
 
 def _convert_to_utc(text: Any) -> str | None:
     """Convert a timestamp to the backup store's UTC format. Return None if it is invalid or has no time zone."""
-    try:
-        moment = datetime.fromisoformat(str(text).replace("Z", "+00:00"))
-    except ValueError:
-        return None
-    return moment.astimezone(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ") if moment.tzinfo else None
+    moment = parse_zoned_time(str(text))
+    return f"{moment:%Y-%m-%dT%H:%M:%SZ}" if moment else None

@@ -11,7 +11,7 @@ import re
 
 from ..problems import Problem, Problems
 
-_TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
+_TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(?:(:\d\d)(?:\.(\d+))?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
 #: The time format shown in messages. A real example, if pasted, would be valid and select the wrong backups.
 TIME_FORM = "YYYY-MM-DDTHH:MM:SSZ"
 
@@ -32,12 +32,12 @@ def parse_zoned_time(text: str) -> datetime.datetime | None:
     match = _TIME.match(text.strip())
     if match is None:
         return None
-    day, minute, seconds, zone = match.groups()
-    # Before Python 3.11, fromisoformat() accepts neither "Z" nor an offset without a colon.
+    day, minute, seconds, fraction, zone = match.groups(default="")
+    # Before Python 3.11, fromisoformat() accepts no "Z", no offset without a colon, and only 3 or 6 decimals.
     offset = "+00:00" if zone in "Zz" else f"{zone[:3]}:{zone[-2:]}"
-    whole_seconds = (seconds or ":00")[:3]
+    exact_seconds = f"{seconds or ':00'}.{fraction:0<6.6}"
     try:
-        moment = datetime.datetime.fromisoformat(f"{day}T{minute}{whole_seconds}{offset}")
+        moment = datetime.datetime.fromisoformat(f"{day}T{minute}{exact_seconds}{offset}")
         return moment.astimezone(datetime.timezone.utc)
     except (ValueError, OverflowError):
         return None

@@ -18,6 +18,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._base.errors import Unreadable
+from ..._base.parsers.entered_times import parse_zoned_time
 
 #: A bootstrap token. The example in "Introduction to Fortanix DSM Backup and Restore" is not valid.
 TOKEN = re.compile(r"^[a-z0-9]{6}\.[a-z0-9]{16}\Z")
@@ -135,13 +136,10 @@ def _parse_token_line(line: str) -> BootstrapToken:
 
 
 def _parse_expiry(value: t.Any) -> datetime.datetime:
-    try:
-        moment = datetime.datetime.fromisoformat(str(value).replace("Z", "+00:00"))
-    except ValueError:
-        raise _build_parse_error("an expiry time is invalid") from None
-    if moment.tzinfo is None:
-        raise _build_parse_error("an expiry time has no time zone")
-    return moment.astimezone(datetime.timezone.utc)
+    moment = parse_zoned_time(str(value))
+    if moment is None:
+        raise _build_parse_error("an expiry time is invalid or has no time zone")
+    return moment
 
 
 def _build_parse_error(problem: str) -> Unreadable:
