@@ -10,6 +10,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from typing import Iterable, Sequence
 
+from ..._base.output.time_spans import format_duration
 from ..._base.parsers.cron import CronError, CronSchedule, parse_cron_schedule
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ..._base.problems import Problem
@@ -119,10 +120,7 @@ def check_freshness(
 
 
 def format_age(seconds: float) -> str:
-    """Format an age in days, hours, minutes or seconds. A negative age means that the clock is behind."""
+    """Format an age as a duration. A negative age means that the clock is behind."""
     if seconds < -MAX_SKEW:
         return f"an unknown time (the clock is at least {format_age(-seconds)} behind)"
-    for unit, length in (("days", 86400), ("hours", 3600)):
-        if seconds >= 2 * length:
-            return f"{seconds / length:.1f}".replace(".0", "") + f" {unit}"
-    return f"{seconds / 60:.0f} minutes" if seconds >= 120 else f"{max(seconds, 0):.0f} s"
+    return format_duration(max(seconds, 0))

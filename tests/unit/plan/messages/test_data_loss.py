@@ -31,7 +31,7 @@ def test_a_clock_is_only_blamed_if_nothing_else_explains_the_order(taken: Backup
     assert format_time_between(older, backup(2)._replace(taken=taken, cluster=cluster)) == said
 
 
-@pytest.mark.parametrize(("cluster", "said"), [("prod", "20 minutes"), ("later", "an unknown amount of data")])
+@pytest.mark.parametrize(("cluster", "said"), [("prod", "20 min"), ("later", "an unknown amount of data")])
 def test_the_summary_measures_the_missing_data_only_within_one_cluster(cluster: str, said: str) -> None:
     backups = [
         backup(1, taken=BackupTime.at(1000)),

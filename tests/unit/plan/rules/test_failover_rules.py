@@ -163,14 +163,14 @@ def test_a_visiting_node_may_have_the_last_copy() -> None:
 def test_a_newer_backup_is_offered_and_never_restored_unasked(goal: Goal) -> None:
     site = lost(backup(1), backup(3), on_dr=RECOVERED)
     assert refused(goal, site) == {"NEWER_BACKUP": True}
-    assert "loses 2 hours" in told(goal, site) and "dsm_start_over=true" in told(goal, site)
+    assert "loses 2 h" in told(goal, site) and "dsm_start_over=true" in told(goal, site)
     assert "reset" not in steps(accepting(goal, "NEWER_BACKUP"), site)
 
 
 @pytest.mark.parametrize("on_dr", [None, RECOVERED])
 def test_a_newer_delivery_is_named_unless_people_do_not_want_it(on_dr: Cluster | None) -> None:
     site = lost(on_dr=on_dr, unshipped=(backup(5)._replace(number=0),))
-    assert refused(OPEN, site) == {"NEWER_BACKUP": True} and "loses 4 hours" in told(OPEN, site)
+    assert refused(OPEN, site) == {"NEWER_BACKUP": True} and "loses 4 h" in told(OPEN, site)
     assert (
         refused(OPEN._replace(choice=BackupChoice(before_time="2026-01-01T02:00:00Z")), site)
         == {}
@@ -181,7 +181,7 @@ def test_a_newer_delivery_is_named_unless_people_do_not_want_it(on_dr: Cluster |
 def test_a_restore_warns_of_a_newer_delivery_and_names_both_commands() -> None:
     ended = advance_goal(FAIL_OVER, Step(CHECK_KEYS, "dr"))
     planned = build_plan(ended, lost(on_dr=RECOVERED, unshipped=(backup(5)._replace(number=0),)))
-    assert planned.refusals == () and "loses 4 hours" in warning_of(planned)
+    assert planned.refusals == () and "loses 4 h" in warning_of(planned)
     assert "ship_backups" in warning_of(planned) and "dsm_start_over=true" in warning_of(planned)
 
 
@@ -416,7 +416,7 @@ def test_a_run_restores_before_it_stops_at_the_gate_and_a_check_predicts_that() 
     site = lost(backup(1), backup(9, verified=False), target_data_loss=7200)
     assert steps(OPEN, site)[0] == "isolate"
     assert refused(OPEN._replace(only_checks=True), site) == {"NEWER_BACKUP": True}
-    assert "This loses 8 hours (target: 2 hours)" in warning_of(build_plan(FAIL_OVER._replace(only_checks=True), site))
+    assert "This loses 8 h (target: 2 h)" in warning_of(build_plan(FAIL_OVER._replace(only_checks=True), site))
     assert refused(OPEN, lost(*site.backups, on_dr=RECOVERED, target_data_loss=7200)) == {"NEWER_BACKUP": True}
 
 
@@ -445,7 +445,7 @@ def test_the_old_production_may_run_until_the_approval() -> None:
 
 def test_old_data_is_announced_and_restored_and_only_clients_are_kept_out() -> None:
     late = {"now": backup(1).taken.earliest + 20 * 86400, "unread": ("the store s1", "the delivery host h")}
-    question = "20 days old (target: 26 hours). This run cannot read the store s1 or the delivery host h"
+    question = "20 days old (target: 1 day 2 h). This run cannot read the store s1 or the delivery host h"
     for goal, on_dr in ((OPEN, None), (FAIL_OVER, None), (FAIL_OVER, RECOVERED)):
         planned = build_plan(goal, lost(on_dr=on_dr, **late))
         assert not planned.refusals and question in warning_of(planned)
@@ -484,7 +484,7 @@ def test_a_declaration_ends_no_isolation_past_the_gate() -> None:
 @pytest.mark.parametrize(
     ("newer", "advice"),
     [
-        ([backup(2), backup(5, failed_on=SEALED)], "id2 has not been tried yet, and would lose 3 hours"),
+        ([backup(2), backup(5, failed_on=SEALED)], "id2 has not been tried yet, and would lose 3 h"),
         ([backup(2), backup(3, suspect="it has shrunk")], "dsm_backup_id=id2"),
         ([backup(2, suspect="it has shrunk")], "Restore id2 only if you know that it is good"),
         ([backup(2, "called off")], "Only if clients were last using its cluster"),

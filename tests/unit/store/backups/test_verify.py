@@ -77,7 +77,7 @@ def test_the_answer_is_one_sentence(filler: Filler, monkeypatch: pytest.MonkeyPa
     )
     for size in range(13):
         fill(filler, "ok", files=(("backup", archive(30_000 + size)),))
-    assert verify(filler).summary == "All 14 backups are intact. The newest is 52 minutes old."
+    assert verify(filler).summary == "All 14 backups are intact. The newest is 52 min old."
     assert verify(filler, slice="auto/7").summary.startswith("Read 2 of 14 backups and found no damage. The newest is")
     assert verify(filler, max_age=60).summary == "All 14 backups are intact, but the newest is too old."
 

@@ -99,7 +99,7 @@ def test_notes_that_are_not_understood_are_an_error(data: bytes, code: str) -> N
 def test_a_clock_that_is_behind_tells_no_age() -> None:
     assert [freshness.compute_age(1000, now) for now in (1060, 990, 0)] == [60, 0, None]
     assert freshness.format_age(-10) == "0 s"
-    assert freshness.format_age(-86400) == "an unknown time (the clock is at least 24 hours behind)"
+    assert freshness.format_age(-86400) == "an unknown time (the clock is at least 1 day behind)"
 
 
 def published(when: str, size: int = 100, started: str | None = None, mtime: str | None = None) -> manifest.Manifest:
@@ -162,7 +162,7 @@ def test_late() -> None:
     text = freshness.check_freshness(
         [published(SAID.at)], now=NOW, schedule=cron.parse_cron_schedule("0 * * * *"), grace=60.0
     )[0].message
-    assert "2026-11-22T11:00:00Z" in text and "2026-11-22T00:00:00Z" in text and "within 60 s" in text
+    assert "2026-11-22T11:00:00Z" in text and "2026-11-22T00:00:00Z" in text and "within 1 min" in text
 
 
 def test_stale_skewed_shrunk_and_absent() -> None:
@@ -173,7 +173,7 @@ def test_stale_skewed_shrunk_and_absent() -> None:
     assert codes(old, max_age=259200.0) == ["STALE"] and codes(old, max_age=9 * 86400.0) == []
     (told,) = freshness.check_freshness([old], now=NOW, max_age=259200.0)
     assert "taken at 2026-11-14T10:00:00Z and stored at 2026-11-22T11:59:00Z" in told.message
-    assert "8.1 days old; the limit is 3 days" in told.message
+    assert "8 days 2 h old; the limit is 3 days" in told.message
     assert codes(last, now=NOW - 3900) == [] and codes(last, now=NOW - 3901) == ["CLOCK_SKEW"]
     assert codes(published(SAID.at, 200), last, min_ratio=0.5) == []
     assert codes(published(SAID.at, 201), last, min_ratio=0.5) == ["SHRUNK"]
