@@ -253,6 +253,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     build_accept_spec,
     run_module,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.formatting import format_count
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.entered_times import check_rotation_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import attach_fix
@@ -326,7 +327,7 @@ def prune_backups(context: ModuleContext) -> ModuleOutcome:
         raise error
     summary = f"{'Would delete' if context.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
     if not deleted:
-        checked = "1 backup" if len(results["plan"]) == 1 else f"{len(results['plan'])} backups"
+        checked = format_count(len(results["plan"]), "backup")
         summary = f"Checked {checked} and {'would delete' if context.check_mode else 'deleted'} none."
     if run.plan.in_the_way:
         summary += (

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.output.entry_wording import capitalise
 from .._base.output.playbook_commands import build_command
 from .._base.problems import Way, list_ways
 
@@ -65,7 +66,7 @@ class DeliveryTry(t.NamedTuple):
 
     @property
     def sentence(self) -> str:
-        return f"{self.message[0].upper()}{self.message[1:]}."
+        return f"{capitalise(self.message)}."
 
     @property
     def ways(self) -> tuple[Way, ...]:

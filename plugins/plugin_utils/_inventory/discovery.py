@@ -872,7 +872,7 @@ def _format_cluster_comments(cluster: Result) -> list[str]:
     nodes = len(cluster["nodes"])
     fingerprint = _replace_unprintable(cluster["fingerprint"])
     return [
-        f"# {nodes} node{'s' if nodes != 1 else ''}, fingerprint of the Kubernetes CA: {fingerprint}",
+        f"# {format_count(nodes, 'node')}, fingerprint of the Kubernetes CA: {fingerprint}",
         *(f"# {spot['code']}: {_replace_unprintable(spot['message'])}" for spot in cluster.get("thin_spots") or ()),
     ]
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
+from ...module_utils._base.output.formatting import format_list
 from ...module_utils._base.output.pasteable_commands import merge_variables
 from ...module_utils._base.output.playbook_commands import THIS_RUN, AnsibleCommand, build_rerun
 from ...module_utils._base.output.summary_fields import Entry, SummaryFields, list_commands
@@ -138,8 +139,7 @@ def _build_override(
     if override is None:
         return []
     soft = [problem for problem in problems if not problem.is_hard]
-    *others, last = dict.fromkeys(problem.code for problem in soft)
-    codes = f"{', '.join(others)} and {last}" if others else last
+    codes = format_list(dict.fromkeys(problem.code for problem in soft))
     risk = next((words for risk, words in _RISKS.items() if any(one.risk == risk for one in soft)), _RISKS[DATA_LOSS])
     # An entry without a code or a fix, such as the list of unreachable hosts, does not stop the run.
     hard = [problem for problem in problems if problem.is_hard and (problem.code or problem.ways)]

@@ -12,6 +12,7 @@ import typing as t
 from collections import Counter
 from dataclasses import replace
 
+from ...module_utils._base.output.entry_wording import capitalise
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.problems import UNCHECKED, Problem, Way
 from ...module_utils._base.settings import unreadable_variables
@@ -105,7 +106,7 @@ def describe_scp_doubt(hostvars: ByHost, standby: t.Collection[str], account: Kn
 def list_scp_notes(hostvars: ByHost, standby: t.Collection[str], account: Known) -> list[str]:
     """Return the result of :func:`describe_scp_doubt` as a note."""
     doubt = describe_scp_doubt(hostvars, standby, account)
-    return [f"{doubt[0].upper()}{doubt[1:]}. {old_scp.SEE}."] if doubt else []
+    return [f"{capitalise(doubt)}. {old_scp.SEE}."] if doubt else []
 
 
 def list_first_backup_hints(result: Known, host: str) -> list[str]:

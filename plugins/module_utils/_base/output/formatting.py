@@ -100,6 +100,12 @@ def format_count(amount: int, singular: str, many: str = "") -> str:
     return f"{amount:,} {singular if amount == 1 else many or singular + 's'}"
 
 
+def format_list(words: t.Iterable[str], conjunction: str = "and") -> str:
+    """Join one or more words: ``a, b and c``."""
+    *others, last = words
+    return f"{', '.join(others)} {conjunction} {last}" if others else last
+
+
 def format_sentence(message: str) -> str:
     """End a message with a full stop, and capitalise it unless its first word could be a name."""
     if _ORDINARY_BEGINNING.match(message):

@@ -14,6 +14,7 @@ import functools
 import typing as t
 from dataclasses import dataclass, field
 
+from ..._base.output.formatting import format_count
 from ..._base.problems import Problem
 from ..._cluster.log_records import BackupRecord
 from ..ledger.events import list_manifest_contradictions
@@ -184,6 +185,6 @@ def describe_unchecked_backups(reasons: t.Iterable[str]) -> str:
     given = [reason for reason in reasons if reason]
     if not given:
         return ""
-    subject = "1 backup was" if len(given) == 1 else f"{len(given):,} backups were"
+    subject = format_count(len(given), "backup was", "backups were")
     why = "; ".join(dict.fromkeys(given))
     return f"{subject} not checked for completeness: {why}. A rehearsal will show whether a backup can be restored."
