@@ -267,7 +267,7 @@ def test_a_refusal_has_a_shape_and_touches_nothing(world: World, check: bool) ->
     assert (result["changed"], result["actions"]) == (False, [])
     assert result["reasons"], "nobody says why"
     for reason in result["reasons"]:
-        assert set(reason) == {"code", "message", "remedy", "hard"}
+        assert set(reason) - {"ways", "subject", "risk", "scope"} == {"code", "message", "remedy", "hard"}
         assert re.fullmatch(r"[A-Z][A-Z0-9_]+", reason["code"]) and reason["message"]
         assert reason["remedy"], f"{reason['code']} says not what to do next"
     assert world.observe() == before

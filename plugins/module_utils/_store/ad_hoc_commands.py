@@ -18,10 +18,6 @@ def build_store_command(module: str, **options: str) -> AnsibleCommand:
     return AnsibleCommand("", ad_hoc=f"dsm_store -b -m kmsops.fortanix_dsm.{module} -a {shlex.quote(arguments)}")
 
 
-def format_store_command(module: str, **options: str) -> str:  # LEGACY
-    return build_store_command(module, **options).line
-
-
 def _quote_value(value: str) -> str:
     """Quote a value for Ansible, which splits the arguments again after the shell."""
     return value if shlex.quote(value) == value else json.dumps(value, ensure_ascii=False)

@@ -100,5 +100,4 @@ def _only_repeats_run(run: RunNotes, step: Entry) -> bool:
 
 
 def _launches_a_workflow(run: RunNotes, entries: t.Iterable[Entry]) -> bool:
-    launches = [format_pasteable_command(run, command) for command in list_commands(entries)]
-    return any(launch.startswith(awx_launch.LAUNCH_WORKFLOW) for launch in launches)
+    return any(awx_launch.launches_workflow(run.awx_job, command) for command in list_commands(entries))

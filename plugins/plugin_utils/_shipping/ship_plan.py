@@ -304,7 +304,7 @@ def plan_source_hashes(
         if "hashes" not in answer:
             problem = diagnose_result(answer)
             what = "is unreachable" if problem and problem.is_silence else "did not hash any files"
-            why = problem.why if problem and not problem.is_silence else answer.get("msg")
+            why = problem.message if problem and not problem.is_silence else answer.get("msg")
             reasons.append(_build_no_hash_reason(source, what, why))
             continue
         found[source["address"]] = answer["hashes"]

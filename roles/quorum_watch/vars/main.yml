@@ -24,11 +24,13 @@ __quorum_watch_files:
   - _base/errors.py
   - _base/filesystem/atomic_write.py
   - _base/filesystem/text_encoding.py
+  - _base/harm.py
+  - _base/manual_steps.py
   - _base/names.py
   - _base/output/playbook_commands.py
-  - _base/output/rerun_offers.py
   - _base/parsers/certificate.py
   - _base/parsers/pem.py
+  - _base/problems.py
   - _base/process/site_commands.py
   - _base/reasons.py
 __quorum_watch_reasons: >-

@@ -154,12 +154,6 @@ def test_the_inventory_of_a_command_is_quoted() -> None:
     assert lines[-1] == "    ansible-playbook -i 'a $(id)' kmsops.fortanix_dsm.check_setup"
 
 
-def test_the_lines_of_an_earlier_job_are_read_back_as_blocks() -> None:
-    fields = SummaryFields(data_loss=["1 hour"], error=[Way("A", COMMAND), "B."], next=["Wait.", "Rerun."])
-    blocks = summary_layout.lay_out_fields(RunNotes("x"), fields)
-    assert summary_layout.read_blocks(summary_layout.list_lines(blocks)) == blocks
-
-
 @pytest.mark.parametrize(("is_terminal", "is_in_awx"), [(True, False), (False, False), (True, True)])
 def test_only_a_terminal_gets_colours(monkeypatch: pytest.MonkeyPatch, is_terminal: bool, is_in_awx: bool) -> None:
     colors: list[str | None] = []

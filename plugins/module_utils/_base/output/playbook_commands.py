@@ -26,8 +26,6 @@ HOST = "HOST"
 YOUR_NAME = "YOUR-NAME"
 #: Other spellings of that placeholder, including what Ansible keeps of an unquoted value with a space
 _PLACEHOLDER = re.compile(r"\W*your([\s_-]*name)?\W*", re.IGNORECASE)
-#: How a command line begins
-_COMMAND = re.compile(r"ansible(-playbook)? -i")
 
 
 class AnsibleCommand(t.NamedTuple):
@@ -39,7 +37,6 @@ class AnsibleCommand(t.NamedTuple):
     inventory: str = "inventory"
     #: The arguments of ``ansible``, quoted for a shell, if there is no playbook
     ad_hoc: str = ""
-    end: str = ""  # LEGACY
 
     def __hash__(self) -> int:
         return hash((self.playbook, self.check, self.ad_hoc))
@@ -115,20 +112,10 @@ def drop_unsafe_variables(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     }
 
 
-def reads_like_a_command(name: str) -> bool:
-    """Return whether a name, such as a delivered file's name, could be mistaken for a command in a summary."""
-    return bool(_COMMAND.search(name))
-
-
-def escape_command_lookalikes(text: str) -> str:
-    """Escape anything in the text that looks like a command."""
-    return _COMMAND.sub(lambda found: found[0].replace(" ", "\\x20"), text)
-
-
 def format_person(name: t.Any) -> str:
-    """Return a person's name on one line, escaped so that it cannot look like a command."""
+    """Return a person's name on one line."""
     printable = "".join(letter if letter.isprintable() else " " for letter in str(name or ""))
-    return escape_command_lookalikes(" ".join(printable.split()))
+    return " ".join(printable.split())
 
 
 def format_value(value: t.Any) -> str:
@@ -154,11 +141,6 @@ def format_extra_var(variable: str, value: t.Any) -> str:
     return f"-e {variable}={text}"
 
 
-#: Options with which a person confirms a wipe, or accepts a cluster as production
-ATTESTED = format_extra_var("dsm_attested_by", YOUR_NAME)
-ACCEPTED = format_extra_var("dsm_accepted_by", YOUR_NAME)
-
-
 def is_name_placeholder(name: str) -> bool:
     """Whether a command was pasted without replacing :data:`YOUR_NAME`."""
     return bool(_PLACEHOLDER.fullmatch(name))
@@ -168,25 +150,3 @@ def format_command(playbook: str, *options: str, **variables: str) -> str:
     """Return the command that runs one of the collection's playbooks."""
     given = [format_extra_var(name, value) for name, value in variables.items()]
     return " ".join([f"ansible-playbook -i inventory kmsops.fortanix_dsm.{playbook}", *given, *options])
-
-
-def format_prepare_command(host: str = HOST) -> str:
-    """Return the command that prepares a DR node."""
-    return format_command("prepare_dr_node", dsm_confirm=host)
-
-
-def format_back_out_command(host: str = HOST) -> str:
-    """Return the command that abandons a DR node's preparation."""
-    return format_command("prepare_dr_node", dsm_confirm=host, dsm_back_out="true")
-
-
-def format_rehearse_command(host: str = HOST) -> str:
-    """Return the command that rehearses the recovery on a DR node."""
-    return format_command("rehearse", dsm_rehearsal_host=host)
-
-
-#: The fix for late backups
-CHECK_BACKUP_JOB = (
-    "Check DSM's backup job, its password and the free space on the delivery host. Then start a backup: "
-    + format_command("ship_backups", dsm_backup_now="true")
-)

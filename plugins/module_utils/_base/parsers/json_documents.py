@@ -27,9 +27,6 @@ _CANONICAL = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_asci
 _KEYS: dict[str, str] = {}
 
 
-DocumentProblem = Problem  # LEGACY
-
-
 def serialise_problems(problems: Iterable[Problem]) -> list[dict[str, str]]:
     """Return only the code and message of each problem, as manifests and the results about backups record them."""
     return [{"code": problem.code, "message": problem.message} for problem in problems]

@@ -113,7 +113,7 @@ def _build_config_facts(host: str, site: Site) -> Data:
 def _explain_silence(host: str, site: Site, reports: ModuleReports) -> Data:
     """Return the reason why a host has not reported. The ``access`` key is private."""
     if problem := site.inaccessible.get(host):
-        return {"silence": problem.why, "access": problem._asdict()}
+        return {"silence": problem.message, "access": problem.as_dict()}
     return {"silence": "no answer over SSH" if host in reports["silent"] else "it was not queried"}
 
 

@@ -156,7 +156,7 @@ class ModuleReports(t.TypedDict, total=False):
 
 def read_access_problems(reports: ModuleReports) -> dict[str, AccessProblem]:
     """Return the hosts that could not be queried for a reason other than being unreachable."""
-    problems = {host: AccessProblem.from_result(result) for host, result in reports.get("silent", {}).items() if result}
+    problems = {host: AccessProblem.from_dict(result) for host, result in reports.get("silent", {}).items() if result}
     return {host: problem for host, problem in problems.items() if not problem.is_silence}
 
 
@@ -166,7 +166,7 @@ def read_store_problem(reports: ModuleReports, store: str) -> AccessProblem | No
         return read_access_problems(reports).get(store)
     missing = reports.get("missing_store", {}).get(store)
     if missing and not reports["ledger"].get(store):
-        return AccessProblem.from_result(missing)
+        return AccessProblem.from_dict(missing)
     return None
 
 
