@@ -12,7 +12,7 @@ version_added: 0.1.0
 description:
   - "Reads each backup in full. Checks the manifest, and the existence, size and SHA-256 of each file. For known
     formats, it also checks the structure: archives are read to their end marker, and Cassandra tables are compared with
-    their own digests and tables of contents."
+    their own digests, tables of contents and C(manifest.json)."
   - The supported archive formats are tar, zip, gzip, bzip2, xz, zstd and lz4. The last two require the programs of the
     same names. If a backup's structure cannot be read to the end, the backup is reported as not checked rather than
     failed.

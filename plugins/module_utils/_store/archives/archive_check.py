@@ -30,8 +30,11 @@ from .streams import SIP, JoinedFile, UnpackBudget, UnpackLimitError
 UNPACKED_BASE, UNPACKED_RATIO = 128 << 20, 100
 #: The problem code for a backup that exceeds the unpack limit
 OVER_LIMIT = "UNPACKS_TOO_LARGE"
-#: Maximum number of missing components that are reported for a table.
-_MOST_REPORTED = 10
+#: Reasons why a snapshot is not known to be complete. They are not damage, because older Cassandra versions write a
+#: wrong manifest for a table with an index.
+LACKS_SSTABLES = f"the snapshot lacks SSTables that Cassandra's {sstable.MANIFEST} lists"
+UNLISTED_SSTABLES = f"Cassandra's {sstable.MANIFEST} does not list all of the snapshot's SSTables"
+UNREADABLE_MANIFEST = f"Cassandra's {sstable.MANIFEST} is invalid or too large"
 _DIGEST = "Digest.crc32"
 _NOT_IN_TEXT = re.compile(rb"[\x00-\x08\x0e-\x1f]|\A-----BEGIN ")
 
@@ -89,6 +92,7 @@ class _BackupFiles:
         series = split_files.find_file_series({path for path in self.sizes if not self._is_sidecar(path)})
         self._series = {one.paths[0]: one for one in series}
         self._later_parts = _find_later_parts(series)
+        self._data_files = sstable.group_data_files(self.sizes)
         self._read_as_parts: set[str] = set()
         self._kinds: set[str] = set()
         self._not_checked: set[str] = set()
@@ -98,6 +102,8 @@ class _BackupFiles:
         table = path.rpartition("-")[0]
         if f"{table}-{sstable.CONTENTS}" in self.sizes or f"{table}-{_DIGEST}" in self.sizes:
             self._read_component(path, table)
+        elif self._data_files and posixpath.basename(path) == sstable.MANIFEST:
+            self._read_manifest(path)
         elif path not in self._read_as_parts:
             self._read_file(path)
 
@@ -111,8 +117,25 @@ class _BackupFiles:
         """Read an SSTable component. It is not treated as an archive, even if its data starts like a zstd file."""
         self._kinds.add("snapshot")
         self.problems.extend(_check_sstable(self._directory, path, self.sizes))
-        if f"{table}-{_DIGEST}" not in self.sizes:
-            self._not_checked.add(f"a table of Cassandra has no {_DIGEST}")
+        for component in (sstable.CONTENTS, _DIGEST, sstable.DATA):
+            if f"{table}-{component}" not in self.sizes:
+                self._not_checked.add(f"a table of Cassandra has no {component}")
+
+    def _read_manifest(self, path: str) -> None:
+        """Compare a table's SSTables with its ``manifest.json``. Another program's manifest is an ordinary file."""
+        with open(self._place(path), "rb") as file:
+            listed = sstable.parse_manifest(file.read(sstable.LONGEST_MANIFEST + 1))
+        present = self._data_files.get(posixpath.dirname(path), set())
+        if listed is None and not present:
+            self._read_file(path)
+        elif listed is None:
+            self._not_checked.add(UNREADABLE_MANIFEST)
+        elif missing := listed - present:
+            if LACKS_SSTABLES not in self._not_checked:
+                self._remark(f"The snapshot may be incomplete: it lacks {len(missing)} of the SSTables in {path}.")
+            self._not_checked.add(LACKS_SSTABLES)
+        elif present != listed:
+            self._not_checked.add(UNLISTED_SSTABLES)
 
     def _read_file(self, path: str) -> None:
         if gap := self._gap(path):
@@ -207,10 +230,11 @@ def _read_size(path: str) -> int:
 def _check_sstable(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[Problem]:
     """Yield the SSTable problems revealed by one component file.
 
-    ``TOC.txt`` lists the other components, and ``Digest.crc32`` contains the data file's CRC.
+    ``TOC.txt`` shows which essential components this SSTable has. It may also list index files that never existed.
+    ``Digest.crc32`` contains the data file's CRC.
     """
     table, _dash, component = path.rpartition("-")
-    data = f"{table}-Data.db"
+    data = f"{table}-{sstable.DATA}"
     if not table or component not in (sstable.CONTENTS, _DIGEST):
         return
     with open(os.path.join(directory, path), "rb") as file:
@@ -218,9 +242,9 @@ def _check_sstable(directory: str, path: str, listed: t.Container[str]) -> t.Ite
     if component == sstable.CONTENTS and len(content) > sstable.LONGEST_CONTENTS:
         yield Problem("BAD_CONTENTS", f"{path} is larger than any table of contents that Cassandra writes")
     elif component == sstable.CONTENTS:
-        needed = [f"{table}-{suffix}" for suffix in sstable.parse_toc(content) if suffix not in sstable.REBUILT]
-        for name in [file_name for file_name in needed if file_name not in listed][:_MOST_REPORTED]:
-            yield Problem("COMPONENT_MISSING", f"{name} is missing")
+        for needed in sorted(set(sstable.parse_toc(content)).intersection(sstable.ESSENTIAL)):
+            if f"{table}-{needed}" not in listed:
+                yield Problem("COMPONENT_MISSING", f"{table}-{needed} is missing")
     elif data in listed:
         checksum = 0
         for piece in read_in_chunks(os.path.join(directory, data)):

@@ -2,15 +2,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Handles SSTable component files, such as ``da-1-bti-Data.db``, and the ``TOC.txt`` listing them. No side effects."""
+"""Handles SSTable component files, such as ``da-1-bti-Data.db``, and Cassandra's lists of them. No side effects.
+
+An SSTable's ``TOC.txt`` lists its components. The ``manifest.json`` of a table's snapshot lists its SSTables.
+"""
 
 from __future__ import annotations
 
-from typing import Mapping
+import collections
+import json
+import posixpath
+from typing import Iterable, Mapping
 
 CONTENTS = "TOC.txt"
-#: Cassandra rebuilds these components if they are missing.
-REBUILT = ("Summary.db", "Filter.db")
+DATA = "Data.db"
+MANIFEST = "manifest.json"
+#: Cassandra cannot load an SSTable that has lost one of these. It rebuilds or does without all other components.
+ESSENTIAL = (DATA, "CompressionInfo.db", "Index.db", "Partitions.db", "Rows.db", "Statistics.db")
+#: Size limit (bytes), enough for about 20,000 SSTables in one table
+LONGEST_MANIFEST = 1 << 20
 #: Size limit (bytes). Cassandra lists a dozen components.
 LONGEST_CONTENTS = 64 << 10
 #: Components that are never empty. Others, such as the index of wide partitions and the markers of a secondary index,
@@ -42,3 +52,38 @@ def toc_lists_all_files(contents: str, sizes: Mapping[str, int]) -> bool:
     """
     table = contents[: -len(CONTENTS)]
     return sizes.get(contents) == sum(len(path) - len(table) + 1 for path in sizes if path.startswith(table))
+
+
+def parse_manifest(contents: bytes) -> set[str] | None:
+    """Return the data files that a ``manifest.json`` lists, or None if it is too large or not in Cassandra's format.
+
+    The names come from an untrusted host. Compare them with other names, but never open or print them.
+    """
+    if len(contents) > LONGEST_MANIFEST:
+        return None
+    try:
+        # Older Python versions take very long to convert a huge integer.
+        document = json.loads(contents, parse_int=float)
+    except (ValueError, RecursionError):
+        return None
+    files = document.get("files") if isinstance(document, dict) else None
+    if not isinstance(files, list) or not all(isinstance(name, str) and name.endswith(f"-{DATA}") for name in files):
+        return None
+    return set(files)
+
+
+def group_data_files(paths: Iterable[str]) -> dict[str, set[str]]:
+    """Return the data files in each table's directory, named as in its ``manifest.json``.
+
+    A secondary index keeps its SSTables in a subdirectory whose name begins with a dot.
+    """
+    tables = collections.defaultdict(set)
+    for path in paths:
+        if not path.endswith(f"-{DATA}"):
+            continue
+        directory, name = posixpath.split(path)
+        parent, index = posixpath.split(directory)
+        if index.startswith("."):
+            directory, name = parent, f"{index}/{name}"
+        tables[directory].add(name)
+    return dict(tables)

@@ -414,7 +414,7 @@ def test_a_table_is_checked_by_its_digest_although_it_begins_like_zstd(tmp_path:
     assert outcome(tmp_path, {**files, "nb-1-big-Digest.crc32": b"%d" % zlib.crc32(chunks)}) == "complete"
 
 
-@pytest.mark.parametrize("component", ["Data.db", "Index.db", "Statistics.db", "Digest.crc32"])
+@pytest.mark.parametrize("component", ["Data.db", "Index.db", "Statistics.db"])
 def test_each_missing_component_is_found(table: Path, component: str) -> None:
     (table / "t" / f"nb-1-big-{component}").unlink()
     assert check(table) == ("snapshot", ["COMPONENT_MISSING"])
@@ -424,10 +424,10 @@ def test_each_missing_component_is_found(table: Path, component: str) -> None:
     ("listed", "missing"),
     [
         (b"Data.db\nSummary.db\nFilter.db\n", 0),
-        (b"Data\xff.db\n", 1),
-        (b"".join(b"%d.db\n" % n for n in range(5000)), 10),
+        (b"Data\xff.db\nRows.db\n", 1),
+        (b"Rows.db\n" * 5000, 1),
     ],
-    ids=["Cassandra builds them anew", "unreadable", "of many some are told"],
+    ids=["Cassandra builds them anew", "partly unreadable", "reported once"],
 )
 def test_what_a_table_of_contents_lists_beyond_its_files(table: Path, listed: bytes, missing: int) -> None:
     (table / "t" / "nb-1-big-TOC.txt").write_bytes(listed)
