@@ -61,6 +61,13 @@ options:
       - Use this to check that two addresses point to the same cluster. Write the canary through one of them and check
         it through the other.
     type: str
+  patience:
+    description:
+      - With O(state=proved), how many seconds to keep retrying while the API is unreachable or responds with status
+        408, 429 or 5xx. A definite answer, such as a refused login or a wrong key, is never retried.
+    type: float
+    default: 0
+    version_added: 0.8.0
   run_id:
     description: Identifier of the run. Recorded in the description of keys that this run creates.
     type: str
@@ -181,6 +188,7 @@ recovery_point_seconds:
   sample: 314.0
 """
 
+import time
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_app, canary_rules
@@ -188,6 +196,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary im
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import (
     ApiClient,
     ApiEndpoint,
+    ApiError,
     InterceptedError,
     build_api_login_spec,
 )
@@ -207,6 +216,7 @@ ARGUMENT_SPEC = dict(
     reference_time={"type": "str"},
     minimum_sequence={"type": "int"},
     expected={"type": "str"},
+    patience={"type": "float", "default": 0},
     run_id={"type": "str"},
 )
 MODULE_RULES = {
@@ -214,12 +224,27 @@ MODULE_RULES = {
     "mutually_exclusive": [("api_key", "user")],
     "required_together": [("user", "password")],
 }
+_RETRY_SECONDS = 5
 
 
-def run_canary_session(context: ModuleContext) -> ModuleOutcome:
-    """Log in, perform the action that ``state`` specifies, and always log out."""
+def run_canary(context: ModuleContext) -> ModuleOutcome:
+    """Perform the action that ``state`` specifies. Only a check is retried, because it changes nothing."""
     params = context.params
     refuse_unless_accepted(_check_options(params), (), "The cluster was not queried.")
+    deadline = time.monotonic() + params["patience"]
+    while True:
+        try:
+            return _run_session(context)
+        except ApiError as error:
+            may_retry = params["state"] == "proved" and error.is_temporary
+            if not may_retry or time.monotonic() >= deadline:
+                raise
+        time.sleep(_RETRY_SECONDS)
+
+
+def _run_session(context: ModuleContext) -> ModuleOutcome:
+    """Log in, perform the action once, and always log out."""
+    params = context.params
     api = ApiClient(ApiEndpoint(**params["endpoint"]), params["ca_path"], params["timeout"], params["ca_pem"])
     api.log_in(params["api_key"], params["user"], params["password"], params["account_id"])
     try:
@@ -312,7 +337,7 @@ def _check_options(params: dict[str, t.Any]) -> list[Problem]:
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, run_canary_session, **MODULE_RULES)
+    run_module(ARGUMENT_SPEC, run_canary, **MODULE_RULES)
 
 
 if __name__ == "__main__":

@@ -83,6 +83,13 @@ class ApiError(DsmError):
         self.status = status
         self.connected = connected
 
+    @property
+    def is_temporary(self) -> bool:
+        """Whether the service was busy or unavailable, so that the same request may succeed later."""
+        if self.status is None:
+            return self.kind in ("refused", "timeout", "no_route", "reset")
+        return self.status in (408, 429) or self.status >= 500
+
 
 class InterceptedError(ApiError):
     """A firewall or proxy responded instead of DSM, so the response says nothing about the credential or key."""

@@ -6,12 +6,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from dsm_api import HOST, Site
 from module_run import Answer, run
 from standin.vault import NotAllowed
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
+from ansible_collections.kmsops.fortanix_dsm.plugins.modules import canary as canary_module
 
 
 @pytest.fixture
@@ -57,8 +61,6 @@ def test_read_only_needs_a_request_that_reads(app: Site) -> None:
 
 def test_only_the_three_documented_questions_are_sent(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     sent: list[str] = []
-    from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
-
     real = client.ApiClient.request
 
     def spy(self: Any, method: str, path: str, *rest: Any, **more: Any) -> Any:
@@ -274,6 +276,72 @@ def test_a_refused_log_in_tells_nothing_about_the_credential(app: Site, secret: 
     answer = canary(app, "proved")
     assert answer.failed and answer.result["error_code"] == "API_STATUS"
     assert secret not in answer.text
+
+
+@pytest.fixture
+def pauses(monkeypatch: pytest.MonkeyPatch) -> list[float]:
+    """The pauses of the canary module, which only advance its clock."""
+    found: list[float] = []
+    monkeypatch.setattr(canary_module, "time", SimpleNamespace(sleep=found.append, monotonic=lambda: sum(found)))
+    return found
+
+
+def disturb(monkeypatch: pytest.MonkeyPatch, ending: str, *answers: client.ApiResponse | client.ApiError) -> None:
+    """Give these answers to the next requests whose path has this ending."""
+    real, left = client.ApiClient.request, list(answers)
+
+    def request(self: Any, method: str, path: str, *rest: Any, **more: Any) -> Any:
+        answer = left.pop(0) if left and path.endswith(ending) else real(self, method, path, *rest, **more)
+        if isinstance(answer, Exception):
+            raise answer
+        return answer
+
+    monkeypatch.setattr(client.ApiClient, "request", request)
+
+
+@pytest.mark.parametrize(
+    ("ending", "answer"),
+    [
+        ("/auth", client.ApiResponse(429, b"")),
+        ("/decrypt", client.ApiResponse(503, b"")),
+        ("/info", client.ApiResponse(429, b"<html>", intercepted="the response is a web page")),
+        ("/macverify", client.ApiError("interrupted", "reset")),
+    ],
+)
+def test_a_check_outlasts_a_busy_service(
+    app: Site, monkeypatch: pytest.MonkeyPatch, pauses: list[float], ending: str, answer: Any
+) -> None:
+    canary(app, "written")
+    disturb(monkeypatch, ending, answer, answer)
+    assert canary(app, "proved", patience=60).result["sequence"] == 1
+    assert len(pauses) == 2
+
+
+@pytest.mark.parametrize(
+    ("state", "ending", "answer", "code", "waited"),
+    [
+        ("proved", "/auth", client.ApiResponse(503, b""), "API_STATUS", 60),
+        ("proved", "/auth", client.ApiResponse(401, b""), "API_STATUS", 0),
+        ("proved", "/auth", client.ApiError("untrusted", "tls"), "API_TLS", 0),
+        ("proved", "/decrypt", client.ApiResponse(400, b""), "CANARY_NOT_PROVED", 0),
+        ("proved", "/macverify", client.ApiResponse(200, b'{"result": false}'), "CANARY_NOT_PROVED", 0),
+        ("written", "/encrypt", client.ApiResponse(503, b""), "API_STATUS", 0),
+    ],
+)
+def test_only_a_check_without_a_definite_answer_is_retried(
+    app: Site,
+    monkeypatch: pytest.MonkeyPatch,
+    pauses: list[float],
+    state: str,
+    ending: str,
+    answer: Any,
+    code: str,
+    waited: int,
+) -> None:
+    canary(app, "written")
+    disturb(monkeypatch, ending, *[answer] * 20)
+    assert canary(app, state, patience=60).result["error_code"] == code
+    assert sum(pauses) == waited
 
 
 def test_a_time_without_zone_is_refused_before_anything_is_asked(app: Site) -> None:

@@ -24,6 +24,7 @@
     api_key: "{{ __carry_out_api_key }}"
     name: "{{ __carry_out_canary_name }}"
     state: proved
+    patience: 60
     reference_time: "{{ 'dsm_disaster_at' | kmsops.fortanix_dsm._setting | string | default(omit, true) }}"
   delegate_to: "{{ __carry_out_api_host }}"
   become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
