@@ -19,6 +19,7 @@ from unittest import mock
 
 from site_constants import TLS
 from site_files import TOP, files_of, is_own_path
+from site_network import Network
 from site_world import World
 
 
@@ -39,6 +40,10 @@ def command(world: World, argv: Sequence[str]) -> str:
         return f"OpenSSH_{world.hosts[world.here].openssh}"
     if program == "id":
         return "0"
+    if any("SSH_CONNECTION" in word for word in words):
+        return f"{world.hosts['localhost'].address} 50000 {world.hosts[world.here].address} 22"
+    if program == "ssh-keyscan":
+        return scan_host_key(world, words[-1], int(words[words.index("-p") + 1]))
     if any("/proc/$PPID/exe" in word for word in words):
         return "/usr/bin/python3"
     if any("df --output" in word for word in words):
@@ -68,6 +73,16 @@ def command(world: World, argv: Sequence[str]) -> str:
     elif not program.endswith("/python3") and program not in ("sh", "complain"):
         raise NotImplementedError(f"{program} is no command of the simulated site")
     return ""
+
+
+def scan_host_key(world: World, address: str, port: int) -> str:
+    """Return the output of ``ssh-keyscan``. Every host's SSH server listens on port 22."""
+    try:
+        there = Network(world, world.hosts[world.here]).reach(address, port)
+    except OSError:
+        return ""
+    key = TOP / "hosts" / there.name / "etc/ssh/ssh_host_ed25519_key.pub"
+    return f"{address} {key.read_text()}" if port == 22 and key.exists() else ""
 
 
 def built(args: Mapping[str, Any]) -> str:

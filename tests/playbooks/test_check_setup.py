@@ -12,7 +12,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from playbook_site import API_CA, API_KEY, BACKUP, NODES, Site
 from site_appliance import CONFIG_PATH, SETTINGS
 
-READING = {"command", "id", "sh", "stat", "cluster_info", "backup_info", "ledger", "canary", "delivery_trial"}
+READING = {"command", "id", "sh", "ssh-keyscan", "stat", "cluster_info", "backup_info", "ledger", "canary", "delivery_trial"}
 
 
 def prepare(site: Site) -> None:

@@ -35,6 +35,7 @@ from .sources import DEEPEST
 #: An unfinished copy is abandoned if it is unchanged for this many seconds, which exceeds any clock skew or pause.
 _GRACE = 604800.0
 _ELSEWHERE = "Use the absolute path of a directory that the user can write to and that no other process writes to."
+_OTHER_ROUTE = "If the store needs another address or port, set dr_restore_push_address or dr_restore_push_port."
 
 
 def find_newest_usable_backup(store: ClusterStore) -> str:
@@ -79,6 +80,10 @@ def stage_backup(options: arguments.Options, write: bool) -> tuple[bool, dict[st
         except OSError as error:
             what = f"{link.endpoint.label}: {error.filename or copy.top}: {error.strerror}."
             raise Refused(what, "BAD_TARGET", _ELSEWHERE) from None
+        except Refused as error:
+            if error.code == "SSH_UNREACHABLE":
+                raise Refused(error.message, error.code, [*error.ways, _OTHER_ROUTE]) from None
+            raise
     staged = {**build_staged_result(copy.manifest, copy.target), "host": push["host"]}
     return changed, {"cluster_id": staged["cluster_id"], "staged": staged, **copy.meter.returns()}
 

@@ -26,6 +26,29 @@
   changed_when: false
   register: __carry_out_login
 
+# An alias, a tunnel or a port in the controller's SSH configuration is not valid on the store.
+- name: Find the address and port at which the node accepted Ansible's connection
+  ansible.builtin.command:
+    argv: [sh, -c, echo "$SSH_CONNECTION"]
+    stdin: ''
+  vars:
+    ansible_become: false
+  changed_when: false
+  register: __carry_out_session
+
+- name: Test the possible routes from the store to the node
+  kmsops.fortanix_dsm.lenient_command:
+    argv: [ssh-keyscan, -t, "ed25519,ecdsa,rsa", -p, "{{ __dsm_route.port | string }}", --, "{{ __dsm_route.address }}"]
+    stdin: ''
+  delegate_to: "{{ __carry_out_store_host }}"
+  loop: "{{ __carry_out_routes }}"
+  loop_control:
+    loop_var: __dsm_route  # noqa: loop-var-prefix[wrong]
+  changed_when: false
+  failed_when: false
+  when: __carry_out_routes | length > 1
+  register: __carry_out_scans
+
 - name: Copy the backup to the node
   block:
     - name: Authorise the store's SSH key temporarily

@@ -8,8 +8,8 @@
     cluster_id: "{{ carry_out_plan.restores.backup.cluster_id }}"
     id: "{{ carry_out_plan.restores.backup.id }}"
     push:
-      host: "{{ carry_out_push_address | default(carry_out_plan.restores.address, true) }}"
-      port: "{{ carry_out_push_port }}"
+      host: "{{ __carry_out_route.address }}"
+      port: "{{ __carry_out_route.port }}"
       user: "{{ __carry_out_user }}"
       path: "{{ carry_out_staging }}"
       key_file: "{{ __carry_out_store_key }}"

@@ -108,6 +108,13 @@
       ansible.builtin.import_tasks: read_ssh_release.yml
       when: __setup_check_is_node | bool
 
+    - name: Test the route from the store to the DR node
+      ansible.builtin.include_tasks: try_store_route.yml
+      when:
+        - "'dsm_dr_nodes' in __setup_check_known.kinds"
+        - __setup_check_store | length > 0
+        - hostvars[__setup_check_store].__setup_check_user.rc | default(1) | kmsops.fortanix_dsm._from_host == 0
+
     # Do not use this variable's default, because a failed login could lock production's account.
     - name: Deliver a test file as a restored cluster would, then remove it
       kmsops.fortanix_dsm.delivery_trial:
@@ -123,7 +130,7 @@
         ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting }}"
       failed_when: false
       when:
-        - inventory_hostname == groups[setup_check_groups.dsm_store | default('dsm_store', true)] | default([]) | first | default('')
+        - inventory_hostname == __setup_check_store
         - __setup_check_dr_node.dsm_recovery_backup | default({}, true) is truthy
         - not ansible_check_mode
       register: __setup_check_delivery
