@@ -12,7 +12,18 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from playbook_site import API_CA, API_KEY, BACKUP, NODES, Site
 from site_appliance import CONFIG_PATH, SETTINGS
 
-READING = {"command", "id", "sh", "ssh-keyscan", "stat", "cluster_info", "backup_info", "ledger", "canary", "delivery_trial"}
+READING = {
+    "command",
+    "id",
+    "sh",
+    "ssh-keyscan",
+    "stat",
+    "cluster_info",
+    "backup_info",
+    "ledger",
+    "canary",
+    "delivery_trial",
+}
 
 
 def prepare(site: Site) -> None:
@@ -28,6 +39,7 @@ def prepare(site: Site) -> None:
 @pytest.mark.core
 def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
     prepare(site)
+    site.hostvars["dr1"].update(ansible_ssh_port=9022)
     before = {name: file.content for name, file in site.save().files.items()}
     played = site.play("check_setup")
     assert {name: file.content for name, file in site.save().files.items()} == before
@@ -45,6 +57,14 @@ def test_a_destination_that_configure_backup_has_yet_to_write_blocks_nothing(sit
     site.variables["dsm_backup"] = {**BACKUP, "scp": {**BACKUP["scp"], "password": "of-dsmbackup"}}
     played = site.play("check_setup")
     assert played.code == 0, played.output
+
+
+@pytest.mark.slow(reason="unit tests judge the routes")
+def test_a_dr_node_that_the_store_cannot_reach_blocks_the_setup(site: Site) -> None:
+    prepare(site)
+    site.hostvars["dr1"]["dr_restore_push_port"] = 2222
+    played = site.play("check_setup")
+    assert played.code != 0 and played.codes == {"SSH_UNREACHABLE"}, played.output
 
 
 def test_an_unknown_login_of_nodetool_blocks_the_setup(site: Site) -> None:

@@ -15,8 +15,12 @@ CHANGES = ("isolate", "cluster_reset", "cluster_create", "restore", "unisolate")
 
 @pytest.mark.core
 def test_a_rehearsal_restores_in_isolation_and_leaves_the_node_as_it_was(prepared: Site) -> None:
+    # The controller uses a port forward, which the store cannot use.
+    prepared.hostvars.setdefault("dr1", {})["ansible_port"] = 9022
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert played.code == 0, played.output
+    (push,) = [call.args["push"] for call in played.calls if call.args.get("push")]
+    assert (push["host"], push["port"]) == (prepared.world.hosts["dr1"].address, "22")
     modules = [module for module, _host in played.ran(*CHANGES)]
     assert modules == ["isolate", "cluster_create", "restore", "cluster_reset", "unisolate"]
     (record,) = prepared.file("store1", STORE).glob("*/drills/*.json")

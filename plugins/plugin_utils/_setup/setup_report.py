@@ -45,6 +45,7 @@ from .._settings import (
     removed_options,
     schedule_targets,
 )
+from .._shipping import store_routes
 from . import config_selection, recovery_account
 
 Known = t.Mapping[str, t.Any]
@@ -69,6 +70,8 @@ _RESULTS = (
     "delivery",
     "account",
     "service",
+    "host_keys",
+    "routes",
 )
 
 
@@ -187,6 +190,7 @@ def build_setup_report(
         *_check_groups(setup),
         *_check_inventory_choices(setup),
         *_check_sources(setup),
+        *_check_store_routes(setup),
         *scp_risks,
         *_check_commands(setup),
         *_check_task_files(setup, inventories),
@@ -278,6 +282,14 @@ def _check_sources(setup: _Setup) -> list[Problem]:
         *setup_check.check_buckets(sources, setup.given.get("dsm_bucket_credentials"), listings),
         *setup_check.check_empty_buckets(production, listings),
     ]
+
+
+def _check_store_routes(setup: _Setup) -> t.Iterator[Problem]:
+    """Report the DR nodes to which the store cannot copy a backup."""
+    for host in setup.members["dsm_dr_nodes"]:
+        results = setup.results[host]
+        host_keys = str(results["host_keys"].get("stdout") or "")
+        yield from store_routes.check_store_route(setup.store_host, host, results["routes"], host_keys)
 
 
 def _check_recovery_backups(setup: _Setup) -> list[Problem]:

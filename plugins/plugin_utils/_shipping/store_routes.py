@@ -21,15 +21,15 @@ from .._settings import host_variables
 
 Known = t.Mapping[str, t.Any]
 
-_CONNECTION = ("ansible_ssh_host", "ansible_host", "ansible_ssh_port", "ansible_port")
+_CONNECTION = ("inventory_hostname", "ansible_ssh_host", "ansible_host", "ansible_ssh_port", "ansible_port")
 _SSH_PORT = 22
 
 
 class Route(t.TypedDict):
-    """Where the store connects to."""
+    """Where the store connects to. The program that connects validates both values."""
 
     address: str
-    port: int
+    port: str
 
 
 def list_store_routes(
@@ -40,10 +40,11 @@ def list_store_routes(
     :param session: the result of printing ``SSH_CONNECTION`` on the node
     :param remote_port: Ansible's port for hosts that do not have their own
     :param address: the operator's choice, which replaces all other addresses, or ""
-    :param port: likewise
+    :param port: the operator's choice, which replaces all other ports, or 0
     """
     given = host_variables.evaluate_variables(variables, _CONNECTION)
-    ansible_address = given.get("ansible_ssh_host") or given.get("ansible_host") or cluster_address
+    default_address = cluster_address or given.get("inventory_hostname")
+    ansible_address = given.get("ansible_ssh_host") or given.get("ansible_host") or default_address
     ansible_port = given.get("ansible_ssh_port") or given.get("ansible_port") or remote_port or _SSH_PORT
     sshd_address, sshd_port = _parse_session(str(session.get("stdout") or ""))
     possible = [
@@ -51,8 +52,11 @@ def list_store_routes(
         (names.parse_address(cluster_address) or cluster_address, sshd_port or ansible_port),
         (ansible_address, ansible_port),
     ]
-    chosen = dict.fromkeys((str(address or host), int(port or number)) for host, number in possible if number)
-    return [Route(address=host, port=number) for host, number in chosen if host]
+    # ansible-core 2.18 and older pass a number as a string.
+    chosen_port = "" if port == "0" else port
+    routes = [(address or host, chosen_port or number) for host, number in possible if number]
+    distinct = dict.fromkeys((str(host), str(number)) for host, number in routes if host)
+    return [Route(address=host, port=number) for host, number in distinct]
 
 
 def _parse_session(ssh_connection: str) -> tuple[str, int]:

@@ -38,12 +38,12 @@
 
 - name: Test the possible routes from the store to the node
   kmsops.fortanix_dsm.lenient_command:
-    argv: [ssh-keyscan, -t, "ed25519,ecdsa,rsa", -p, "{{ __dsm_route.port | string }}", --, "{{ __dsm_route.address }}"]
+    argv: [ssh-keyscan, -t, "ed25519,ecdsa,rsa", -p, "{{ __dsm_route.port }}", --, "{{ __dsm_route.address }}"]
     stdin: ''
   delegate_to: "{{ __carry_out_store_host }}"
   loop: "{{ __carry_out_routes }}"
   loop_control:
-    loop_var: __dsm_route  # noqa: loop-var-prefix[wrong]
+    loop_var: __dsm_route
   changed_when: false
   failed_when: false
   when: __carry_out_routes | length > 1

@@ -32,15 +32,15 @@
 
     - name: Connect from the store to the node's SSH server
       kmsops.fortanix_dsm.lenient_command:
-        argv: [ssh-keyscan, -t, "ed25519,ecdsa,rsa", -p, "{{ __dsm_route.port | string }}", --, "{{ __dsm_route.address }}"]
+        argv: [ssh-keyscan, -t, "ed25519,ecdsa,rsa", -p, "{{ __dsm_route.port }}", --, "{{ __dsm_route.address }}"]
         stdin: ''
       delegate_to: "{{ __setup_check_store }}"
       loop: >-
         {{ hostvars[inventory_hostname] | kmsops.fortanix_dsm._list_store_routes(
              __setup_check_session, __setup_check_known.dsm_address | default('', true), lookup('ansible.builtin.config', 'DEFAULT_REMOTE_PORT'),
-             dr_restore_push_address | default('', true), dr_restore_push_port | default('', true)) }}
+             dr_restore_push_address | default('', true), dr_restore_push_port | default(0, true)) }}
       loop_control:
-        loop_var: __dsm_route  # noqa: loop-var-prefix[wrong]
+        loop_var: __dsm_route
       changed_when: false
       failed_when: false
       when: __setup_check_host_keys.stdout is defined

@@ -16,7 +16,7 @@ KEYS = "ssh-ed25519 NODE root@dr1\n\nssh-rsa RSA root@dr1\n"
 
 def routes(variables: dict[str, Any], accepted: str = "", remote_port: int | None = None, **chosen: Any) -> list[str]:
     session = {"stdout": accepted and f"192.0.2.1 50000 {accepted}"}
-    options = {"address": "", "port": "", **chosen}
+    options = {"address": "", "port": "0", **chosen}
     found = store_routes.list_store_routes(variables, session, f"{OWN}/24", remote_port, **options)
     return [f"{route['address']} {route['port']}" for route in found]
 
@@ -40,7 +40,8 @@ def test_the_nodes_own_addresses_come_first(variables: dict[str, Any], accepted:
 
 
 @pytest.mark.parametrize(
-    ("ports", "port"), [({}, 2200), ({"ansible_port": 2201}, 2201), ({"ansible_port": 1, "ansible_ssh_port": 2202}, 2202)]
+    ("ports", "port"),
+    [({}, 2200), ({"ansible_port": 2201}, 2201), ({"ansible_port": 1, "ansible_ssh_port": 2202}, 2202)],
 )
 def test_without_a_session_the_port_follows_ansibles_precedence(ports: dict[str, int], port: int) -> None:
     assert routes({"ansible_host": OWN, **ports}, remote_port=2200) == [f"{OWN} {port}"]
