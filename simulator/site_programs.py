@@ -51,7 +51,8 @@ def command(world: World, argv: Sequence[str]) -> str:
     if any("ssh_host_" in word for word in words):
         root = TOP / "hosts" / world.here
         named = root / words[3].strip("/")
-        keys = "".join(path.read_text() for path in (named, *named.parent.glob("ssh_host_*_key.pub")) if path.exists())
+        paths = (named, *named.parent.glob("ssh_host_*_key.pub"))
+        keys = "\n".join(path.read_text() for path in paths if path.exists())
         authorized = root / "home" / words[-1] / ".ssh/authorized_keys"
         if world.delivers_as_configured and authorized.exists():
             return f"{keys}\nauthorized:{b64encode(authorized.read_bytes()).decode()}"
