@@ -4,7 +4,7 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Chooses the address and port at which the backup store reaches a node's SSH server. No side effects.
+"""Chooses the address and port at which the backup store reaches a node's SSH server.
 
 The controller may use an alias, a tunnel or a port that only its own SSH configuration knows. The store therefore tests
 the possible routes with ``ssh-keyscan``. A route works if it presents one of the node's host keys.
