@@ -34,7 +34,7 @@ def parse_typed_value(name: str, kind: str, value: t.Any) -> int | float | bool:
     refuse_unless_accepted(check_typed_value(name, kind, value), (), "A setting has an invalid value.")
     text = _read_text(value)
     if kind == "bool":
-        return boolean(text)
+        return bool(boolean(text))
     return int(float(text)) if kind == "int" else float(text)
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds the certificates in PEM text (RFC 7468), and has OpenSSL check them. No side effects."""
+"""Finds the certificates in PEM text (RFC 7468). No side effects."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import ssl
 import types
 
 from ..filesystem import text_encoding
+from .certificate import parse_certificate_fields
 
 CERTIFICATE = re.compile(f"{ssl.PEM_HEADER}[^-]+{ssl.PEM_FOOTER}")
 _BEGIN_OR_END = re.compile(r"(?:BEGIN|END) (?:\w+ )?CERTIFICATE(?! REQUEST)")
@@ -24,11 +25,12 @@ def list_certificates(text: str) -> list[str]:
     if not blocks:
         raise ValueError("it contains no certificate in PEM format")
     try:
-        found = [ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(block)) for block in blocks]
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata="".join(found))
-    except (ValueError, ssl.SSLError):
+        found = [ssl.PEM_cert_to_DER_cert(block) for block in blocks]
+        for der in found:
+            parse_certificate_fields(der)
+    except ValueError:
         raise ValueError("lines of a certificate are missing or altered") from None
-    return found
+    return [ssl.DER_cert_to_PEM_cert(der) for der in found]
 
 
 def normalise_certificates(data: bytes | str) -> str:
