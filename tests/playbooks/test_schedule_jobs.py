@@ -37,4 +37,4 @@ def test_recipients_that_ansible_has_cut_off_are_refused(site: Site) -> None:
     played = site.play("schedule_jobs", "-e", "dsm_mail_to=a@example.com, b@example.com")
     assert played.code != 0, played.output
     assert "VARIABLE_INVALID: dsm_mail_to is cut off" in played.field("Error")
-    assert "without spaces" in played.field("Error")
+    assert "without spaces" in played.field("Next")
