@@ -387,7 +387,7 @@ def _build_tls_context(ca_path: str | None, ca_pem: str | None) -> ssl.SSLContex
         context = ssl.create_default_context(cadata=trusted or None)
     except (OSError, ValueError) as error:
         raise DsmError(
-            f"The CA certificates in {ca_path or 'ca_pem'} cannot be used: {error}",
+            f"The CA certificates in {ca_path or 'dsm_api_ca (ca_pem)'} cannot be used: {error}",
             "CA_UNREADABLE",
             remedy=(
                 "Set dsm_api_ca to a complete PEM file containing the CA certificate. In a module, set ca_path to "

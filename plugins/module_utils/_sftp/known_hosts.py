@@ -40,8 +40,7 @@ class PinnedHostKeys:
         self._is_file = bool(host)
         self.revoked: list[t.Any] = []
         self.unread: list[str] = []
-        # A web form may have changed each line end to a backslash and the letter n.
-        self._lines = re.sub(r"(\\r)?\\n", "\n", text).splitlines()
+        self._lines = text.splitlines()
         self.keys = self._parse(self._find(host, port) if host else range(1, len(self._lines) + 1))
         self.portless = self._parse(self._find(host, 22)) if port != 22 else []
         self.accepted = self.keys or self.portless

@@ -76,6 +76,8 @@ def test_wrong_use_f16_an_unknown_host_is_told_its_fingerprint(site: Site, tmp_p
     refused(site.ship(sources=[source]), "UNKNOWN_HOST")
     source["known_hosts"] = str(tmp_path / "absent")
     refused(site.ship(sources=[source]), "HOST_KEY_UNREADABLE")
+    (tmp_path / "absent").write_text("# saved by PowerShell\n", "utf-16")
+    assert "UTF-16" in refused(site.ship(sources=[source]), "HOST_KEY_UNREADABLE")
     source["host_key"] = "ssh-ed25519 nonsense!"
     refused(site.ship(sources=[source]), "HOST_KEY_UNREADABLE")
 

@@ -101,6 +101,18 @@ def test_secrets_of_the_run_are_on_the_node_only_while_the_steps_run(node: Resto
     assert not lent.exists() and value not in answer.text
 
 
+def test_secrets_in_utf_16_are_redacted_after_an_override(node: Restore) -> None:
+    value = "c2VjcmV0LW9mLXByb2R1Y3Rpb24="
+    secrets = node.root / "secrets.yaml"
+    secrets.touch(0o600)
+    secrets.write_text(f"kind: Secret\ndata:\n  seed: {value}\n", "utf-16")
+    node.operations.ends["restore-01-load"] = 1
+    node.operations.outputs["restore-01-load"] = f"cannot apply {value}"
+    steps = [{"name": "load", "argv": ["load", "{archive}", "{secrets}"]}]
+    answer = node.call(steps=steps, secrets_path=str(secrets), accept=["SECRETS_INVALID"], health_timeout=0)
+    assert "cannot apply" in answer.text and value not in answer.text
+
+
 SECRET = "apiVersion: v1\ndata:\n  seed: aHVudGVyMg==\nkind: Secret\n"
 CONFIG_MAP = SECRET.replace("Secret", "ConfigMap")
 

@@ -81,10 +81,8 @@ def test_lines_that_cannot_be_read_are_named(line: str, why: str) -> None:
     assert told.startswith("line 2 ") and why in told
 
 
-def test_line_ends_as_text_are_line_ends() -> None:
-    text = f"landing {KEY}\\nother {OTHER}\\n"
-    assert lookup(text, "other", 22).keys == found(OTHER)
-    assert found(f"{KEY}\\n") == found(f"landing {KEY} comment\r\n") != []
+def test_windows_line_ends_are_accepted() -> None:
+    assert found(f"landing {KEY} comment\r\n") == found(KEY) != []
 
 
 def test_a_host_may_have_several_keys() -> None:

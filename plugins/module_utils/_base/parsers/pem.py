@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 import ssl
-import types
 
 from ..filesystem import text_encoding
 from .certificate import parse_certificate_fields
@@ -36,11 +35,3 @@ def list_certificates(text: str) -> list[str]:
 def normalise_certificates(data: bytes | str) -> str:
     """Return a file's certificates without the text around them, in which Python's ``ssl`` allows only ASCII."""
     return "".join(list_certificates(text_encoding.decode_text(data) if isinstance(data, bytes) else data))
-
-
-DamagedPemError = ValueError  # LEGACY
-
-
-def parse_pem_blocks(text: str, _kind: str) -> list[types.SimpleNamespace]:  # LEGACY
-    """Return each certificate as ``text``."""
-    return [types.SimpleNamespace(text=found) for found in list_certificates(text)]
