@@ -10,7 +10,19 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import refuse
+
+
+def build_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the refusal as text and as data."""
+    return build_refusal_result(
+        options.get("reasons") or (),
+        options.get("accepted"),
+        options.get("notes") or (),
+        options.get("after") or (),
+        options.get("is_refusal", True),
+    )
 
 
 class ActionModule(ActionBase):
@@ -21,5 +33,5 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        refused = refuse.build_result(self._task.args)
+        refused = build_result(self._task.args)
         return {**result, "changed": False, "failed": bool(refused["reasons"]), **refused}

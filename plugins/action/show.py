@@ -13,6 +13,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_fields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
     SummaryFields,
+    list_entries,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import show
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
@@ -23,6 +24,18 @@ DETAILS_ARE_EXTRA = "__dsm_details_are_extra"
 SHOWS_AT_ONCE = "__dsm_shows_at_once"
 
 
+def build_message_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the text to print, and the fields for the summary."""
+    fields = SummaryFields.from_result(options.get("fields") or {}).extended(SummaryFields.from_result(options))
+    details = list_entries(options.get("details"))
+    return {
+        "msg": "\n".join([*format_fields(fields, has_labels=False), *details]),
+        "fields": fields.as_result(),
+        "details": list(details),
+        "is_lasting": bool(options.get("is_lasting")),
+    }
+
+
 class ActionModule(ActionBase):
     TRANSFERS_FILES = False
     _VALID_ARGS = frozenset(show.ARGUMENT_SPEC)
@@ -31,7 +44,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        shown = show.build_message_result(self._task.args)
+        shown = build_message_result(self._task.args)
         # That callback prints the result itself.
         if shown["msg"] and not self._task.no_log and not stdout_owner.is_steps_callback_active():
             lines = [*format_fields(SummaryFields.from_result(shown["fields"])), *shown["details"]]

@@ -71,14 +71,7 @@ is_refusal:
   type: bool
 """
 
-import typing as t
-
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import refuse_without_action, run_module
 
 ARGUMENT_SPEC = {
     "reasons": {"type": "list", "elements": "dict", "default": []},
@@ -89,24 +82,8 @@ ARGUMENT_SPEC = {
 }
 
 
-def build_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return the refusal as text and as data."""
-    return build_refusal_result(
-        options.get("reasons") or (),
-        options.get("accepted"),
-        options.get("notes") or (),
-        options.get("after") or (),
-        options.get("is_refusal", True),
-    )
-
-
-def build_refusal_outcome(context: ModuleContext) -> ModuleOutcome:
-    """Return the refusal text. Only this module's action plugin fails the task with it."""
-    return ModuleOutcome(False, **build_result(context.params))
-
-
 def main() -> None:
-    run_module(ARGUMENT_SPEC, build_refusal_outcome)
+    run_module(ARGUMENT_SPEC, refuse_without_action)
 
 
 if __name__ == "__main__":

@@ -44,22 +44,13 @@ msg:
   type: str
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import refuse_without_action, run_module
 
 ARGUMENT_SPEC = {"role": {"type": "str", "required": True}, "only_warn": {"type": "bool", "default": False}}
 
 
-def build_empty_outcome(_context: ModuleContext) -> ModuleOutcome:
-    """Return no findings. Only this module's action plugin can see how a role is called."""
-    return ModuleOutcome(False)
-
-
 def main() -> None:
-    run_module(ARGUMENT_SPEC, build_empty_outcome)
+    run_module(ARGUMENT_SPEC, refuse_without_action)
 
 
 if __name__ == "__main__":

@@ -377,6 +377,11 @@ def run_module(
     module.fail_json(changed=changed, actions=context.runner.actions, **failure.as_result())
 
 
+def refuse_without_action(_context: ModuleContext) -> ModuleOutcome:
+    """Refuse to run a module whose action plugin does all the work."""
+    raise Refused("This module only runs through its action plugin.", remedy="Call the module from a playbook.")
+
+
 def build_module_result(outcome: ModuleOutcome, context: ModuleContext) -> dict[str, t.Any]:
     """Build a module's result. ``diff`` contains the same objects as ``before`` and ``after``."""
     result = dict(outcome.returns)

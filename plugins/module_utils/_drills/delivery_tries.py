@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.output.entry_wording import capitalise
 from .._base.output.playbook_commands import build_command
 from .._base.problems import Way, list_ways
 
@@ -66,7 +65,7 @@ class DeliveryTry(t.NamedTuple):
 
     @property
     def sentence(self) -> str:
-        return f"{capitalise(self.message)}."
+        return f"{self.message[0].upper()}{self.message[1:]}."
 
     @property
     def ways(self) -> tuple[Way, ...]:

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.action.show import build_message_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import (
@@ -34,7 +35,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.rea
     build_failure_result,
     build_refusal_result,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.modules.show import build_message_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, task_results
 
 RERUN = build_rerun()

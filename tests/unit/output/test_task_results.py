@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.modules.show import build_message_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.action.show import build_message_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import format_failure_details
 
 
