@@ -21,8 +21,8 @@ from site_files import TOP
 from site_network import Network
 from site_world import opened
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_options
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan import plan_options
 
 
 def resolve(name: str, *_unused: Any, **_more: Any) -> list[Any]:

@@ -47,8 +47,8 @@ from site_staging import push
 from site_world import Host, World, opened
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import node_firewall
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import controller_probe
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan import plan_result
 
 HOST_PYTHON = "3.8.10"
 OURS = sorted(path.stem for path in (ROOT / "plugins" / "modules").glob("*.py"))

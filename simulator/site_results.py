@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from summary_data import Summary
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site as Observation
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import Site as Observation
 
 
 class Call(NamedTuple):

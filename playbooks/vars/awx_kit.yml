@@ -93,7 +93,7 @@ answer_mail: !unsafe |-
 
 # Keyed by playbook; project/ has a wrapper for each one. The name defaults to the playbook's name.
 # quiet: failures are expected and do not send a notification. A workflow's report also sends a notification when it succeeds.
-# Summaries also refer to these templates, using the tables in plugins/module_utils/_base/output/awx_launch.py.
+# Summaries also refer to these templates, using the tables in plugins/plugin_utils/_common/awx_launch.py.
 job_templates:
   abort_recovery: {description: Cancels a failover after a false alarm}
   build_recovery_kit: {description: Packages everything needed to recover without AWX}

@@ -21,14 +21,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     ModuleOutcome,
     build_module_result,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.awx_launch import AFTER_RESTORE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import parse_accepted_codes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import check_names_and_times
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import build_plan_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import ACCEPTED_BY_NAME
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import PlannerInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.planner_observations import (
@@ -39,6 +33,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.planne
     read_utc_date,
     select_unexpired_acceptances,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.awx_launch import AFTER_RESTORE
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goal_traits import GOAL_TRAITS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_options import check_names_and_times
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_result import build_plan_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import ACCEPTED_BY_NAME
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner_input import PlannerInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.duration_settings import (
     require_valid_step_durations,
 )

@@ -32,18 +32,18 @@ from model.world import (
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import node_identities
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import (
-    NO_RUN,
-    RunIdentity,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import build_observed_site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.node_compatibility import (
     list_node_pairs,
     read_recorded_sealing_facts,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.stored_backups import TimeSettings
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe import node_identities
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_cluster import (
+    NO_RUN,
+    RunIdentity,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_site import build_observed_site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import Site
 
 Result = dict[str, Any]
 SERVICE, BALANCER_ADDRESS = "dsm.example.com", "198.51.100.1"

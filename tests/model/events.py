@@ -41,7 +41,7 @@ from model.world import (
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.backup_config_rules import (
     has_to_be_applied,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import NONE
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup import config_selection
 
 #: More writes and backups make no new stories.

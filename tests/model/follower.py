@@ -25,10 +25,10 @@ from model.world import BALANCER, World
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import OLDER_DATA, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Work, select_next_work
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Work, select_next_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import remedies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import NONE
 
 #: The rules that advice can break
 LOOP, UNANNOUNCED, STILL_OPEN, NOTHING_TO_DO = "loop", "unannounced refusal", "still open", "nothing to do"

@@ -13,12 +13,12 @@ from model.world import BALANCER, NO_BALANCER, WALLED, Host, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, OLDER_DATA
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import REHEARSAL
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import INSPECT, RESET
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import CREATE, RESTORE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import remedies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import REHEARSAL
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.host_steps import INSPECT, RESET
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.recovery_steps import CREATE, RESTORE
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.service_steps import REDIRECT
 
 #: In place of a risk: people have given the token of this cluster
 TOKEN = "token"

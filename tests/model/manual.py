@@ -20,7 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_s
     When,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, RECOVERY
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import NONE, RECOVERY
 
 #: The events that repair the backup store and the path to it
 STORE_REPAIRS = ("store mounted", "store returns", "store has room", "delivery host returns")

@@ -15,7 +15,7 @@ from model.harm import Finding
 from model.world import Backup, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
 
 OLD_DATA = "old data"
 TOO_OLD = "too old"

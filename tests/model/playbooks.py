@@ -15,11 +15,11 @@ from model.world import ADDRESS, PLACE, Groups, Table, World, delivered
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.result_rules import check_expanded_size
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import open_work, work
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.command_goals import goals_of
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Refusal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.result_rules import check_expanded_size
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps import open_work, work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.command_goals import goals_of
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import NONE
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.production_hosts import find_production_hosts
 
 #: The playbooks that set ``dsm_if_outdated: refuse``

@@ -11,13 +11,13 @@ from model.harm import Finding
 from model.world import PLACE, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import InventoryFacts
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.production_surroundings import (
-    ProductionSurroundings,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.checks import follow_ups, stores
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.findings import Assurance
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import InventoryFacts
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.production_surroundings import (
+    ProductionSurroundings,
+)
 
 
 def unprotected(world: World) -> Iterator[Finding]:

@@ -27,11 +27,11 @@ from model.story import COMMANDS, JUST_LOST, Command, Outcome, Told, forget, run
 from model.world import JOIN_FAILS_LATE, JOIN_UNRECORDED, REDIRECT_FAILS, RESTORE_FAILS, STANDBY, Host, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import choose_best_backup
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import NEWEST, BackupChoice, Refusal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_choice import choose_best_backup
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import NEWEST, BackupChoice, Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import remedies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import Backup, Node, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.host_steps import RESET
 
 Story = tuple[str, ...]
 #: The rule that a story breaks if it raises an exception in the model or in the planner

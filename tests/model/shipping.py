@@ -15,7 +15,6 @@ from model.answers import described, observe, reaches
 from model.world import Backup, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.member_serials import list_member_serials
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_result import (
     build_backup_result,
 )
@@ -25,6 +24,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
     SealedKeyCopy,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import build_shipped_data
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.member_serials import list_member_serials
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan
 
 Data = Mapping[str, Any]

@@ -37,18 +37,18 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.cop
     needs_a_copy,
     needs_copy_before_restore,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.next_observation import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.next_observation import (
     choose_canary_address,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import ObservedRun
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.task_arguments import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import ObservedRun
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.task_arguments import (
     build_task_arguments,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import RunIdentity
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import list_missing_settings
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, REHEARSAL
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_cluster import RunIdentity
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.setup_rules import list_missing_settings
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import NONE, REHEARSAL
 
 Data = Mapping[str, Any]
 #: Steps after which a run forgets where the copies of the data are, and which writes of the canary have failed

@@ -32,21 +32,19 @@ from model.truths import untrue
 from model.world import BALANCER, EPOCH, PRODUCTION, STANDBY, Table, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.next_observation import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.next_observation import (
     list_due_probes,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import (
     ObservedRun,
     RunSettings,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import parse_backup_choice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_requests import parse_backup_choice
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.goal_facts import (
     name_recovery_in_progress,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import (
-    choose_preparation_threshold,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_options import choose_preparation_threshold
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import (
     ACCEPTED_BY_TOKEN,
     BackupChoice,
     Goal,
@@ -55,9 +53,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
     Refusal,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, RECOVERY, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import ACCEPT, REDIRECT
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import advance_goal, build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import NONE, RECOVERY, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.service_steps import ACCEPT, REDIRECT
 
 #: What people accept with the name that they give when they call a recovery off, or start over
 ATTESTED = frozenset({"NOT_ATTESTED"})

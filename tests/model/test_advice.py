@@ -22,8 +22,8 @@ from model.world import BALANCER, NEXT, PRODUCTION, REDIRECT_FAILS, RESTORE_FAIL
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import open_work
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, Work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps import open_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, Work
 
 FAILED_OVER = f"{SAVED}; power lost at A; {OPEN}"
 UPGRADED = "prepare d1; production upgraded; upgrade d1"

@@ -23,12 +23,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.s
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import RunSettings
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import InventoryFacts
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, Work, is_emergency
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_cluster import NO_RUN
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import build_plan_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import PlannerInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.stored_backups import TimeSettings
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.assessment import (
@@ -39,6 +33,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.re
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_run import add_observed_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.report import build_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import RunSettings
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import InventoryFacts
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, Work, is_emergency
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_cluster import NO_RUN
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_result import build_plan_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner_input import PlannerInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import render_report_page
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_status_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.readiness_summary import (

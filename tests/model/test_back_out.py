@@ -14,9 +14,9 @@ from model.search import AWAY, OPEN, SAVED
 from model.test_new_members import REPAIRED, list_steps, list_tokens, play
 from model.world import JOIN_FAILS_LATE, JOIN_UNRECORDED, POD_FAILS, PRODUCTION, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.common import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.common import (
     update_site_cluster,
     update_site_node,
 )

@@ -13,8 +13,8 @@ from model.answers import observe
 from model.story import COMMANDS, Outcome, forget, tell
 from model.world import BALANCER, Host, World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import NodeIdentities
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.node_identities import NodeIdentities
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
 
 FAILED_OVER = "prepare d1; power lost at A; open d1 accepting IS_IT_OFF:c1"
 REPLACE = "replace a3 by d2 accepting BELOW_MINIMUM:c2"

@@ -32,30 +32,29 @@ from model.world import (
     beginning,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate, planner, replica_count, site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import next_observation
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_choice, last_copies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import MoveSides
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GOAL_TRAITS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import backup_time, stored_backups
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan import client_gate, planner, replica_count, site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution import next_observation
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import backup_choice, last_copies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.goal_facts import MoveSides
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goal_traits import GOAL_TRAITS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals import (
     goal_rules,
     member_goals,
     move_goal,
     recovery_goals,
     standby_goals,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import (
-    observed_service,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.registry import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe import observed_service
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import (
     Goal,
     Plan,
     Refusal,
     Rule,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import (
     join_rules,
     leave_rules,
     recovery_rules,
@@ -64,9 +63,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules im
     store_rules,
     wipe_rules,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import Backup, Node, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.host_steps import RESET
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.member_steps import (
     AWAIT_QUORUM,
     JOIN,
     LOWER_COPIES,
@@ -74,8 +73,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.me
     REMOVE,
     REPAIR,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import backup_time, stored_backups
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
 
 #: Patches that bring an old rule back.
 Old = list[Any]

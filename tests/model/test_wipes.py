@@ -14,7 +14,7 @@ from model.story import Command, run, tell
 from model.test_known import Known, instead, without, wrong, wrong_before
 from model.world import BALANCER, NEIGHBOUR, NO_BALANCER, RESTORE_FAILS, SLOW, WALLED, World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import wipe_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import wipe_rules
 
 SAVED = "prepare d1; write; backup of a1; ship"
 OPEN = "open d1 accepting IS_IT_OFF:c1"

@@ -12,8 +12,8 @@ from model.answers import observe
 from model.harm import Finding
 from model.world import BALANCER, Backup, Host, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import RECOVERY
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import RECOVERY
 
 Accept = frozenset[str]
 

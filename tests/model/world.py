@@ -15,7 +15,7 @@ from typing import Any, NamedTuple, TypeVar
 from model.log import Log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, SealTarget
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import NONE, SealTarget
 
 PRODUCTION, STANDBY = ("a1", "a2", "a3"), ("d1", "d2", "s1")
 #: The data centre of each host

@@ -17,9 +17,9 @@ from unittest import mock
 
 import code_table
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Refusal
 
-PLANNER = code_table.ROOT / "plugins" / "module_utils" / "_plan"
+PLANNER = code_table.ROOT / "plugins" / "plugin_utils" / "_plan"
 
 
 def list_codes() -> set[str]:

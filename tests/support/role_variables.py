@@ -11,7 +11,7 @@ from pathlib import Path
 import yaml
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.removed_option_table import REMOVED_OPTIONS
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"

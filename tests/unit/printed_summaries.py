@@ -16,27 +16,27 @@ import yaml
 from plan_sites import backup, production, recovery, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.time_to_serve import (
     RunTime,
     record_run_time,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import fix_steps, summary, summary_layout
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import (
     active_cluster,
     failover_loss,
     goal_results,
     host_states,
     move_wording,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes import plan_notes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import fix_steps, summary, summary_layout
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.notes import plan_notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import backup_table as table
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping.ship_plan import build_shipment_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status import (

@@ -16,8 +16,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary im
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import ApiError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import list_skipped_backups
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_choice import list_skipped_backups
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.retention_mistakes import (
     check_retention_ages,
 )

@@ -22,12 +22,12 @@ from run_judge import list_untruths
 from run_records import DIRECTORY, record_runs
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import awx_launch
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     MASK,
     build_command,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import awx_launch
 
 STORED, DELIVERED = f"store1/srv/dsm-store/c/backups/{ID}/data/b", "store1/srv/dsm-drop/b"
 

@@ -25,8 +25,8 @@ import typing as t
 from ansible import constants as C
 
 from ...module_utils._base.host_access import AccessProblem
-from ...module_utils._plan.observe.host_reports import ModuleReports
-from ...module_utils._plan.observe.observed_service import has_connected
+from .._plan.observe.host_reports import ModuleReports
+from .._plan.observe.observed_service import has_connected
 
 #: Seconds for which a collected state is valid.
 MAX_AGE = 120.0

@@ -14,7 +14,7 @@ import typing as t
 
 from ...module_utils._base.settings import variables
 from ...module_utils._cluster.event_log import EventLog
-from ...module_utils._lifecycle.guards import member_responses
+from .._common import member_responses
 from .observation_cache import WHOLE_RUN, ObservationCache
 
 Data = t.Dict[str, t.Any]

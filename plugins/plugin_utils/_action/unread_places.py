@@ -11,8 +11,8 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.names import format_known_hosts_name
-from ...module_utils._plan.observe.host_reports import ModuleReports, Result
 from ...module_utils._ship.screening.backup_owners import PRODUCTION
+from .._plan.observe.host_reports import ModuleReports, Result
 from .._shipping.ship_plan import read_source_location
 
 

@@ -15,15 +15,15 @@ from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.log_records import FoldedLog
-from ...module_utils._plan.facts.backup_choice import choose_best_backup, list_skipped_backups, surely_decrypts
-from ...module_utils._plan.facts.readiness_facts import InventoryFacts, Member
-from ...module_utils._plan.next_steps.work import list_hosts
-from ...module_utils._plan.observe.observed_site import build_site_from_store
-from ...module_utils._plan.site import Backup, Node, Site
 from ...module_utils._store.backups.backup_time import BackupTime, compute_backup_positions, read_arrival
 from ...module_utils._store.backups.freshness import compute_age, is_in_the_future
 from ...module_utils._store.backups.stored_backups import TimeSettings
 from ...module_utils._store.retention.large_expiry import ExpiryRecord
+from .._plan.facts.backup_choice import choose_best_backup, list_skipped_backups, surely_decrypts
+from .._plan.facts.readiness_facts import InventoryFacts, Member
+from .._plan.next_steps.work import list_hosts
+from .._plan.observe.observed_site import build_site_from_store
+from .._plan.site import Backup, Node, Site
 from .findings import AT_RISK, BAD, GOOD, ORDER
 from .standby_hosts import DrNodeCandidate, StandbyHost
 

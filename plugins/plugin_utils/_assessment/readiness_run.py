@@ -15,13 +15,13 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ...module_utils._base.errors import DsmError
 from ...module_utils._base.parsers.json_documents import encode_canonical_json
 from ...module_utils._drills.store_records import StoreRecords
-from ...module_utils._plan.messages.production_surroundings import ProductionSurroundings
-from ...module_utils._plan.next_steps.open_work import list_work_for_summary
-from ...module_utils._plan.plan_result import observe_situation
-from ...module_utils._plan.planner_input import PlannerInput
 from ...module_utils._store.packed_catalogue import unpack_backups
 from ...module_utils._store.retention.large_expiry import ExpiryRecord
 from ...modules import report_readiness
+from .._plan.messages.production_surroundings import ProductionSurroundings
+from .._plan.next_steps.open_work import list_work_for_summary
+from .._plan.plan_result import observe_situation
+from .._plan.planner_input import PlannerInput
 from . import wording
 from .assessment import assess_site
 from .findings import VERDICTS

@@ -14,13 +14,9 @@ from ...module_utils._base.parsers.json_documents import format_utc_time, parse_
 from ...module_utils._base.problems import Way, format_fix
 from ...module_utils._base.releases import COLLECTION_VERSION
 from ...module_utils._drills.drill_record import compare_with_target
-from ...module_utils._plan.facts.backup_choice import (
-    find_restore_obstacle,
-    list_backups_newest_first,
-    rate_decryption_certainty,
-)
-from ...module_utils._plan.next_steps.work import list_next_ways
-from ...module_utils._plan.site import Backup
+from .._plan.facts.backup_choice import find_restore_obstacle, list_backups_newest_first, rate_decryption_certainty
+from .._plan.next_steps.work import list_next_ways
+from .._plan.site import Backup
 from .assessment import Assessment, select_problems_with_steps
 from .checks.production import is_alive
 from .failover_needs import list_failover_needs

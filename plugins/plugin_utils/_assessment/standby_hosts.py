@@ -12,8 +12,8 @@ from dataclasses import replace
 from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_prepare_command
 from ...module_utils._base.problems import UNCHECKED, Problem, Way
 from ...module_utils._cluster.parsers import versions
-from ...module_utils._plan.facts.backup_choice import SkippedBackup
-from ...module_utils._plan.site import Backup, Node
+from .._plan.facts.backup_choice import SkippedBackup
+from .._plan.site import Backup, Node
 
 Result = t.Mapping[str, t.Any]
 

@@ -11,8 +11,9 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.problems import Problem
-from ...module_utils._base.settings import unreadable_variables, variables
+from ...module_utils._base.settings import variables
 from ...module_utils._ship import recovery_places
+from .._common import unreadable_variables
 from .._settings import derived_variables, host_variables
 from .._settings.setting_lookup import Settings
 from .checks import recovery_destination

@@ -22,7 +22,7 @@ from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
-from ...module_utils._base.settings.unreadable_variables import build_unreadable_reason
+from .._common.unreadable_variables import build_unreadable_reason
 from .._settings import host_variables, value_origins
 from .._settings.setting_lookup import SELECTION, build_template_settings, reads_undefined
 

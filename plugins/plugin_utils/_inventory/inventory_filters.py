@@ -15,10 +15,11 @@ from collections import Counter
 
 from ...module_utils._base import names as base_names
 from ...module_utils._base.problems import Problem
-from ...module_utils._base.settings import appliance, unreadable_variables
+from ...module_utils._base.settings import appliance
 from ...module_utils._base.settings.variables import BY_NAME
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._ship import recovery_places
+from .._common import unreadable_variables
 from .._settings import derived_variables, host_variables, value_checks, value_origins
 from .._status.production_hosts import find_production_hosts
 from .._status.second_cluster import find_second_cluster

@@ -14,17 +14,17 @@ import re
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.output import awx_launch
 from ...module_utils._base.output.entry_wording import Clause, word_entry
-from ...module_utils._base.output.line_wrapping import wrap_messages
 from ...module_utils._base.output.playbook_commands import build_rerun, format_person
-from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import Entry, SummaryFields, list_commands, list_entries
 from ...module_utils._base.problems import Way
+from .._common import awx_launch
 from .failure_fields import merge_host_failures
 from .fix_steps import move_fixes_to_steps
+from .line_wrapping import wrap_messages
 from .masked_secrets import mask_secrets
 from .reported_fields import merge_reported_fields
+from .run_notes import RunNotes
 from .summary import RunSummary, build_run_summary
 from .summary_layout import lay_out_fields, list_lines
 from .unreachable_hosts import add_unreachable_hosts

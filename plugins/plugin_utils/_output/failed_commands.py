@@ -15,8 +15,8 @@ from ...module_utils._base.output.entry_wording import format_cause
 from ...module_utils._base.output.failures import list_failed_items, read_failure
 from ...module_utils._base.output.summary_fields import list_entry_ways, serialise_entries
 from ...module_utils._base.process.site_commands import HIDDEN_OUTPUT, SiteCommand, redact_secrets
-from ...module_utils._base.settings.site_task_files import read_task_error_line
 from ...module_utils._lifecycle.reason_wording import build_failure_result
+from .._common.site_task_files import read_task_error_line
 
 Data = t.Mapping[str, t.Any]
 #: Characters of the output that are repeated

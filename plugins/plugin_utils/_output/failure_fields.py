@@ -10,11 +10,11 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.output.failures import Failure, merge_failures
-from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.output.tables import format_hosts, group_by_key
 from ...module_utils._base.problems import Problem
-from ...module_utils._base.settings import unreadable_variables
+from .._common import unreadable_variables
+from .run_notes import RunNotes
 
 
 def explain_closed_vault(run: RunNotes, failed: t.Collection[str]) -> RunNotes:

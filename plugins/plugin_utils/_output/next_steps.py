@@ -8,17 +8,17 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output import awx_launch
-from ...module_utils._base.output.pasteable_commands import format_pasteable_command
 from ...module_utils._base.output.playbook_commands import (
     build_back_out_command,
     build_prepare_command,
     build_rehearse_command,
     build_rerun,
 )
-from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import Entry, SummaryFields, list_commands
 from ...module_utils._base.problems import Way
+from .._common import awx_launch
+from .._common.pasteable_commands import format_pasteable_command
+from .run_notes import RunNotes
 
 #: The step after a first-day playbook that has changed something
 _AFTER_PLAYBOOK = {

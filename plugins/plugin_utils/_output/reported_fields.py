@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.run_notes import RunNotes, ShownMessage
 from ...module_utils._base.output.summary_fields import BAD, CAUTION, Entry, SummaryFields, list_commands
+from .run_notes import RunNotes, ShownMessage
 
 #: Fields that describe the current state. Only the latest source of each is kept.
 _STATE_FIELDS = ("clients", "data_loss", "backups")

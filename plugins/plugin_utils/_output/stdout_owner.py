@@ -18,8 +18,8 @@ from ansible import constants
 from ansible.plugins.loader import callback_loader
 from ansible.utils.display import Display
 
-from ...module_utils._base.output.line_wrapping import COLUMNS, break_command_line, is_command_line
 from ...module_utils._base.output.summary_fields import BAD, CAUTION
+from .line_wrapping import COLUMNS, break_command_line, is_command_line
 from .summary import RunSummary
 
 STEPS = "kmsops.fortanix_dsm.steps"

@@ -22,10 +22,10 @@ from ansible.utils.display import Display
 from ...module_utils._base.output import terminal
 from ...module_utils._base.output.entry_wording import Clause, format_cause, format_label, word_entry
 from ...module_utils._base.output.formatting import format_seconds
-from ...module_utils._base.output.line_wrapping import wrap_messages
 from ...module_utils._base.output.summary_fields import LABELS, Entry
 from ...module_utils._base.problems import Problem
 from . import stdout_owner, summary
+from .line_wrapping import wrap_messages
 from .masked_secrets import mask_secrets
 from .summarizer import Summarizer
 from .summary_layout import BANNER

@@ -21,11 +21,12 @@ from ansible.parsing.splitter import parse_kv
 from ...module_utils._base import host_access
 from ...module_utils._base.output import terminal
 from ...module_utils._base.output.failures import Failure
-from ...module_utils._base.output.run_notes import PlanDigest, RunNotes
 from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.problems import Problem
+from .._plan.plan_digest import PlanDigest
 from . import awx_summary, stdout_owner, summary
 from .masked_secrets import mask_secrets
+from .run_notes import RunNotes
 from .sign_of_life import SignOfLife
 from .summary_layout import BANNER
 from .task_results import (

@@ -10,9 +10,7 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.output.entry_wording import format_fields, word_entry
-from ...module_utils._base.output.pasteable_commands import format_pasteable_command
 from ...module_utils._base.output.playbook_commands import MASK
-from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import (
     BAD,
     CAUTION,
@@ -25,10 +23,12 @@ from ...module_utils._base.output.summary_fields import (
 )
 from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._base.problems import Problem, Way
+from .._common.pasteable_commands import format_pasteable_command
 from . import failure_fields
 from .fix_steps import move_fixes_to_steps
 from .next_steps import add_next_steps, choose_step_after_interruption, list_back_out_steps
 from .reported_fields import find_plan_result, merge_reported_fields
+from .run_notes import RunNotes
 from .summary_layout import TABLE_ROWS, Block, lay_out_fields, list_lines
 from .unreachable_hosts import add_unreachable_hosts, advise_checking_controller
 

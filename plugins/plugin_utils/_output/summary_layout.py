@@ -10,10 +10,10 @@ import re
 import typing as t
 
 from ...module_utils._base.output.entry_wording import Clause, format_cause, word_entry, word_fix, word_steps
-from ...module_utils._base.output.line_wrapping import LineWrapper, is_command_line, split_clause
-from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import LABELS, Entry, SummaryFields
 from ...module_utils._base.problems import Problem, Way
+from .line_wrapping import LineWrapper, is_command_line, split_clause
+from .run_notes import RunNotes
 
 BANNER = "SUMMARY " + "*" * 71
 #: The maximum number of table rows in a summary

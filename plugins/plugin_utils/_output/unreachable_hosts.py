@@ -9,12 +9,12 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base import host_access
-from ...module_utils._base.output import awx_launch
 from ...module_utils._base.output.entry_wording import capitalise
-from ...module_utils._base.output.run_notes import RunNotes
 from ...module_utils._base.output.summary_fields import BAD, SummaryFields
 from ...module_utils._base.output.tables import format_hosts, group_by_key
 from ...module_utils._base.problems import Fix, Problem
+from .._common import awx_launch
+from .run_notes import RunNotes
 
 
 def add_unreachable_hosts(

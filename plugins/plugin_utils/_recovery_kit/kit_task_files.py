@@ -19,7 +19,7 @@ import typing as t
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils._base import names
-from ...module_utils._base.settings import site_task_files
+from .._common import site_task_files
 from .._redirect import task_files
 from .._settings import host_variables
 from . import kit_collections

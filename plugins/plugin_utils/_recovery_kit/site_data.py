@@ -16,9 +16,10 @@ import typing as t
 
 from ...module_utils._base import names
 from ...module_utils._base.process import site_commands
-from ...module_utils._base.settings import site_task_files, variables
+from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import UsedBy
 from ...module_utils._cluster import local_node
+from .._common import site_task_files
 from .._settings import controller_files, host_variables
 from . import kit_task_files
 from .kit_values import OPTION, find_named_files, is_site_file, list_strings, normalize_path, read_variable_as_written

@@ -12,8 +12,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
-from ...module_utils._base.settings import site_task_files
-from ...module_utils._base.settings.site_task_files import RedirectFindings, build_finding
+from .._common import site_task_files
+from .._common.site_task_files import RedirectFindings, build_finding
 from .._output.failed_commands import quote_output, quote_task_error
 
 Data = t.Mapping[str, t.Any]

@@ -16,7 +16,7 @@ import typing as t
 from ...module_utils._base import names
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.problems import Way
-from ...module_utils._base.settings.site_task_files import RedirectFindings, build_finding
+from .._common.site_task_files import RedirectFindings, build_finding
 from .._output.failed_commands import quote_task_error
 
 Data = t.Mapping[str, t.Any]

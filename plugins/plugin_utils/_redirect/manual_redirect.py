@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.settings.site_task_files import list_redirect_addresses
-from ...module_utils._plan.facts.dns_reading import DnsReading
-from ...module_utils._plan.messages.dns_wording import describe_dns_change, format_addresses
-from ...module_utils._plan.site import ServiceAddress
+from .._common.site_task_files import list_redirect_addresses
+from .._plan.facts.dns_reading import DnsReading
+from .._plan.messages.dns_wording import describe_dns_change, format_addresses
+from .._plan.site import ServiceAddress
 
 Given = t.Mapping[str, t.Any]
 

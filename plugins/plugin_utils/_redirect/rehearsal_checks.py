@@ -15,7 +15,7 @@ import os
 import typing as t
 
 from ...module_utils._base.problems import Problem
-from ...module_utils._base.settings import site_task_files
+from .._common import site_task_files
 from .._settings import entry_checks
 from . import task_files
 

@@ -25,14 +25,14 @@ from ...module_utils._base.parsers.entered_times import check_rotation_time
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.parsers import versions
-from ...module_utils._plan.facts.backup_choice import list_backups_newest_first, rate_decryption_certainty
-from ...module_utils._plan.observe.node_identities import NodeIdentities
-from ...module_utils._plan.observe.observed_site import build_site_from_store
-from ...module_utils._plan.site import Backup, Node, SealTarget, Site
 from ...module_utils._store.backups.backup_listing import ListedBackup, ListedCluster
 from ...module_utils._store.backups.backup_status import describe_unchecked_backups
 from ...module_utils._store.backups.stored_backups import TimeSettings
 from ...module_utils._store.packed_catalogue import unpack_backups
+from .._plan.facts.backup_choice import list_backups_newest_first, rate_decryption_certainty
+from .._plan.observe.node_identities import NodeIdentities
+from .._plan.observe.observed_site import build_site_from_store
+from .._plan.site import Backup, Node, SealTarget, Site
 
 HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "DECRYPTS ON", "KEPT BECAUSE")
 #: Number of recent rows that the summary never collapses, shared among the store's clusters

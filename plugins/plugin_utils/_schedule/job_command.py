@@ -21,8 +21,8 @@ from pathlib import Path
 
 from ansible import constants, context
 
-from ...module_utils._base.output.pasteable_commands import RunInvocation, format_pasteable_command
 from ...module_utils._base.output.playbook_commands import AnsibleCommand
+from .._common.pasteable_commands import RunInvocation, format_pasteable_command
 from .._output.stdout_owner import STEPS
 from .crontab_text import COLLECTION
 from .job_proxies import read_proxies

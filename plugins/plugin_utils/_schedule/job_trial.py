@@ -17,7 +17,7 @@ from ...module_utils._base.output.failures import read_failure
 from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.output.tables import format_hosts, group_by_key
 from ...module_utils._base.problems import UNCHECKED, Fix, Problem, Way
-from ...module_utils._base.settings.unreadable_variables import OPEN_THE_VAULT, is_closed_vault
+from .._common.unreadable_variables import OPEN_THE_VAULT, is_closed_vault
 from .._output.ansible_messages import strip_ansible_prefixes
 from . import account
 from .crontab_text import COLLECTION

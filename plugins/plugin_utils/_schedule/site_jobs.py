@@ -14,11 +14,11 @@ import typing as t
 
 from ...module_utils._base import names
 from ...module_utils._base.errors import refuse_unless_accepted
-from ...module_utils._base.output.pasteable_commands import RunInvocation, is_decision_variable
 from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.parsers import cron, durations
 from ...module_utils._base.problems import Fix, Problem, Way
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE, VARIABLES
+from .._common.pasteable_commands import RunInvocation, is_decision_variable
 from .._inventory.safe_settings import HOURLY
 from .._settings.rpo_target import read_default_target
 from .._settings.setting_lookup import Settings

@@ -10,8 +10,9 @@ import difflib
 import typing as t
 
 from ...module_utils._base.problems import Problem, Problems
-from ...module_utils._base.settings import site_task_files, variables
+from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check
+from .._common import site_task_files
 from .backup_size import GUIDELINE
 
 Known = t.Mapping[str, t.Any]

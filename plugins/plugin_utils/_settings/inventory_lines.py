@@ -12,7 +12,7 @@ import contextlib
 import typing as t
 
 from ...module_utils._base.settings import variables
-from ...module_utils._plan.facts.inventory_choices import BACKUP, InventoryChoice
+from .._plan.facts.inventory_choices import BACKUP, InventoryChoice
 from . import host_variables, value_origins
 
 _OFF = ("0", "false", "no", "off", "n", "f")

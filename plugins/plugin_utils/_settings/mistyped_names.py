@@ -14,13 +14,13 @@ import difflib
 import re
 import typing as t
 
-from ...module_utils._base.output.pasteable_commands import may_be_shown
 from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.parsers.entered_times import TIME_FORM, parse_zoned_time
 from ...module_utils._base.problems import UNCHECKED, Problem, Way
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check
-from ...module_utils._plan.facts.backup_requests import asks_for_older_backup
+from .._common.pasteable_commands import may_be_shown
+from .._plan.facts.backup_requests import asks_for_older_backup
 from .removed_option_table import find_removed_options
 
 #: Returns a variable's value, or None if it is unset or unreadable. Reading a value may run a lookup, so it is only

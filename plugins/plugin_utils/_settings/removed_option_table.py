@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._plan.facts.inventory_choices import RemovedOption
+from .._plan.facts.inventory_choices import RemovedOption
 
 
 def _map_suffixes(like_their_variables: str, **others: str) -> dict[str, str]:

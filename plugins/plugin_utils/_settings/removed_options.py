@@ -13,7 +13,7 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.problems import UNCHECKED, Problem
-from ...module_utils._plan.facts.inventory_choices import RemovedOption
+from .._plan.facts.inventory_choices import RemovedOption
 from . import host_variables, value_origins
 from .removed_option_table import find_removed_options
 from .role_needs import ROLE_NEEDS, RoleNeeds

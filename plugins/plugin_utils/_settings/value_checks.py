@@ -19,8 +19,8 @@ from ...module_utils._base.settings import appliance, unquoted_arguments, variab
 from ...module_utils._base.settings.declaration import Check, Variable
 from ...module_utils._lifecycle import backup_config_rules
 from ...module_utils._lifecycle.firewall import firewall_policy
-from ...module_utils._plan.facts.backup_requests import check_backup_request
 from ...module_utils._store.retention import retention_history
+from .._plan.facts.backup_requests import check_backup_request
 from . import bandwidth, entry_checks, fixed_values, scenarios, typed_values
 
 Known = t.Mapping[str, t.Any]

@@ -12,13 +12,12 @@ import posixpath
 import re
 import typing as t
 
-from ...module_utils._base.output import awx_launch, pasteable_commands
 from ...module_utils._base.output.playbook_commands import build_prepare_command
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.problems import Fix, Problem, Problems, Way
-from ...module_utils._base.settings import site_task_files
 from ...module_utils._base.settings.variables import COMMAND_ONLY
-from ...module_utils._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS
+from .._common import awx_launch, pasteable_commands, site_task_files
+from .._plan.facts.node_regions import AWAY_STEPS, HOME_STEPS
 from . import awx_notifications, team_host_keys
 
 Data = t.Mapping[str, t.Any]

@@ -14,7 +14,6 @@ from dataclasses import replace
 from datetime import datetime, timezone
 
 from ...module_utils._base import module
-from ...module_utils._base.hostnames import check_hostname
 from ...module_utils._base.output.summary_fields import CAUTION, Entry, SummaryFields
 from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.reasons import split_by_acceptance
@@ -23,18 +22,19 @@ from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.local_node import resolve_host_name
 from ...module_utils._cluster.log_records import FoldedLog
 from ...module_utils._cluster.parsers import versions
-from ...module_utils._plan.facts.readiness_facts import InventoryFacts, Member
-from ...module_utils._plan.observe import observed_appliance
-from ...module_utils._plan.observe.host_reports import ReportedEndpoint
-from ...module_utils._plan.site import InventoryHost
 from ...module_utils._ship import recovery_places
 from .._assessment.checks.transfers import judge_scp_doubt
 from .._assessment.findings import Finding
 from .._assessment.readiness_input import ReadinessInput
 from .._assessment.setup_problems import build_setup_warning, list_setup_problems
 from .._assessment.standby_hosts import StandbyHost
+from .._common.hostnames import check_hostname
 from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters, safe_settings
 from .._inventory.checks import command_checks, recovery_destination, setup_check, target_checks
+from .._plan.facts.readiness_facts import InventoryFacts, Member
+from .._plan.observe import observed_appliance
+from .._plan.observe.host_reports import ReportedEndpoint
+from .._plan.site import InventoryHost
 from .._redirect import task_files
 from .._settings import (
     backup_size,

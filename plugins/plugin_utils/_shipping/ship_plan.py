@@ -23,11 +23,11 @@ from ...module_utils._base.problems import Problem, Problems, read_ways
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
 from ...module_utils._cluster.parsers import versions
-from ...module_utils._plan.facts.missing_backups import BackupCause
-from ...module_utils._plan.observe.host_reports import lacks_ready_pod
 from ...module_utils._ship.buckets import bucket_settings
 from ...module_utils._ship.screening.backup_owners import SourceOwnership, build_foreign_sources_reason
 from ...module_utils._store.backups.suspects import IN_DOUBT
+from .._plan.facts.missing_backups import BackupCause
+from .._plan.observe.host_reports import lacks_ready_pod
 
 Result = t.Mapping[str, t.Any]
 #: Shipment notes with these codes appear in the summary, as notes or as warnings.

@@ -17,7 +17,8 @@ from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, Entry, SummaryFields
 from ...module_utils._base.output.tables import format_hosts
 from ...module_utils._base.problems import Problem, Way
-from ...module_utils._plan.next_steps.work import (
+from .._assessment.assessment import read_problems
+from .._plan.next_steps.work import (
     Kind,
     Work,
     build_work,
@@ -28,7 +29,6 @@ from ...module_utils._plan.next_steps.work import (
     select_next_work,
     sort_by_harm,
 )
-from .._assessment.assessment import read_problems
 from . import status, status_report
 from .node_work import add_node_problems, list_node_problems
 from .site_summary import build_work_fields

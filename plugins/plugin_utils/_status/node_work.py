@@ -19,9 +19,9 @@ from ...module_utils._base.output.playbook_commands import HOST, AnsibleCommand,
 from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster import quorum
-from ...module_utils._plan.next_steps.common_ways import NEW_HOST, build_replace_command
-from ...module_utils._plan.next_steps.outages import build_restart_way
-from ...module_utils._plan.next_steps.work import Kind, build_work, is_start_forbidden, list_cautions, sort_by_harm
+from .._plan.next_steps.common_ways import NEW_HOST, build_replace_command
+from .._plan.next_steps.outages import build_restart_way
+from .._plan.next_steps.work import Kind, build_work, is_start_forbidden, list_cautions, sort_by_harm
 from .layout_report import format_name_list
 from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, ClusterStatus, NodeFinding, NodeStatus
 from .status_findings import (

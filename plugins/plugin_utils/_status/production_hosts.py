@@ -19,8 +19,8 @@ from ...module_utils._base.output.playbook_commands import YOUR_NAME, build_comm
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import GenerationRecord
-from ...module_utils._plan.observe.host_reports import Result, read_first_address
-from ...module_utils._plan.observe.observed_site import build_site_from_store
+from .._plan.observe.host_reports import Result, read_first_address
+from .._plan.observe.observed_site import build_site_from_store
 
 Answer = t.Dict[str, t.Any]
 #: The other names and addresses of each host

@@ -14,7 +14,7 @@ import typing as t
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster.event_log import EventLog
-from ...module_utils._plan.observe.host_reports import Result
+from .._plan.observe.host_reports import Result
 from .production_hosts import Answer, Names, list_member_endpoints
 
 _FIND_CLIENTS = Way(

@@ -12,18 +12,11 @@ from dataclasses import replace
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.output.summary_fields import BAD, Entry, SummaryFields, serialise_entries
 from ...module_utils._base.problems import Problem, Way
-from ...module_utils._plan.next_steps.inventory_needs import depends_on_groups
-from ...module_utils._plan.next_steps.plan_steps import CHECK_READINESS
-from ...module_utils._plan.next_steps.site_state import SiteState
-from ...module_utils._plan.next_steps.work import (
-    Kind,
-    Work,
-    is_emergency,
-    list_cautions,
-    list_next_ways,
-    select_next_work,
-)
-from ...module_utils._plan.observe.host_reports import Result
+from .._plan.next_steps.inventory_needs import depends_on_groups
+from .._plan.next_steps.plan_steps import CHECK_READINESS
+from .._plan.next_steps.site_state import SiteState
+from .._plan.next_steps.work import Kind, Work, is_emergency, list_cautions, list_next_ways, select_next_work
+from .._plan.observe.host_reports import Result
 
 #: These emergencies are decisions in progress rather than faults.
 _IN_PROGRESS = (Kind.URGENT, Kind.OPEN_RECOVERY, Kind.BEGUN_RECOVERY, Kind.LEFTOVER_RECOVERY)

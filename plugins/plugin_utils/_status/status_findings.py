@@ -12,7 +12,7 @@ import typing as t
 from ...module_utils._base.harm import Harm
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.problems import Fix, Problem, Way
-from ...module_utils._plan.next_steps.work import Kind
+from .._plan.next_steps.work import Kind
 from .layout_report import format_name_list
 from .status import NodeFinding, NodeStatus
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # The steps, in order, with their files in this folder. This role runs them itself. It first checks with
-# the planner (plugins/module_utils/_plan/goals/) for refusals. The steps in brackets do not appear in the plan.
+# the planner (plugins/plugin_utils/_plan/goals/) for refusals. The steps in brackets do not appear in the plan.
 #
 #   step            does                                     module            file
 #   record_members  label the nodes of production            generation_label  main.yml

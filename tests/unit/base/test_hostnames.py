@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.hostnames import check_hostname
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
     LocalHostIdentity,
     check_host_identity,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.hostnames import check_hostname
 
 HOST = LocalHostIdentity("DR1", ["10.0.9.1"], "S-1", "3.8.10")
 

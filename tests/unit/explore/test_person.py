@@ -31,16 +31,16 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.p
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.entered_times import TIME_FORM
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.dns_reading import DnsReading
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.dns_wording import describe_dns_change
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.recovery_rules import NO_MACHINE_LEFT
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.dns_reading import DnsReading
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.dns_wording import describe_dns_change
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.recovery_rules import NO_MACHINE_LEFT
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.remedies import (
     NO_STORE_LEFT,
     RERUN,
     give_up_hosts,
     start_apart,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import ServiceAddress
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import ServiceAddress
 
 PRODUCTION = tuple(NODES)
 

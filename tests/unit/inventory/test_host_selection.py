@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 from site_constants import ROOT
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import pasteable_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import read_ways
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import pasteable_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.host_selection import read_host_selection
 
 PROD, STAGING = ["dr.prod", "node.prod", "store.prod"], ["dr.staging", "node.staging", "store.staging"]

@@ -12,11 +12,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.failures import Failure
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.line_wrapping import is_command_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest, RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import masked_secrets, summary, task_results
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.line_wrapping import is_command_line
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_digest import PlanDigest
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect.task_files import describe_task_failure
 
 

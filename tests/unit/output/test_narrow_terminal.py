@@ -14,9 +14,9 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.line_wrapping import break_command_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import format_extra_var
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.line_wrapping import break_command_line
 
 FAIL_OVER = "    ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm=oor-dsm1 --check -K"
 BROKEN = "    ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over \\\n      -e dsm_confirm=oor-dsm1 --check -K"

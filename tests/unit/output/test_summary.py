@@ -20,10 +20,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.p
     build_command,
     build_rerun,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import (
-    PlanDigest,
-    RunNotes,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import (
     DATA_LOSS,
@@ -36,6 +32,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.rea
     build_refusal_result,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, task_results
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_digest import PlanDigest
 
 RERUN = build_rerun()
 SHIP = Way("ship the backups", build_command("ship_backups"))

@@ -11,14 +11,14 @@ import math
 import plan_sites
 from plan_sites import cases, recovery, with_host
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan import client_gate
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     Backup,
     NotedLimit,
     ProductionGeneration,
     SealTarget,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 
 HOUR, DAY = 3600, 86400
 ON_D1 = frozenset({SealTarget("d1")})

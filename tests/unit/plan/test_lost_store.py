@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from plan_sites import RECORDED, accepted_recovery, backup, cases, empty_recovery, names, production, recovery, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import choose_next_step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import ProductionGeneration, Store
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import CATCH_UP
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.registry import choose_next_step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import ProductionGeneration, Store
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.store_steps import CATCH_UP
 
 BACKUPS = (backup(),)
 ON_THE_HOST = (backup(staged_on="d1"),)

@@ -9,16 +9,16 @@ from typing import Any
 import pytest
 from plan_sites import backup, empty_recovery, production, recovery, site, with_host
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution import node_lists
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution import node_lists
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import (
     ObservedRun,
     RunSettings,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.client_facts import explain_client_reach
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import InventoryHost, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.client_facts import explain_client_reach
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import InventoryHost, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.service_steps import REDIRECT
 
 FAIL_OVER = Goal("fail_over", "d1")
 

@@ -36,27 +36,26 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems
     Problem,
     Risk,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.unreadable_variables import (
-    OPEN_THE_VAULT,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.config_outline import build_outline
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import node_regions
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.result_rules import check_expanded_size
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import host_states
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.node_configs import NodeConfigs
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes.plan_notes import warn_of_accepted_wipes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.unreadable_variables import OPEN_THE_VAULT
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import node_regions
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.result_rules import check_expanded_size
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import host_states
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.node_configs import NodeConfigs
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.notes.plan_notes import warn_of_accepted_wipes
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import (
     BackupChoice,
     Goal,
     Refusal,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.replica_count import Keyspace, ReplicaLayout
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.recovery_rules import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import advance_goal, build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.replica_count import Keyspace, ReplicaLayout
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.recovery_rules import (
     backup_should_decrypt,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     NEVER,
     STARTING,
     Cluster,
@@ -64,8 +63,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     SilentCommandHost,
     Site,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
 
 # -- goals -------------------------------------------------------------------------------------------------------------
 

@@ -15,13 +15,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delive
     PULL,
     DeliveryTry,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
-    InventoryFacts,
-    Member,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import failover_needs, wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.checks import transfers
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import (
+    InventoryFacts,
+    Member,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
     DRILL,

@@ -10,12 +10,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.assessment import assess_site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.findings import Finding
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import (
     InventoryFacts,
     Member,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.assessment import assess_site
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.findings import Finding
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import DRILL, FOLDED, READY
 
 BEFORE, MOVED, AFTER = (f"2026-12-2{day}T10:00:00Z" for day in "123")

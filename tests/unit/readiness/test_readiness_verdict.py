@@ -18,15 +18,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     parse_utc_time,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_record, running_rehearsals
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.inventory_choices import RemovedOption
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
-    InventoryFacts,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.assessment import assess_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.report import build_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.inventory_choices import RemovedOption
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import InventoryFacts
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 
 NOW = "2026-12-22T02:05:00Z"

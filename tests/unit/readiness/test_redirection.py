@@ -7,16 +7,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import site_task_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import redirection_try
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
-    InventoryFacts,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.checks.redirection import (
     check_redirection,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.findings import Fact, read_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import site_task_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import InventoryFacts
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report import page
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import judge_readiness
 

@@ -13,10 +13,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.running_rehearsals import (
     find_running_rehearsals,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import host_states
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.rehearsal_progress import RunningRehearsal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import host_states
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe import observed_site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
 
 BEGAN = 1_800_000_000
 FACTS: dict[str, Any] = {

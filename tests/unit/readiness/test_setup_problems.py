@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.setup_problems import list_setup_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import (
     InventoryFacts,
     Member,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.setup_problems import list_setup_problems
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import NEW, READY, SPARES, host
 
 BESIDE_THE_DR_NODE = {"members": {"n1": Member("", "OOR")}, "inventory": InventoryFacts(stores={"store1": "oor"})}

@@ -18,12 +18,12 @@ from store_runs import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import delivery_tries
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delivery_tries import DeliveryTry
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import bundles
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import SecondStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import (
     InventoryFacts,
     Member,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import bundles
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import SecondStore
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
     DRILL,
     FOLDED,

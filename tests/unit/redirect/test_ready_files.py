@@ -9,9 +9,7 @@ from typing import Any
 import pytest
 from ready_files import node
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.site_task_files import (
-    read_task_error_line,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.site_task_files import read_task_error_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect import dns_records, haproxy
 
 OLD, DR1 = node("dsm1.paris.example.com", "192.0.2.11"), node("dsm1.lyon.example.com", "198.51.100.21")

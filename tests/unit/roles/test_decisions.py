@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import pathlib
 
-
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
 GOOD = {

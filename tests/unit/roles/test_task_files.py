@@ -12,8 +12,8 @@ from unittest.mock import Mock
 import pytest
 from ansible.errors import AnsiblePluginRemovedError
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import site_task_files
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.node_regions import check_redirection_home
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import site_task_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.node_regions import check_redirection_home
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect import task_files
 
 STEPS = "dsm_open_service_steps"

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.pasteable_commands import RunInvocation
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.pasteable_commands import RunInvocation
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule import job_command
 
 

@@ -29,7 +29,7 @@ SOURCES = {
         *(f"roles/{role}" for role in FAILOVER_ROLES),
         "playbooks/fail_over.yml",
         "plugins/plugin_utils/_action/planner_observations.py",
-        "plugins/module_utils/_plan/rules/setup_rules.py",
+        "plugins/plugin_utils/_plan/rules/setup_rules.py",
     ),
     UsedBy.READINESS: ("roles/readiness",),
     UsedBy.SCHEDULING: ("plugins/plugin_utils/_schedule",),

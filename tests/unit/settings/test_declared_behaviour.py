@@ -12,18 +12,18 @@ import pytest
 from ansible.errors import AnsibleUndefinedVariable
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.pasteable_commands import RunInvocation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.declaration import (
     Check,
     UsedBy,
     Variable,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import client_gate
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_traits import GoalKind
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import setting_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.pasteable_commands import RunInvocation
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import host_selection, inventory_filters
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan import client_gate
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goal_traits import GoalKind
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import setting_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.site_jobs import read_site_jobs
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import (
     failover_settings,

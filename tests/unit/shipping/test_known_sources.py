@@ -18,7 +18,7 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_backups
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe import observed_backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping import ship_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping.known_sources import merge_sources
 

@@ -14,25 +14,25 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep, When
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.active_cluster import (
     build_standing_fields,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.goal_results import build_goal_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.host_states import build_host_state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps import advance_plans, open_work
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.common_ways import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.goal_results import build_goal_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.host_states import build_host_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps import advance_plans, open_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.common_ways import (
     build_dns_step,
     build_fixing_way,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.plan_steps import add_open_work
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.site_state import build_site_state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.situation import Situation
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.plan_steps import add_open_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.site_state import build_site_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.situation import Situation
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import (
     Groups,
     Kind,
     Work,
@@ -40,9 +40,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_ste
     list_next_ways,
     select_next_work,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan, predict_site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_digest import PlanDigest
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan, predict_site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
     Backup,
@@ -56,7 +57,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Site,
     Store,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.site_summary import (
     build_site_outlook,
     build_site_status,

@@ -14,7 +14,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, build_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, build_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.node_work import add_node_problems
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.status import (
     DeclaredNode,

@@ -18,10 +18,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.s
     read_entries,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.readiness_facts import (
-    Member,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_steps.work import Kind, Work, build_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import Member
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, Work, build_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_status_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.readiness_summary import (
     build_readiness_summary,

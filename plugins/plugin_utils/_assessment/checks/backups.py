@@ -14,10 +14,10 @@ from ....module_utils._base.output.formatting import format_count, format_second
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Fix, Problem, Way
-from ....module_utils._plan.facts.missing_backups import find_backup_obstacle
-from ....module_utils._plan.messages.backup_wording import explain_backup_obstacle
-from ....module_utils._plan.next_steps.work import Kind
 from ....module_utils._store.backups.suspects import END_THE_DOUBT
+from ..._plan.facts.missing_backups import find_backup_obstacle
+from ..._plan.messages.backup_wording import explain_backup_obstacle
+from ..._plan.next_steps.work import Kind
 from ..findings import GOOD, UNKNOWN, Assurance, Evidence, Facts, Finding
 from ..readiness_input import ReadinessInput
 

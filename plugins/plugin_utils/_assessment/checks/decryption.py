@@ -16,8 +16,8 @@ from ....module_utils._base.parsers.cron import CronError, parse_cron_schedule
 from ....module_utils._base.parsers.entered_times import parse_zoned_time
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
-from ....module_utils._plan.next_steps.work import Kind
-from ....module_utils._plan.site import Backup
+from ..._plan.next_steps.work import Kind
+from ..._plan.site import Backup
 from ..findings import AT_RISK, ATTESTED, BAD, PROVED, UNKNOWN, Assurance, Evidence, Fact, Facts, Finding
 from ..readiness_input import ReadinessInput
 from ..standby_hosts import DrNodeCandidate, StandbyHost

@@ -19,8 +19,8 @@ from ....module_utils._base.output.playbook_commands import (
 )
 from ....module_utils._base.output.tables import group_by_key
 from ....module_utils._base.problems import Problem, Way, read_ways
-from ....module_utils._plan import host_kinds
-from ....module_utils._plan.next_steps.work import Kind
+from ..._plan import host_kinds
+from ..._plan.next_steps.work import Kind
 from ..findings import AT_RISK, BAD, UNKNOWN, Evidence, Facts, Finding
 from ..readiness_input import ReadinessInput
 from ..standby_hosts import StandbyHost, name_hosts_in_ways

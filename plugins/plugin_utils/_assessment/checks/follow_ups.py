@@ -12,9 +12,9 @@ from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.problems import Fix, Way
 from ....module_utils._cluster.quorum import ENOUGH
-from ....module_utils._plan.facts.site_facts import lacks_last_backup
-from ....module_utils._plan.next_steps.work import Kind
-from ....module_utils._plan.site import RECOVERY
+from ..._plan.facts.site_facts import lacks_last_backup
+from ..._plan.next_steps.work import Kind
+from ..._plan.site import RECOVERY
 from ..findings import Assurance, Evidence, Fact, Facts, Finding, adopt_problem
 from ..readiness_input import ReadinessInput
 from .backups import STOPPED_BACKUPS, explain_missing_backups

@@ -11,7 +11,7 @@ from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.parsers.entered_times import check_rotation_time, parse_zoned_time
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
-from ....module_utils._plan.next_steps.work import Kind
+from ..._plan.next_steps.work import Kind
 from ..findings import BAD, UNKNOWN, Assurance, Evidence, Facts, Finding, adopt_problem
 from ..readiness_input import ReadinessInput, Result
 

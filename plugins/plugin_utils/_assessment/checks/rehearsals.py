@@ -11,9 +11,9 @@ from ....module_utils._base.output.formatting import format_duration_range, form
 from ....module_utils._base.output.playbook_commands import build_rehearse_command
 from ....module_utils._base.problems import Way
 from ....module_utils._drills.drill_record import ABORTED, PASSED
-from ....module_utils._plan import host_kinds
-from ....module_utils._plan.next_steps.work import Kind
 from ....module_utils._store.drill_kinds import is_rehearsal
+from ..._plan import host_kinds
+from ..._plan.next_steps.work import Kind
 from ..findings import PROVED, UNKNOWN, Assurance, Evidence, Facts, Finding
 from ..readiness_input import ReadinessInput
 from ..recovery_time import estimate_recovery_time, read_ttl

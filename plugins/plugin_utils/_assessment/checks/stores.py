@@ -13,12 +13,12 @@ from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.formatting import format_count, format_seconds, format_size
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.problems import Problem, Way
-from ....module_utils._plan.facts.backup_choice import list_backups_newest_first
-from ....module_utils._plan.next_steps.work import Kind
-from ....module_utils._plan.site import Site
 from ....module_utils._store.ad_hoc_commands import build_store_command
 from ....module_utils._store.retention.retention_notes import explain_hold
 from ....module_utils._store.retention.space_forecast import FORECAST_DAYS
+from ..._plan.facts.backup_choice import list_backups_newest_first
+from ..._plan.next_steps.work import Kind
+from ..._plan.site import Site
 from ..findings import AT_RISK, BAD, OBSERVED, UNKNOWN, Assurance, Evidence, Facts, Finding, adopt_problem
 from ..readiness_input import ReadinessInput, SecondStore
 

@@ -11,8 +11,9 @@ import typing as t
 from ....module_utils._base.output.tables import group_by_key
 from ....module_utils._base.problems import UNCHECKED, Problem
 from ....module_utils._base.process.site_commands import PLACEHOLDER, check_argv_characters, redact_program
-from ....module_utils._base.settings import site_task_files, variables
+from ....module_utils._base.settings import variables
 from ....module_utils._lifecycle import restore_rules
+from ..._common import site_task_files
 
 Given = t.Mapping[str, t.Any]
 

@@ -18,7 +18,7 @@ from ....module_utils._base.problems import Fix, Problem, Way
 from ....module_utils._base.releases import describe_ansible_upgrade
 from ....module_utils._cluster.parsers.versions import is_older
 from ....module_utils._cluster.quorum import ENOUGH
-from ....module_utils._plan.observe.host_reports import Result
+from ..._plan.observe.host_reports import Result
 
 
 def check_preconditions(options: Result, host: str, python: Result, config: Result) -> dict[str, t.Any]:

@@ -14,16 +14,16 @@ from ....module_utils._base import host_access, names
 from ....module_utils._base.output.playbook_commands import build_command, build_prepare_command
 from ....module_utils._base.output.tables import group_by_key
 from ....module_utils._base.problems import UNCHECKED, Problem, Problems, Way, read_ways
-from ....module_utils._base.settings import site_task_files, unreadable_variables
 from ....module_utils._cluster import topology
 from ....module_utils._cluster.event_log import EventLog
 from ....module_utils._cluster.parsers import versions
-from ....module_utils._plan.observe import observed_appliance
-from ....module_utils._plan.observe.host_reports import NodeReport, ReportedEndpoint
-from ....module_utils._plan.observe.node_identities import NodeIdentities
-from ....module_utils._plan.site import InventoryHost
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.screening import merged_backups
+from ..._common import site_task_files, unreadable_variables
+from ..._plan.observe import observed_appliance
+from ..._plan.observe.host_reports import NodeReport, ReportedEndpoint
+from ..._plan.observe.node_identities import NodeIdentities
+from ..._plan.site import InventoryHost
 from ..._settings import derived_variables, retention_mistakes, value_checks
 from ..._shipping.ship_plan import read_source_location
 

@@ -3,8 +3,8 @@
 """Advice uses the names that a site has for its groups."""
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import Clause
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.line_wrapping import wrap_messages
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.line_wrapping import wrap_messages
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
 
 
 def test_groups_get_their_own_names_and_variables_and_paths_keep_theirs():

@@ -12,19 +12,17 @@ import pytest
 from ansible.parsing.splitter import parse_kv
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import (
-    pasteable_commands,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.line_wrapping import is_command_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     build_command,
     build_rerun,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import pasteable_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.line_wrapping import is_command_line
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import (
     read_task_failure,
 )

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.entered_times import check_rotation_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import backup_requests
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import backup_requests
 
 
 def test_no_remedy_has_a_time_or_a_backup_that_could_be_pasted() -> None:

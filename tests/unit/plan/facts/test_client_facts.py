@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from plan_sites import cases, names, production, recovery, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.client_facts import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.client_facts import (
     ClientUse,
     explain_client_reach,
     find_sign_of_use,

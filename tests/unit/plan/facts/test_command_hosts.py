@@ -7,12 +7,12 @@ from __future__ import annotations
 import pytest
 from plan_sites import list_reruns, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.command_hosts import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.command_hosts import (
     list_silent_command_hosts,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import setup_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import setup_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
 
 STORE_IS_SILENT = {"silent": {"store1": {}}, "health_info": {"localhost": {}}}
 ON_THE_STORE = {"dsm_control_host": "store1"}

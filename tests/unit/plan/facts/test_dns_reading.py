@@ -9,11 +9,11 @@ from typing import Any
 from plan_sites import RECORDED, accepted_recovery, cases, names, production, recovery, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.dns_reading import DnsState, read_dns
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.dns_reading import DnsState, read_dns
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.active_cluster import (
     build_standing_fields,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     Move,
     ProductionGeneration,
     ServiceAddress,

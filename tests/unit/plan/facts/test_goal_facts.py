@@ -19,10 +19,10 @@ from plan_sites import (
     with_host,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import goal_facts
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.goal_facts import MoveSides
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import goal_facts
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.goal_facts import MoveSides
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
 
 ABORT = Goal("abort", "d1")
 START_OVER = Goal("fail_over", "d1", start_over=True)

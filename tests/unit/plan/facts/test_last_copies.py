@@ -8,11 +8,11 @@ import re
 
 from plan_sites import backup, cases, empty_recovery, former, production, recovery, rehearsal, site, unknown
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import last_copies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes.plan_notes import warn_of_secrets
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Plan, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import last_copies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.notes.plan_notes import warn_of_secrets
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.host_steps import RESET
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
 
 EARLIER, LAST, UNFINISHED = "00000001-20260101T000000Z", "00000002-20260102T000000Z", ".00000003-20260103T000000Z.x"
 STORED = [backup(2)._replace(name=LAST)]

@@ -7,15 +7,15 @@ from __future__ import annotations
 from plan_sites import RECORDED, accepted_recovery, backup, cases, names, production, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.missing_backups import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.missing_backups import (
     BackupCause,
     find_backup_obstacle,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.backup_wording import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.backup_wording import (
     CHECK_BACKUP_JOB,
     explain_backup_obstacle,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import ProductionGeneration, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import ProductionGeneration, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping.ship_plan import explain_shipment_failure
 
 HEALTHY = site(production(), backups=[backup()])

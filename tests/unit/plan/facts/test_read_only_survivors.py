@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from plan_sites import cases, names, production, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.site_facts import list_read_only_survivors
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.site_facts import list_read_only_survivors
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import Site
 
 
 @cases(

@@ -10,13 +10,13 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.config_outline import build_outline
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import recovery_config
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.node_configs import NodeConfigs
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe import observed_appliance
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import NodeIdentities
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import recovery_config
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.node_configs import NodeConfigs
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe import observed_appliance
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.node_identities import NodeIdentities
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     Backup,
     Cluster,
     InventoryHost,

@@ -22,14 +22,14 @@ from plan_sites import (
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Condition, When
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.active_cluster import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.active_cluster import (
     build_standing_fields,
     list_failover_authors,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import UNKNOWN, Move, ProductionGeneration
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import remedies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import UNKNOWN, Move, ProductionGeneration
 
 ALL = "p1 p2 p3"
 OUT_OF_REACH = {"silent": ALL, "service": ALL, "api_responds": names(ALL), "api_writes": names(ALL)}

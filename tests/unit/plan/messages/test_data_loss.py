@@ -7,11 +7,11 @@ from __future__ import annotations
 import pytest
 from plan_sites import backup, recovery, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.failover_loss import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.failover_loss import (
     describe_newer_backups,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes.data_loss import format_time_between
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.notes.data_loss import format_time_between
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from plan_sites import backup, production, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import kept_copies_report
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import kept_copies_report
 
 COPY = {
     "path": "/k/1",

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from plan_sites import backup, production, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.notes.plan_notes import list_site_notes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import CHECK_KEYS, RESTORE
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.notes.plan_notes import list_site_notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.recovery_steps import CHECK_KEYS, RESTORE
 
 
 def test_a_rehearsal_says_only_golden_after_its_last_try_and_not_if_a_scheduled_backup_passed() -> None:

@@ -10,33 +10,33 @@ from plan_sites import RECORDED, accepted_recovery, backup, cases, names, produc
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.run_notes import PlanDigest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import list_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.run_facts import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import (
     ObservedRun,
     RunSettings,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.move_wording import warn_of_equal_sites
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages.plan_summary import build_plan_summary
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.move_wording import warn_of_equal_sites
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.plan_summary import build_plan_summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_digest import PlanDigest
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import (
     BackupChoice,
     Goal,
     Plan,
     Refusal,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.newer_data import check_data_loss
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.newer_data import check_data_loss
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     InventoryHost,
     Move,
     NotedLimit,
     ProductionGeneration,
     Site,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.service_steps import REDIRECT
 
 HOUR = 3600
 LOST = "p1 p2 p3"

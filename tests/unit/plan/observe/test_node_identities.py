@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import NodeIdentities
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import InventoryHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.node_identities import NodeIdentities
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import InventoryHost
 
 BRIDGE = "172.17.0.1"
 ADDRESSES = {"spare1": "203.0.113.21", "spare2": "203.0.113.22", "dr1": "203.0.113.11"}

@@ -12,17 +12,17 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_requests import parse_backup_choice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import build_observed_site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.stored_backups import TimeSettings
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_requests import parse_backup_choice
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_site import build_observed_site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import BackupChoice
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     InventoryHost,
     ProductionGeneration,
     SealTarget,
     Site,
     Stage,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.stored_backups import TimeSettings
 
 OLD, NEW = "a" * 64, "b" * 64
 ADDRESSES = {"n1": "192.0.2.1", "n2": "192.0.2.2", "n3": "192.0.2.3", "dr1": "203.0.113.1"}

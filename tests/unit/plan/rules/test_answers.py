@@ -25,31 +25,31 @@ from plan_sites import (
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import OLDER_DATA, Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.unreadable_variables import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.unreadable_variables import (
     build_unreadable_reason,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import (
     BackupChoice,
     Goal,
     Refusal,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import (
     recovery_rules,
     remedies,
     service_rules,
     setting_rules,
     setup_rules,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.newer_data import check_data_loss
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.newer_data import check_data_loss
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     UNKNOWN_CLUSTER,
     NotedLimit,
     ProductionGeneration,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
 
 DAY = 86400
 OPEN = Goal("open", "d1", accept=names("IS_IT_OFF"))

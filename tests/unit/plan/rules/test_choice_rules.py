@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from plan_sites import backup, cases, list_reruns, recovery, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice, Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.choice_rules import check_backup_choice
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import BackupChoice, Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.choice_rules import check_backup_choice
 
 OLD = "00000001-20260101T000000Z"
 

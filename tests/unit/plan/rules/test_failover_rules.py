@@ -12,15 +12,12 @@ from plan_sites import warning_of
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import choose_best_backup
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
-    BackupChoice,
-    Goal,
-    Step,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_choice import choose_best_backup
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import plan_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import BackupChoice, Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import advance_goal, build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
     STARTING,
@@ -33,18 +30,15 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Site,
     Store,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import (
-    JOIN,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.member_steps import JOIN
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.recovery_steps import (
     AWAIT_START,
     CHECK_KEYS,
     CREATE,
     RESTORE,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.service_steps import REDIRECT
 
 HOME, DR = frozenset({"a1", "a2", "a3"}), frozenset({"dr"})
 SEALED = frozenset({SealTarget("dr")})

@@ -7,10 +7,10 @@ from __future__ import annotations
 from plan_sites import HARD, Refused, cases, names, production, site, start, verdict, with_host, words
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, DELAY
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.replica_count import Keyspace, ReplicaLayout
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import leave_rules, remedies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import REMOVE
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.replica_count import Keyspace, ReplicaLayout
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import leave_rules, remedies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.member_steps import REMOVE
 
 FOUR, FIVE = "p1 p2 p3 p4", "p1 p2 p3 p4 p5"
 

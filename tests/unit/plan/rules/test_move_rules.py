@@ -11,18 +11,14 @@ from plan_sites import HARD, Refused, offers, start, verdict, warning_of
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts import node_regions
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_rules import check_goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import move_wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
-    Goal,
-    Plan,
-    Step,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import advance_goal, build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.replica_count import Keyspace, ReplicaLayout
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import node_regions
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.goal_rules import check_goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import move_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import advance_goal, build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.replica_count import Keyspace, ReplicaLayout
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import remedies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
     Backup,
@@ -34,11 +30,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Site,
     Store,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import (
-    JOIN,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.host_steps import RESET
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.member_steps import JOIN
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.store_steps import (
     BACK_UP,
     TAKE_LAST_BACKUP,
 )

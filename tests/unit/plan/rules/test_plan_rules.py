@@ -11,16 +11,16 @@ from model.test_known import LEFT_AS_IT_IS
 from model.world import beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.registry import GOALS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.messages import plan_wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.replica_count import ReplicaLayout
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NEVER, InventoryHost, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import JOIN, REMOVE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.registry import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import plan_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.replica_count import ReplicaLayout
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import NEVER, InventoryHost, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.member_steps import JOIN, REMOVE
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.service_steps import REDIRECT
 
 
 def after(story: str) -> Site:

@@ -21,15 +21,15 @@ from plan_sites import (
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DELAY
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.result_rules import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.result_rules import (
     check_expanded_size,
     check_result,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Store
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import ENABLE_BACKUPS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import remedies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import Store
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.service_steps import ENABLE_BACKUPS
 
 OPENED = Goal("open", "d1", done=(Step(ENABLE_BACKUPS, "d1"),))
 

@@ -8,12 +8,12 @@ from plan_sites import HARD, IN_WORDS, Refused, cases, list_reruns, names, produ
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DELAY
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_rules import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.goal_rules import (
     move_is_meant,
     replacement_keeps_the_size,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import JOIN
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.member_steps import JOIN
 
 TOO_FEW = Refused("BELOW_MINIMUM", "prod", DELAY, IN_WORDS)
 NOT_CONFIRMED = Refused("CONFIRM_MISSING", "", HARD, build_rerun(dsm_confirm="p1,p2,p3"))

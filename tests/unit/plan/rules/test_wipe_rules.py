@@ -29,9 +29,10 @@ from plan_sites import (
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, DELAY, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice, Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import remedies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.wipe_rules import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import BackupChoice, Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules import remedies
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.wipe_rules import (
     a_person_allows_it,
     a_token_names_the_recovery,
     failed_restore_was_not_finished,
@@ -41,11 +42,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.wi
     recovery_writes_are_saved,
     serves_nobody,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import STARTING
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import RESTORE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import STARTING
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.host_steps import RESET
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.recovery_steps import RESTORE
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
 
 PREPARE = Goal("prepare", "d1")
 ABORT = Goal("abort", "d1")

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from plan_sites import backup, cases, production, site, with_host
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.execution.next_round import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.next_round import (
     StepPosition,
     list_joint_steps,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import BACK_UP, SHIP, VERIFY
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.store_steps import BACK_UP, SHIP, VERIFY
 
 
 @cases(

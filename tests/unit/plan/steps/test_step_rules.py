@@ -8,8 +8,8 @@ import pytest
 from plan_sites import HARD, IN_WORDS, Refused, rehearsal, site, verdict, with_host
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.registry import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.registry import STEP_KINDS
 
 #: A step may have more. Take one out of this table only if the harm that it prevents cannot happen any more.
 KEPT = {

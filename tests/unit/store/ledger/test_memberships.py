@@ -9,13 +9,13 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.facts.backup_choice import list_backups_to_keep
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.node_identities import NodeIdentities
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observe.observed_site import (
-    build_site_from_store,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import ORIGIN, Event
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_state import fold_events
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_choice import list_backups_to_keep
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.node_identities import NodeIdentities
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_site import (
+    build_site_from_store,
+)
 
 PRODUCTION = "aa" * 32
 UNKNOWN = "member n1"

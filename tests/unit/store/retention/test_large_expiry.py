@@ -217,7 +217,12 @@ def test_a_full_store_takes_the_room_for_a_day(
 
 def test_readiness_names_the_hold_of_the_second_store(filler: Filler) -> None:
     prune_as_the_role(filler)
-    second = {"hosts": ["far1"], "newest": [{}], "failures": [""], "holds": [module("backup_table", filler, keep=1).holds]}
+    second = {
+        "hosts": ["far1"],
+        "newest": [{}],
+        "failures": [""],
+        "holds": [module("backup_table", filler, keep=1).holds],
+    }
     (filler.path / "expiry.json").unlink()
     (fact,) = list_holds(filler, second_stores={**second, "group": "far"})
     assert fact.remedy.endswith("prune_backups -e dsm_store_group=far -e dsm_accept=LARGE_EXPIRY")

@@ -10,9 +10,9 @@ import pytest
 from many_backups import FINGERPRINT, MEMBERS, Filler
 from store_runs import module, prune
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import unknown_releases
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import Backup
 
 OLD, NEW = "5.4.2031", "5.6.100"
 DAMAGED = None

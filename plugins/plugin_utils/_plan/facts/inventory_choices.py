@@ -1,0 +1,61 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Describes the inventory lines that have no effect: decisions for a single run, and removed role options.
+
+No side effects.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._base.problems import Problem
+from ....module_utils._base.settings.variables import COMMAND_ONLY
+
+CODE = "CHOICE_IN_INVENTORY"
+BACKUP = "dsm_backup_id"
+
+
+class InventoryChoice(t.NamedTuple):
+    """An inventory line that makes a decision meant for a single run, such as which backup to restore."""
+
+    name: str
+    value: str  # empty if it is unreadable
+
+    @property
+    def remedy(self) -> str:
+        return f"Remove {self.name} from the inventory, and pass it with -e when you need it"
+
+    def as_reason(self) -> Problem:
+        if self.name == BACKUP:
+            message = f"the inventory sets {self.name}, so a failover stops until its command chooses a backup"
+        else:
+            message = f"the inventory sets {self.name}, which has no effect there"
+        return Problem(CODE, message, self.remedy)
+
+
+class RemovedOption(t.NamedTuple):
+    """A role option that a variable has replaced. Its value is never read, and may be a secret."""
+
+    name: str
+    variable: str
+
+    def as_reason(self) -> Problem:
+        message = f"{self.name} is set, but only {self.variable} has an effect"
+        remedy = f"Rename {self.name} to {self.variable}"
+        if self.variable in COMMAND_ONLY:
+            remedy += " in the command or the playbook. If it is in the inventory, remove it"
+        return Problem("OPTION_REMOVED", message, remedy)
+
+
+def warn_of_inventory_choices(choices: t.Iterable[InventoryChoice]) -> list[str]:
+    """Return the warnings for a failover."""
+    warnings = [f"The inventory sets {one.name}, which this run ignores. {one.remedy}." for one in choices]
+    return list(dict.fromkeys(warnings))
+
+
+def find_ignored_backup(choices: t.Iterable[InventoryChoice]) -> InventoryChoice | None:
+    """Return the inventory's ``dsm_backup_id``, if there is one."""
+    return next((choice for choice in choices if choice.name == BACKUP), None)

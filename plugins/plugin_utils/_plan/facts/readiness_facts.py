@@ -1,0 +1,39 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Defines what a readiness assessment knows about the inventory and about production's members. No side effects."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._base.problems import Problem
+from .inventory_choices import InventoryChoice, RemovedOption
+
+
+class InventoryFacts(t.NamedTuple):
+    """The inventory's groups, and any problems with the inventory."""
+
+    nodes: t.Sequence[str] = ()
+    dr_nodes: t.Sequence[str] = ()
+    spare_nodes: t.Sequence[str] = ()
+    home_nodes: t.Sequence[str] = ()
+    stores: t.Mapping[str, str] = {}  # the data centres of the store and the second store
+    watchers: t.Sequence[str] = ()
+    destination_problems: t.Sequence[Problem] = ()  # with a restored cluster's backup destination
+    recovery_directories: t.Sequence[str] = ()  # where a restored cluster would deliver on the store
+    recovery_destination: str = ""  # the account, host and directory that it would deliver to
+    recovery_pulls: t.Sequence[str] = ()  # the same, for its sources on hosts other than the store
+    redirections: t.Sequence[str] = ()  # checksums of dsm_open_service_steps, which may differ between hosts
+    unreadable: t.Mapping[str, Problem] = {}  # invalid failover or readiness settings, keyed by name
+    choices: t.Sequence[InventoryChoice] = ()  # decisions that were left in the inventory
+    removed_options: t.Sequence[RemovedOption] = ()
+
+
+class Member(t.NamedTuple):
+    """A member of production."""
+
+    label: str = ""  # its data centre label in Kubernetes
+    datacenter: str = ""  # its data centre in the inventory
+    has_backup_settings: bool = False  # its config.yaml has the backup settings that the cluster is running with
