@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_action import ModuleAction
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.backup_table import build_backup_table
+from ..plugin_utils._action.module_action import ModuleAction
+from ..plugin_utils._report.backup_table import build_backup_table
 
 
 class ActionModule(ModuleAction):

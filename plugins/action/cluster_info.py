@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_action import ModuleAction
+from ..plugin_utils._action.module_action import ModuleAction
 
 
 class ActionModule(ModuleAction):

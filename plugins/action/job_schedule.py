@@ -12,14 +12,14 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, list_error_reasons
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import parse_accepted_codes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.summarizer import read_invocation
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule import job_command
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.scheduler import Scheduler
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule.site_jobs import read_site_jobs
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import SELECTION, Settings
+from ..module_utils._base.errors import Refused, list_error_reasons
+from ..module_utils._base.reasons import parse_accepted_codes
+from ..module_utils._lifecycle.reason_wording import build_refusal_result
+from ..plugin_utils._output.summarizer import read_invocation
+from ..plugin_utils._schedule import job_command
+from ..plugin_utils._schedule.scheduler import Scheduler
+from ..plugin_utils._schedule.site_jobs import read_site_jobs
+from ..plugin_utils._settings.setting_lookup import SELECTION, Settings
 
 
 class ActionModule(ActionBase):

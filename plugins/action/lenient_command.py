@@ -16,8 +16,8 @@ import typing as t
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action.command import ActionModule as CommandAction
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import text_encoding
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import ssh_arguments
+from ..module_utils._base.filesystem import text_encoding
+from ..plugin_utils._action import ssh_arguments
 
 
 class ActionModule(CommandAction):

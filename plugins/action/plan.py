@@ -11,21 +11,13 @@ import typing as t
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import (
-    DsmError,
-    Refused,
-    refuse_unless_accepted,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    build_module_result,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import parse_accepted_codes
-from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.planner_observations import (
+from ..module_utils._base.errors import DsmError, Refused, refuse_unless_accepted
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, build_module_result
+from ..module_utils._base.problems import Problem
+from ..module_utils._base.reasons import parse_accepted_codes
+from ..modules import plan
+from ..plugin_utils._action.observation_cache import ObservationCache
+from ..plugin_utils._action.planner_observations import (
     choose_observation_window,
     collect_planner_input,
     expect_new_store,
@@ -33,16 +25,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.planne
     read_utc_date,
     select_unexpired_acceptances,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.awx_launch import AFTER_RESTORE
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goal_traits import GOAL_TRAITS
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_options import check_names_and_times
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_result import build_plan_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import ACCEPTED_BY_NAME
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner_input import PlannerInput
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.duration_settings import (
-    require_valid_step_durations,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
+from ..plugin_utils._common.awx_launch import AFTER_RESTORE
+from ..plugin_utils._plan.goal_traits import GOAL_TRAITS
+from ..plugin_utils._plan.plan_options import check_names_and_times
+from ..plugin_utils._plan.plan_result import build_plan_result
+from ..plugin_utils._plan.plan_types import ACCEPTED_BY_NAME
+from ..plugin_utils._plan.planner_input import PlannerInput
+from ..plugin_utils._settings.duration_settings import require_valid_step_durations
+from ..plugin_utils._settings.setting_lookup import Settings
 
 _REQUIRED_IF = [("goal", goal, [traits.needs]) for goal, traits in GOAL_TRAITS.items() if traits.needs]
 

@@ -10,8 +10,8 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import build_refusal_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.modules import refuse
+from ..module_utils._lifecycle.reason_wording import build_refusal_result
+from ..modules import refuse
 
 
 def build_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_action import ModuleAction
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import write_report_page
+from ..plugin_utils._action.module_action import ModuleAction
+from ..plugin_utils._report.page import write_report_page
 
 
 class ActionModule(ModuleAction):

@@ -10,15 +10,15 @@ import typing as t
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext
-from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import planner_observations
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_action import ModuleAction
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import readiness_run
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.unreadable_variables import SECRETS
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
+from ..module_utils._base.errors import DsmError
+from ..module_utils._base.module import ModuleContext
+from ..modules import plan
+from ..plugin_utils._action import planner_observations
+from ..plugin_utils._action.module_action import ModuleAction
+from ..plugin_utils._assessment import readiness_run
+from ..plugin_utils._assessment.readiness_input import ReadinessInput
+from ..plugin_utils._common.unreadable_variables import SECRETS
+from ..plugin_utils._settings.setting_lookup import Settings
 
 #: Task variable: the run has observed the site, and these are its DR nodes. Otherwise, only the options count.
 _DR_NODES = "__dsm_assessed_dr_nodes"

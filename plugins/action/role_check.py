@@ -10,15 +10,15 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.action import show
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import parse_accepted_codes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.modules import role_check
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import role_calls
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import removed_options
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.role_needs import ROLE_NEEDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
+from ..module_utils._base.reasons import parse_accepted_codes
+from ..module_utils._lifecycle import reason_wording
+from ..modules import role_check
+from ..plugin_utils._inventory.checks import role_calls
+from ..plugin_utils._output import stdout_owner
+from ..plugin_utils._settings import removed_options
+from ..plugin_utils._settings.role_needs import ROLE_NEEDS
+from ..plugin_utils._settings.setting_lookup import Settings
+from . import show
 
 
 class ActionModule(ActionBase):

@@ -10,13 +10,10 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_fields
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
-    SummaryFields,
-    list_entries,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.modules import show
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
+from ..module_utils._base.output.entry_wording import format_fields
+from ..module_utils._base.output.summary_fields import SummaryFields, list_entries
+from ..modules import show
+from ..plugin_utils._output import stdout_owner
 
 #: A task variable: callback steps omits the details, because the summary or its next command provides them.
 DETAILS_ARE_EXTRA = "__dsm_details_are_extra"

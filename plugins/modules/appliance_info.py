@@ -65,11 +65,9 @@ answers:
   type: dict
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import build_local_api_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.appliance_survey import (
-    ApplianceSurvey,
-)
+from ..module_utils._base import module
+from ..module_utils._cluster.local_node import build_local_api_spec
+from ..module_utils._lifecycle.survey.appliance_survey import ApplianceSurvey
 
 
 def survey_appliance(context: module.ModuleContext) -> module.ModuleOutcome:

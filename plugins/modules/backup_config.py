@@ -199,12 +199,12 @@ import os
 import stat
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config import config_yaml
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config.config_file import ConfigFile
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_config_rules
+from ..module_utils._base import errors, module
+from ..module_utils._base.problems import Problem
+from ..module_utils._base.process import runner
+from ..module_utils._cluster.config import config_yaml
+from ..module_utils._cluster.config.config_file import ConfigFile
+from ..module_utils._lifecycle import backup_config_rules
 
 BLOCK = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},

@@ -207,20 +207,9 @@ table:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    ONE_NAME,
-    build_store_spec,
-    read_cluster_options,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import (
-    read_packed_store_info,
-    read_store_info,
-)
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._store.options import ONE_NAME, build_store_spec, read_cluster_options
+from ..module_utils._store.store_info import read_packed_store_info, read_store_info
 
 
 def argument_spec() -> dict[str, t.Any]:

@@ -59,16 +59,9 @@ sha256:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import store_bundle_file
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    build_store_spec,
-    open_chosen_store,
-)
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._store.bundles import store_bundle_file
+from ..module_utils._store.options import build_store_spec, open_chosen_store
 
 
 def argument_spec() -> dict[str, t.Any]:

@@ -84,29 +84,15 @@ cleared:
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
-    YOUR_NAME,
-    is_name_placeholder,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
-    format_utc_time,
-    parse_utc_time,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_status import BackupEntry
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.suspects import is_cleared_with
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    ONE_NAME,
-    build_store_spec,
-    open_chosen_store,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.pins import Annotation
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._base.output.playbook_commands import YOUR_NAME, is_name_placeholder
+from ..module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
+from ..module_utils._store.backups.backup_status import BackupEntry
+from ..module_utils._store.backups.suspects import is_cleared_with
+from ..module_utils._store.options import ONE_NAME, build_store_spec, open_chosen_store
+from ..module_utils._store.retention.pins import Annotation
+from ..module_utils._store.store import ClusterStore
 
 
 def argument_spec() -> dict[str, t.Any]:

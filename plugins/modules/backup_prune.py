@@ -246,31 +246,18 @@ table:
 import functools
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    build_accept_spec,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.formatting import format_count
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.entered_times import check_rotation_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.document_formats import attach_fix
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.upgrades import record_upgrade
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    ONE_NAME,
-    build_store_spec,
-    open_chosen_store,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import retention_notes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import PruneRun
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.reasons_to_keep import (
-    list_reasons_to_keep,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
-    RetentionPolicy,
-)
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, build_accept_spec, run_module
+from ..module_utils._base.output.formatting import format_count
+from ..module_utils._base.parsers.entered_times import check_rotation_time
+from ..module_utils._store import metrics
+from ..module_utils._store.document_formats import attach_fix
+from ..module_utils._store.ledger.upgrades import record_upgrade
+from ..module_utils._store.options import ONE_NAME, build_store_spec, open_chosen_store
+from ..module_utils._store.retention import retention_notes
+from ..module_utils._store.retention.prune import PruneRun
+from ..module_utils._store.retention.reasons_to_keep import list_reasons_to_keep
+from ..module_utils._store.retention.retention_policy import RetentionPolicy
 
 
 def argument_spec() -> dict[str, t.Any]:

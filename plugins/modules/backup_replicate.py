@@ -206,25 +206,12 @@ notes:
 import typing as t
 from dataclasses import replace
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.full_store import (
-    STORE_FULL,
-    advise_freeing_space,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    build_accept_spec,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import list_ways
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.replicate import replicate_store
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    ONE_NAME,
-    build_login_spec,
-    build_store_spec,
-    build_transfer_spec,
-)
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.filesystem.full_store import STORE_FULL, advise_freeing_space
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, build_accept_spec, run_module
+from ..module_utils._base.problems import list_ways
+from ..module_utils._ship.replicate import replicate_store
+from ..module_utils._store.options import ONE_NAME, build_login_spec, build_store_spec, build_transfer_spec
 
 
 def argument_spec() -> dict[str, t.Any]:

@@ -162,8 +162,8 @@ seconds:
 """
 
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.backup_job import BackupTrigger
+from ..module_utils._base import module
+from ..module_utils._lifecycle.backup_job import BackupTrigger
 
 ARTICLE = "Fortanix DSM Backup and Restore Using SCP (Password-Based or Passwordless), section on configuring backups"
 ARGUMENT_SPEC = {

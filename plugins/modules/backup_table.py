@@ -113,42 +113,18 @@ import json
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import packed_catalogue
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_listing import (
-    ListedBackup,
-    ListedCluster,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_status import BackupEntry
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    ONE_NAME,
-    build_store_spec,
-    read_cluster_options,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import (
-    expiry_hold,
-    retention_notes,
-    retention_wording,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import plan_pruning
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.reasons_to_keep import (
-    list_reasons_to_keep,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
-    RetentionItem,
-    RetentionPlan,
-    RetentionPolicy,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import (
-    ClusterStore,
-    read_store_identities,
-)
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._base.problems import Problem
+from ..module_utils._store import packed_catalogue
+from ..module_utils._store.backups.backup_listing import ListedBackup, ListedCluster
+from ..module_utils._store.backups.backup_status import BackupEntry
+from ..module_utils._store.options import ONE_NAME, build_store_spec, read_cluster_options
+from ..module_utils._store.retention import expiry_hold, retention_notes, retention_wording
+from ..module_utils._store.retention.free_space import DiskSpace
+from ..module_utils._store.retention.prune import plan_pruning
+from ..module_utils._store.retention.reasons_to_keep import list_reasons_to_keep
+from ..module_utils._store.retention.retention_policy import RetentionItem, RetentionPlan, RetentionPolicy
+from ..module_utils._store.store import ClusterStore, read_store_identities
 
 
 def argument_spec() -> dict[str, t.Any]:

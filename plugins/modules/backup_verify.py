@@ -210,34 +210,14 @@ notes:
 import re
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    build_accept_spec,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.cron import (
-    CronError,
-    parse_cron_schedule,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problems
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.verify import (
-    Verification,
-    VerifyOptions,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import (
-    require_metrics_path,
-    write_store_metrics,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    ONE_NAME,
-    build_store_spec,
-    open_chosen_store,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.reasons_to_keep import (
-    list_reasons_to_keep,
-)
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, build_accept_spec, run_module
+from ..module_utils._base.parsers.cron import CronError, parse_cron_schedule
+from ..module_utils._base.problems import Problems
+from ..module_utils._store.backups.verify import Verification, VerifyOptions
+from ..module_utils._store.metrics import require_metrics_path, write_store_metrics
+from ..module_utils._store.options import ONE_NAME, build_store_spec, open_chosen_store
+from ..module_utils._store.retention.reasons_to_keep import list_reasons_to_keep
 
 
 def argument_spec() -> dict[str, t.Any]:

@@ -191,22 +191,12 @@ recovery_point_seconds:
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_app, canary_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary import CanaryKeys
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import (
-    ApiClient,
-    ApiEndpoint,
-    ApiError,
-    InterceptedError,
-    build_api_login_spec,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import refuse_unless_accepted
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Problems
+from ..module_utils._api import canary_app, canary_rules
+from ..module_utils._api.canary import CanaryKeys
+from ..module_utils._api.client import ApiClient, ApiEndpoint, ApiError, InterceptedError, build_api_login_spec
+from ..module_utils._base.errors import refuse_unless_accepted
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._base.problems import Problem, Problems
 
 ARGUMENT_SPEC = dict(
     build_api_login_spec(),

@@ -113,20 +113,13 @@ import shlex
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_model import (
-    DATABASE,
-    ClusterReading,
-    Pod,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import (
-    ClusterReader,
-    build_cluster_reader,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import keyspace_holders
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import read_cluster_fingerprint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import nodetool, pod_roles
+from ..module_utils._base import errors, module
+from ..module_utils._base.process import runner
+from ..module_utils._cluster.cluster_model import DATABASE, ClusterReading, Pod
+from ..module_utils._cluster.cluster_reader import ClusterReader, build_cluster_reader
+from ..module_utils._cluster.database import keyspace_holders
+from ..module_utils._cluster.local_node import read_cluster_fingerprint
+from ..module_utils._cluster.parsers import nodetool, pod_roles
 
 #: The only keyspace of Cassandra itself that DSM may depend on: it has the logins to the database.
 LOGINS = "system_auth"

@@ -139,11 +139,11 @@ accepted:
   elements: dict
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import isolation_check
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
+from ..module_utils._base import module
+from ..module_utils._cluster import local_node
+from ..module_utils._lifecycle import create
+from ..module_utils._lifecycle.firewall import isolation_check
+from ..module_utils._lifecycle.read_back import run_and_read_back
 
 
 def main() -> None:

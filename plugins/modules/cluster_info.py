@@ -295,8 +295,8 @@ free:
   type: int
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import node_state
+from ..module_utils._base import module
+from ..module_utils._lifecycle.survey import node_state
 
 
 def main() -> None:

@@ -184,9 +184,9 @@ accepted:
   elements: dict
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import local_node
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import join
+from ..module_utils._base import module
+from ..module_utils._cluster import local_node
+from ..module_utils._lifecycle import join
 
 
 def main() -> None:

@@ -92,8 +92,8 @@ accepted:
   elements: dict
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import remove
+from ..module_utils._base import module
+from ..module_utils._lifecycle import remove
 
 
 def main() -> None:

@@ -81,11 +81,11 @@ last_state:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model, local_node, topology
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import replication
+from ..module_utils._api import health
+from ..module_utils._base import errors, module
+from ..module_utils._cluster import cluster_model, local_node, topology
+from ..module_utils._cluster import cluster_reader as _cluster
+from ..module_utils._cluster.database import replication
 
 API_HEALTH_CHECKS = {"api_up": "plain", "health_quorum": "quorum", "health_all": "all", "started": "quorum"}
 CHOICES = ["member_ready", "ring_normal", "node_absent", "node_object", *API_HEALTH_CHECKS]

@@ -66,10 +66,10 @@ accepted:
   elements: dict
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model, topology
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.database import relabelling
+from ..module_utils._base import errors, module
+from ..module_utils._cluster import cluster_model, topology
+from ..module_utils._cluster import cluster_reader as _cluster
+from ..module_utils._cluster.database import relabelling
 
 
 def label_datacenters(context: module.ModuleContext) -> module.ModuleOutcome:

@@ -128,29 +128,16 @@ drill:
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import delivery_tries, drill_files
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delivery_tries import (
-    FAILED,
-    UNTRIED,
-    WORKED,
-    DeliveryTry,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import SshTarget
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import delivery_trial
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    ONE_NAME,
-    build_store_spec,
-    open_chosen_store,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ..module_utils._base.errors import DsmError
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._base.parsers.json_documents import format_utc_time
+from ..module_utils._base.problems import Problem
+from ..module_utils._drills import delivery_tries, drill_files
+from ..module_utils._drills.delivery_tries import FAILED, UNTRIED, WORKED, DeliveryTry
+from ..module_utils._sftp.ssh import SshTarget
+from ..module_utils._ship import delivery_trial
+from ..module_utils._store.options import ONE_NAME, build_store_spec, open_chosen_store
+from ..module_utils._store.store import ClusterStore
 
 Params = t.Mapping[str, t.Any]
 

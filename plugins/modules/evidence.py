@@ -122,13 +122,9 @@ file:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_signatures
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import open_chosen_store
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._store.ledger import ledger_signatures
+from ..module_utils._store.options import open_chosen_store
 
 
 def argument_spec() -> dict[str, t.Any]:

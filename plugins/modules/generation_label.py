@@ -69,12 +69,12 @@ after:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module, names
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_model
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import ClusterReader
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import read_cluster_fingerprint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
+from ..module_utils._base import module, names
+from ..module_utils._base.errors import DsmError
+from ..module_utils._cluster import cluster_model
+from ..module_utils._cluster.cluster_reader import ClusterReader
+from ..module_utils._cluster.local_node import read_cluster_fingerprint
+from ..module_utils._lifecycle.read_back import run_and_read_back
 
 
 class NodeLabels(t.NamedTuple):

@@ -197,22 +197,11 @@ import socket
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import (
-    ApiClient,
-    ApiEndpoint,
-    build_api_spec,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    build_appliance_spec,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cached_cluster_view import (
-    read_cached_cluster,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import resolve_host_name
+from ..module_utils._api import health
+from ..module_utils._api.client import ApiClient, ApiEndpoint, build_api_spec
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, build_appliance_spec, run_module
+from ..module_utils._cluster.cached_cluster_view import read_cached_cluster
+from ..module_utils._cluster.local_node import resolve_host_name
 
 ARGUMENT_SPEC = dict(
     build_api_spec(),

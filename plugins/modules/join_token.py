@@ -97,9 +97,9 @@ deleted:
 import datetime
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process.runner import CompletedCommand
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parsers import kubeadm
+from ..module_utils._base import errors, module
+from ..module_utils._base.process.runner import CompletedCommand
+from ..module_utils._cluster.parsers import kubeadm
 
 MARK = "kmsops.fortanix_dsm"
 

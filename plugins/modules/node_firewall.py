@@ -126,11 +126,11 @@ import socket
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.local_node import try_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import node_notes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import node_firewall
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
+from ..module_utils._base import module
+from ..module_utils._cluster.local_node import try_connection
+from ..module_utils._lifecycle import node_notes
+from ..module_utils._lifecycle.firewall import node_firewall
+from ..module_utils._lifecycle.read_back import run_and_read_back
 
 _SECONDS_TO_CONNECT = 3
 

@@ -34,12 +34,9 @@ EXAMPLES = r"""
 
 RETURN = r""""""
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.node_notes import update_notes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
+from ..module_utils._base.module import ModuleContext, ModuleOutcome
+from ..module_utils._lifecycle.node_notes import update_notes
+from ..module_utils._lifecycle.read_back import run_and_read_back
 
 
 def write_node_notes(context: ModuleContext) -> ModuleOutcome:

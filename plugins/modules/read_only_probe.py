@@ -153,16 +153,12 @@ report:
   elements: str
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import probe_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import build_api_login_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe import ProbeRunner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_operations import OPT_IN
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_sessions import ProbeSessions
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
+from ..module_utils._api import probe_rules
+from ..module_utils._api.client import build_api_login_spec
+from ..module_utils._api.probe import ProbeRunner
+from ..module_utils._api.probe_operations import OPT_IN
+from ..module_utils._api.probe_sessions import ProbeSessions
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
 
 ARGUMENT_SPEC = dict(
     build_api_login_spec(),

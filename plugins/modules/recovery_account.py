@@ -133,18 +133,10 @@ risks:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    build_accept_spec,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.account import local_account, sshd_config
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.account.account_plan import (
-    AccountPlan,
-    plan_account,
-)
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, build_accept_spec, run_module
+from ..module_utils._ship.account import local_account, sshd_config
+from ..module_utils._ship.account.account_plan import AccountPlan, plan_account
 
 
 def restrict_account(context: ModuleContext) -> ModuleOutcome:

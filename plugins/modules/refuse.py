@@ -71,7 +71,7 @@ is_refusal:
   type: bool
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import refuse_without_action, run_module
+from ..module_utils._base.module import refuse_without_action, run_module
 
 ARGUMENT_SPEC = {
     "reasons": {"type": "list", "elements": "dict", "default": []},

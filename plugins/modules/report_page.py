@@ -77,16 +77,12 @@ import json
 import os
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import disk
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem.atomic_write import write_atomic
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import json_documents
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.report_names import read_report_name
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.filesystem import disk
+from ..module_utils._base.filesystem.atomic_write import write_atomic
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._base.parsers import json_documents
+from ..module_utils._store.ledger.report_names import read_report_name
 
 KINDS = ("readiness", "drill")
 

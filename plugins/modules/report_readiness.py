@@ -279,38 +279,21 @@ fails:
 import json
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import disk
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
-    build_prepare_command,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import cron
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.store_records import (
-    RecordRequest,
-    read_store_records,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.upgrades import record_upgrade
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import require_metrics_path
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    ONE_NAME,
-    build_store_spec,
-    read_cluster_options,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.free_space import DiskSpace
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.prune import plan_pruning
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.reasons_to_keep import (
-    list_reasons_to_keep,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.retention_policy import (
-    RetentionPolicy,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_info import open_stores
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.filesystem import disk
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._base.output.playbook_commands import build_prepare_command
+from ..module_utils._base.parsers import cron
+from ..module_utils._base.problems import Way
+from ..module_utils._drills.store_records import RecordRequest, read_store_records
+from ..module_utils._store.ledger.upgrades import record_upgrade
+from ..module_utils._store.metrics import require_metrics_path
+from ..module_utils._store.options import ONE_NAME, build_store_spec, read_cluster_options
+from ..module_utils._store.retention.free_space import DiskSpace
+from ..module_utils._store.retention.prune import plan_pruning
+from ..module_utils._store.retention.reasons_to_keep import list_reasons_to_keep
+from ..module_utils._store.retention.retention_policy import RetentionPolicy
+from ..module_utils._store.store_info import open_stores
 
 
 def _build_required_text_options(*names: str, **more: t.Any) -> dict[str, t.Any]:

@@ -296,25 +296,15 @@ import os
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client, health
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import split_by_acceptance
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
-    cluster_reader,
-    local_node,
-    peer_results,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
-    node_notes,
-    restore,
-    restore_rules,
-    restore_secrets,
-    restore_states,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies import copy_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.copies.pre_reset_copy import DatabaseKeeper
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import isolation_check
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
+from ..module_utils._api import client, health
+from ..module_utils._base import errors, module
+from ..module_utils._base.reasons import split_by_acceptance
+from ..module_utils._cluster import cluster_reader, local_node, peer_results
+from ..module_utils._lifecycle import node_notes, restore, restore_rules, restore_secrets, restore_states
+from ..module_utils._lifecycle.copies import copy_rules
+from ..module_utils._lifecycle.copies.pre_reset_copy import DatabaseKeeper
+from ..module_utils._lifecycle.firewall import isolation_check
+from ..module_utils._lifecycle.read_back import run_and_read_back
 
 ARGUMENT_SPEC = {
     **module.build_kubeconfig_spec(7200.0),

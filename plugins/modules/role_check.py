@@ -44,7 +44,7 @@ msg:
   type: str
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import refuse_without_action, run_module
+from ..module_utils._base.module import refuse_without_action, run_module
 
 ARGUMENT_SPEC = {"role": {"type": "str", "required": True}, "only_warn": {"type": "bool", "default": False}}
 

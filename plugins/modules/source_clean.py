@@ -92,24 +92,12 @@ import os
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import serialise_problems
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Problems
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_cleanup import (
-    SourceFile,
-    plan_source_cleanup,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import (
-    FileState,
-    check_source_file,
-    delete_delivery_files,
-    read_file_state,
-)
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._base.parsers.json_documents import serialise_problems
+from ..module_utils._base.problems import Problem, Problems
+from ..module_utils._ship.source_cleanup import SourceFile, plan_source_cleanup
+from ..module_utils._ship.source_files import FileState, check_source_file, delete_delivery_files, read_file_state
 
 
 def argument_spec() -> dict[str, t.Any]:

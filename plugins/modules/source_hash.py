@@ -81,14 +81,10 @@ bytes:
 import os
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import hash_source_file
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
+from ..module_utils._base.problems import Problem
+from ..module_utils._ship.source_files import hash_source_file
 
 
 def argument_spec() -> dict[str, t.Any]:

@@ -80,20 +80,14 @@ import pwd
 import re
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import (
-    Refused,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.filesystem import atomic_write, text_encoding
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    ModuleContext,
-    ModuleOutcome,
-    build_accept_spec,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import node_notes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.forced_command import choose_forced_command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.read_back import run_and_read_back
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import leftover_secrets
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import confined_server
+from ..module_utils._base.errors import Refused
+from ..module_utils._base.filesystem import atomic_write, text_encoding
+from ..module_utils._base.module import ModuleContext, ModuleOutcome, build_accept_spec
+from ..module_utils._lifecycle import node_notes
+from ..module_utils._lifecycle.forced_command import choose_forced_command
+from ..module_utils._lifecycle.read_back import run_and_read_back
+from ..module_utils._lifecycle.survey import leftover_secrets
+from ..module_utils._sftp import confined_server
 
 #: The copy of ``confined_server`` in ``.ssh``, which its user can read whatever the modes of other directories are
 SERVER = "kmsops-sftp.py"
