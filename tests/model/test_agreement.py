@@ -132,3 +132,10 @@ def test_the_status_the_summary_and_the_page_agree(seed: int) -> None:
     offered = {command.playbook for command in list_commands(summary.next)}
     looking = {"cluster_status", "recover_nodes", "report_readiness"}
     assert {command.playbook for command in list_commands(status.next)} - looking <= offered
+
+
+def test_an_inventory_that_omits_a_member_is_outdated() -> None:
+    seen = observe(beginning())
+    shorter = seen._replace(inventory=seen.inventory._replace(nodes=seen.inventory.nodes[1:]))
+    assert not add_observed_site(ReadinessInput(), seen).is_inventory_outdated
+    assert add_observed_site(ReadinessInput(), shorter).is_inventory_outdated

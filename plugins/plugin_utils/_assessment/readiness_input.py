@@ -93,7 +93,7 @@ class ReadinessInput:
     site_problems: t.Sequence[Problem] = ()
     #: Production's members, keyed by host. It is empty unless production has a quorum.
     members: t.Mapping[str, Member] = field(default_factory=dict)
-    #: Whether ``dsm_nodes`` lists hosts that are not in production
+    #: Whether ``dsm_nodes`` lists hosts that are not in production, or omits a member
     is_inventory_outdated: bool = False
     inventory: InventoryFacts = field(default_factory=InventoryFacts)
     #: Whether the DR nodes' restore steps use the Kubernetes secrets, and whether a readable vault supplies them

@@ -40,14 +40,17 @@ def add_observed_site(known: ReadinessInput, seen: PlannerInput) -> ReadinessInp
     overview = situation.overview
     surroundings = ProductionSurroundings(situation.site, seen.hosts, seen.reports["cluster_info"], situation.log)
     head = seen.reports["ledger"].get(seen.given.store, {}).get("head")
+    members = surroundings.list_members()
+    lists_other_hosts = situation.is_inventory_outdated or bool(overview.gone or overview.unjoined)
+    omits_members = not situation.site.move and not set(members) <= set(situation.groups.nodes)
     return replace(
         known,
         site=situation.site,
         log_head_of_site=head["hash"] if head and situation.site.store else None,
         # If production may only be the last cluster that responds, the records count instead.
         site_problems=[] if overview.is_doubtful else list_work_for_summary(situation),
-        members=surroundings.list_members(),
-        is_inventory_outdated=situation.is_inventory_outdated or bool(overview.gone or overview.unjoined),
+        members=members,
+        is_inventory_outdated=lists_other_hosts or omits_members,
         inventory=seen.inventory,
     )
 

@@ -64,7 +64,7 @@ def check_inventory(known: ReadinessInput) -> Facts:
     if not known.is_inventory_outdated:
         # Until a move has finished, its members are not compared with the inventory.
         if not (known.site and known.site.move):
-            yield Assurance("INVENTORY", "the inventory lists only current members as production")
+            yield Assurance("INVENTORY", "the inventory lists the production nodes")
         return
     yield _build_task(
         known,
