@@ -73,6 +73,7 @@ Refusals that you can override:
     Save the current `ledger.jsonl`, then replace it with the newest copy that you have. Do not use the file from the second store, because each store keeps
     its own log.
   MEMBERSHIP_CHANGING: Wait for the other run to finish. If that run was interrupted, rerun its command.
+  MEMBERSHIP_UNKNOWN: Find out why the host's control plane is neither responding nor refusing connections.
   MEMBER_SILENT: Start the node. If you override the refusal instead, rerun `abort_recovery` when the node is reachable again.
   NEWER_BACKUP: >-
     Try a newer backup if one is available. If the newer backup contains corrupted data, rerun the command with the `dsm_backup_id` that you chose earlier.
@@ -88,6 +89,7 @@ Refusals that you can override:
   NOT_KEPT: >-
     Correct `database_path` or `kept_path` in `dsm_appliance`. The database has not been changed. To continue without making a copy, run the command that
     the message shows.
+  NOT_READ: Correct the cause that the message gives, so that the check can be made.
   NOT_SERVING: >-
     Rerun the command, which waits again for up to `dsm_start_timeout`. If DSM's log shows that the master key cannot be decrypted, add the
     `KEY_DID_NOT_OPEN` option that the message shows. With this option, the playbook wipes the restored cluster and tries the next backup.
@@ -121,6 +123,8 @@ Refusals that you can override:
     shows.
   REDIRECTS_AWAY: Set [`dsm_home_service_steps`](moves.md#which-steps-redirect-clients).
   REDIRECT_FAILED: Fix the step and rerun the command. If you have completed the redirection manually, override the refusal.
+  REHEARSAL_NOT_ALLOWED: >-
+    Set the variable to `true` if your organisation allows a working copy of production's keys on the DR node. Only `check_setup` continues without it.
   RELABEL: Follow [the steps for moving a database](../options/read-only-mode.md#label-the-data-centres).
   RELABEL_STEPS_MISSING: Set the variable. Override the refusal only if you will carry out the vendor's steps yourself before any of the listed nodes restarts.
   REPLACED_DATA: Use a DR node that was prepared for the current production cluster.
@@ -206,6 +210,7 @@ Other refusals and errors:
   FILE_EXISTS: Move your file elsewhere, or add `-e dsm_discover_replace=true`.
   FILE_UNUSABLE: Make the file readable, or rename it if its name contains a line break.
   FORMER_PRODUCTION_DELIVERS: Check whether the other cluster is still running. Give production [its own delivery directory](backups.md#whose-backup-is-it).
+  HEARTBEAT_FAILED: Check `dsm_heartbeat_url` and [the jobs' proxy settings](schedule.md#a-proxy), then rerun `schedule_jobs`.
   HOST_UNREACHABLE: Repair the connection. If the host that runs your commands has been lost, specify another host in `dsm_control_host`.
   INCONSISTENT: If the message is about the event log's [checkpoint](event-log.md#the-checkpoint), find out who changed that file, and rerun `verify_backups`.
   INVENTORY_OUTDATED: Run `discover`, or change the groups as shown in the message.
@@ -238,7 +243,6 @@ Other refusals and errors:
   REDIRECTION: Correct the [task file or its settings](../options/redirection.md), and rehearse again.
   REDIRECT_BY_HAND: Ask your network team to make the change, then rerun the same command.
   REFUSED: Apply the fix for each listed reason, then rerun the command.
-  REHEARSAL_NOT_ALLOWED: Set the variable to `true` if your organisation allows a working copy of production's keys on the DR node.
   SCP_INCOMPLETE: Add the setting to `dsm_backup` or `dsm_recovery_backup`. The missing setting is usually the password.
   SECRETS_EXPOSED: Store the secrets in [the vault](../options/without-sgx.md), run a rehearsal, and then delete the file.
   SELECTION_AMBIGUOUS: Give the variable a single value, or [choose the cluster](../options/existing-inventory.md#several-clusters).
@@ -246,7 +250,9 @@ Other refusals and errors:
   SERVICE_UNREACHABLE: Check the client redirection. If the store cannot reach DSM by the route that clients use, set `dsm_client_host` to a host that can.
   SOURCE_CHANGED: Rerun the command.
   SOURCE_HASH: Rerun the command. If it fails again, the delivered backup is damaged, and you must take a new backup.
-  SSH_UNREACHABLE: Check the host name, route and firewall. If the delivery host has been lost in a disaster, continue with `fail_over`.
+  SSH_UNREACHABLE: >-
+    Check the host name, route and firewall. If the delivery host has been lost in a disaster, continue with `fail_over`.
+    If the store reaches a DR node at another address or port, set `dr_restore_push_address` and `dr_restore_push_port`.
   STORE_MISSING: >-
     If the store has held backups, mount its disk or correct `dsm_store_path`. For a new store, list its host in `dsm_store` and run `ship_backups`.
   STORE_NOT_WRITABLE: Check the store's disk and its mount options.
