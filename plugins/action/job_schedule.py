@@ -14,7 +14,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils._base.errors import Refused, list_error_reasons
 from ..module_utils._base.reasons import parse_accepted_codes
-from ..module_utils._lifecycle.reason_wording import build_refusal_result
+from ..plugin_utils._common.reason_wording import build_refusal_result
 from ..plugin_utils._output.summarizer import read_invocation
 from ..plugin_utils._schedule import job_command
 from ..plugin_utils._schedule.scheduler import Scheduler

@@ -10,8 +10,8 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils._lifecycle.reason_wording import build_refusal_result
 from ..modules import refuse
+from ..plugin_utils._common.reason_wording import build_refusal_result
 
 
 def build_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

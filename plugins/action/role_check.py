@@ -11,8 +11,8 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 from ..module_utils._base.reasons import parse_accepted_codes
-from ..module_utils._lifecycle import reason_wording
 from ..modules import role_check
+from ..plugin_utils._common import reason_wording
 from ..plugin_utils._inventory.checks import role_calls
 from ..plugin_utils._output import stdout_owner
 from ..plugin_utils._settings import removed_options

@@ -10,9 +10,9 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils._base.output.entry_wording import format_fields
-from ..module_utils._base.output.summary_fields import SummaryFields, list_entries
 from ..modules import show
+from ..plugin_utils._common.entry_wording import format_fields
+from ..plugin_utils._common.summary_fields import SummaryFields, list_entries
 from ..plugin_utils._output import stdout_owner
 
 #: A task variable: callback steps omits the details, because the summary or its next command provides them.

@@ -34,11 +34,9 @@ import typing as t
 
 from ansible.plugins.callback.default import CallbackModule as UsualOutput
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_fields
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
-    SummaryFields,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.terminal import format_terminal_diff
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.entry_wording import format_fields
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import SummaryFields
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.terminal import format_terminal_diff
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.step_view import StepView
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import (

@@ -14,17 +14,17 @@ import awx_api
 import pytest
 from walker import KIT, objects
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.failures import Failure
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     THIS_RUN,
     AnsibleCommand,
     build_command,
     build_rerun,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import DATA_LOSS, Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import awx_launch
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.failures import Failure
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import diagnose_connection
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import awx_summary, masked_secrets, summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.line_wrapping import is_command_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes

@@ -17,10 +17,6 @@ from model.events import EVENTS
 from model.search import DOCUMENTED, try_tell
 from model.world import World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
-    SummaryFields,
-    list_commands,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.stored_backups import TimeSettings
@@ -33,6 +29,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.re
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_run import add_observed_site
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.report import build_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import (
+    SummaryFields,
+    list_commands,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import RunSettings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import InventoryFacts
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, Work, is_emergency

@@ -19,8 +19,8 @@ from dataclasses import dataclass
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Risk, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Plan, Refusal
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     NO_MAJORITY,

@@ -15,8 +15,6 @@ from typing import Any
 import yaml
 from plan_sites import backup, production, recovery, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.time_to_serve import (
     RunTime,
@@ -24,6 +22,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.time_t
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import diagnose_connection
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import fix_steps, summary, summary_layout
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import (

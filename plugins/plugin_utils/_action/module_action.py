@@ -21,12 +21,12 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as ansible_version
 
-from ...module_utils._base import host_access
 from ...module_utils._base.errors import Refused
 from ...module_utils._base.filesystem import text_encoding
-from ...module_utils._base.host_access import AccessProblem
 from ...module_utils._base.parsers import pem
 from ...modules import node_firewall
+from .._common import host_access
+from .._common.host_access import AccessProblem
 from .._output import transfer_progress
 from .._output.masked_secrets import mask_secrets
 from .._settings import controller_files, duration_settings

@@ -24,7 +24,7 @@ import typing as t
 
 from ansible import constants as C
 
-from ...module_utils._base.host_access import AccessProblem
+from .._common.host_access import AccessProblem
 from .._plan.observe.host_reports import ModuleReports
 from .._plan.observe.observed_service import has_connected
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.entry_wording import word_entry
 from ...module_utils._base.output.formatting import format_count, format_duration_range, format_seconds
 from ...module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ...module_utils._base.problems import Way, format_fix
 from ...module_utils._base.releases import COLLECTION_VERSION
 from ...module_utils._drills.drill_record import compare_with_target
+from .._common.entry_wording import word_entry
 from .._plan.facts.backup_choice import find_restore_obstacle, list_backups_newest_first, rate_decryption_certainty
 from .._plan.next_steps.work import list_next_ways
 from .._plan.site import Backup

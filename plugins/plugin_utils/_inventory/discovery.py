@@ -11,10 +11,9 @@ import json
 import re
 import typing as t
 
-from ...module_utils._base import host_access, names
+from ...module_utils._base import names
 from ...module_utils._base.output.formatting import format_count
 from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_rerun
-from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.parsers import certificate
 from ...module_utils._base.parsers.pem import CERTIFICATE
 from ...module_utils._base.problems import Problem, Problems, Way, read_ways
@@ -22,6 +21,8 @@ from ...module_utils._base.settings import variables
 from ...module_utils._cluster.config import config_yaml
 from ...module_utils._cluster.parsers import ca_fingerprint
 from ...module_utils._lifecycle import backup_config_rules
+from .._common import host_access
+from .._common.summary_fields import SummaryFields
 from . import safe_settings
 from .checks.setup_check import explain_unreachable_host, merge_host_reasons
 

@@ -20,10 +20,10 @@ import typing as t
 
 from ...module_utils._base import names
 from ...module_utils._base.output.playbook_commands import build_command
-from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.problems import Way
 from ...module_utils._cluster.config import config_yaml
 from ...module_utils._lifecycle.backup_config_rules import uses_password
+from .._common.summary_fields import SummaryFields
 from . import discovery, inventory_file
 from .inventory_file import HostLines, UnchangeableFileError, parse_plain_values
 

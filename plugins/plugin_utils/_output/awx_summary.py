@@ -14,11 +14,11 @@ import re
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.output.entry_wording import Clause, word_entry
 from ...module_utils._base.output.playbook_commands import build_rerun, format_person
-from ...module_utils._base.output.summary_fields import Entry, SummaryFields, list_commands, list_entries
 from ...module_utils._base.problems import Way
 from .._common import awx_launch
+from .._common.entry_wording import Clause, word_entry
+from .._common.summary_fields import Entry, SummaryFields, list_commands, list_entries
 from .failure_fields import merge_host_failures
 from .fix_steps import move_fixes_to_steps
 from .line_wrapping import wrap_messages

@@ -11,12 +11,12 @@ import typing as t
 from ansible import constants
 
 from ...module_utils._base.filesystem.text_encoding import list_printed_lines
-from ...module_utils._base.output.entry_wording import format_cause
-from ...module_utils._base.output.failures import list_failed_items, read_failure
-from ...module_utils._base.output.summary_fields import list_entry_ways, serialise_entries
 from ...module_utils._base.process.site_commands import HIDDEN_OUTPUT, SiteCommand, redact_secrets
-from ...module_utils._lifecycle.reason_wording import build_failure_result
+from .._common.entry_wording import format_cause
+from .._common.failures import list_failed_items, read_failure
+from .._common.reason_wording import build_failure_result
 from .._common.site_task_files import read_task_error_line
+from .._common.summary_fields import list_entry_ways, serialise_entries
 
 Data = t.Mapping[str, t.Any]
 #: Characters of the output that are repeated

@@ -9,11 +9,11 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.output.failures import Failure, merge_failures
-from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.output.tables import format_hosts, group_by_key
 from ...module_utils._base.problems import Problem
 from .._common import unreadable_variables
+from .._common.failures import Failure, merge_failures
+from .._common.summary_fields import SummaryFields
 from .run_notes import RunNotes
 
 

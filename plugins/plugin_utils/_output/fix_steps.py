@@ -11,10 +11,10 @@ from dataclasses import replace
 
 from ...module_utils._base.output.formatting import format_list
 from ...module_utils._base.output.playbook_commands import THIS_RUN, AnsibleCommand, build_rerun
-from ...module_utils._base.output.summary_fields import Entry, SummaryFields, list_commands
 from ...module_utils._base.problems import DATA_LOSS, DELAY, OLDER_DATA, UNCHECKED, Problem, Way
 from ...module_utils._base.reasons import build_override_command
 from .._common.pasteable_commands import merge_variables
+from .._common.summary_fields import Entry, SummaryFields, list_commands
 
 #: The number of problems with the same code that a summary prints
 _MOST_ALIKE = 4

@@ -11,12 +11,12 @@ import textwrap
 import typing as t
 from datetime import datetime
 
-from ...module_utils._base.output.entry_wording import Clause
 from ...module_utils._base.output.playbook_commands import THIS_RUN, AnsibleCommand
-from ...module_utils._base.output.terminal import format_terminal_text
 from ...module_utils._base.output.time_spans import format_moment
 from .._common import awx_launch
+from .._common.entry_wording import Clause
 from .._common.pasteable_commands import RunInvocation, describe_omitted_options, format_pasteable_command
+from .._common.terminal import format_terminal_text
 
 #: Width of a line, unless the terminal is narrower. Commands and addresses are not wrapped.
 COLUMNS = 100

@@ -14,10 +14,10 @@ from ...module_utils._base.output.playbook_commands import (
     build_rehearse_command,
     build_rerun,
 )
-from ...module_utils._base.output.summary_fields import Entry, SummaryFields, list_commands
 from ...module_utils._base.problems import Way
 from .._common import awx_launch
 from .._common.pasteable_commands import format_pasteable_command
+from .._common.summary_fields import Entry, SummaryFields, list_commands
 from .run_notes import RunNotes
 
 #: The step after a first-day playbook that has changed something

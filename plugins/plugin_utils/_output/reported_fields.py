@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.summary_fields import BAD, CAUTION, Entry, SummaryFields, list_commands
+from .._common.summary_fields import BAD, CAUTION, Entry, SummaryFields, list_commands
 from .run_notes import RunNotes, ShownMessage
 
 #: Fields that describe the current state. Only the latest source of each is kept.

@@ -9,10 +9,10 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from ...module_utils._base.host_access import AccessProblem
-from ...module_utils._base.output.failures import Failure
-from ...module_utils._base.output.summary_fields import Entry, SummaryFields
+from .._common.failures import Failure
+from .._common.host_access import AccessProblem
 from .._common.pasteable_commands import RunInvocation
+from .._common.summary_fields import Entry, SummaryFields
 from .._plan.plan_digest import PlanDigest
 from .line_wrapping import COLUMNS
 

@@ -18,7 +18,7 @@ from ansible import constants
 from ansible.plugins.loader import callback_loader
 from ansible.utils.display import Display
 
-from ...module_utils._base.output.summary_fields import BAD, CAUTION
+from .._common.summary_fields import BAD, CAUTION
 from .line_wrapping import COLUMNS, break_command_line, is_command_line
 from .summary import RunSummary
 

@@ -19,11 +19,11 @@ from dataclasses import dataclass
 from ansible import constants, context
 from ansible.utils.display import Display
 
-from ...module_utils._base.output import terminal
-from ...module_utils._base.output.entry_wording import Clause, format_cause, format_label, word_entry
 from ...module_utils._base.output.formatting import format_seconds
-from ...module_utils._base.output.summary_fields import LABELS, Entry
 from ...module_utils._base.problems import Problem
+from .._common import terminal
+from .._common.entry_wording import Clause, format_cause, format_label, word_entry
+from .._common.summary_fields import LABELS, Entry
 from . import stdout_owner, summary
 from .line_wrapping import wrap_messages
 from .masked_secrets import mask_secrets

@@ -18,11 +18,10 @@ import typing as t
 from ansible import context
 from ansible.parsing.splitter import parse_kv
 
-from ...module_utils._base import host_access
-from ...module_utils._base.output import terminal
-from ...module_utils._base.output.failures import Failure
-from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.problems import Problem
+from .._common import host_access, terminal
+from .._common.failures import Failure
+from .._common.summary_fields import SummaryFields
 from .._plan.plan_digest import PlanDigest
 from . import awx_summary, stdout_owner, summary
 from .masked_secrets import mask_secrets

@@ -9,21 +9,12 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ...module_utils._base.output.entry_wording import format_fields, word_entry
 from ...module_utils._base.output.playbook_commands import MASK
-from ...module_utils._base.output.summary_fields import (
-    BAD,
-    CAUTION,
-    GOOD,
-    LABELS,
-    Entry,
-    SummaryFields,
-    list_commands,
-    list_entry_ways,
-)
 from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._base.problems import Problem, Way
+from .._common.entry_wording import format_fields, word_entry
 from .._common.pasteable_commands import format_pasteable_command
+from .._common.summary_fields import BAD, CAUTION, GOOD, LABELS, Entry, SummaryFields, list_commands, list_entry_ways
 from . import failure_fields
 from .fix_steps import move_fixes_to_steps
 from .next_steps import add_next_steps, choose_step_after_interruption, list_back_out_steps

@@ -9,9 +9,9 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ...module_utils._base.output.entry_wording import Clause, format_cause, word_entry, word_fix, word_steps
-from ...module_utils._base.output.summary_fields import LABELS, Entry, SummaryFields
 from ...module_utils._base.problems import Problem, Way
+from .._common.entry_wording import Clause, format_cause, word_entry, word_fix, word_steps
+from .._common.summary_fields import LABELS, Entry, SummaryFields
 from .line_wrapping import LineWrapper, is_command_line, split_clause
 from .run_notes import RunNotes
 

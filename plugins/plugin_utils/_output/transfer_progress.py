@@ -22,8 +22,8 @@ from pathlib import Path
 from ansible import constants as C
 from ansible.errors import AnsibleError
 
-from ...module_utils._base.output import terminal
 from ...module_utils._store.progress import FILE_VARIABLE, LONGEST
+from .._common import terminal
 
 #: Seconds between two polls
 INTERVAL = 28.0

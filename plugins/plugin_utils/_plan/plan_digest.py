@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.summary_fields import Entry, SummaryFields, read_entries, serialise_entries
 from ...module_utils._base.problems import Problem, Way
+from .._common.summary_fields import Entry, SummaryFields, read_entries, serialise_entries
 
 
 class PlanDigest(t.NamedTuple):

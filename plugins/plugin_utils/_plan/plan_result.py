@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.entry_wording import format_entry
 from ...module_utils._base.settings.variables import find_variable_default
+from .._common.entry_wording import format_entry
 from . import plan_options
 from .execution import next_observation, node_lists
 from .execution.next_round import AfterOptions, PendingChores, StepPosition, plan_next_round, recovery_serves_clients

@@ -10,9 +10,9 @@ import enum
 import typing as t
 from dataclasses import dataclass, replace
 
-from ...module_utils._base.output.summary_fields import Entry
 from ...module_utils._base.problems import Fix, Problem, Risk
 from ...module_utils._base.reasons import TYPED_LENGTH
+from .._common.summary_fields import Entry
 from .goal_traits import GOAL_TRAITS, GoalKind, GoalTraits
 from .site import NONE, UNKNOWN_CLUSTER, Backup, Cluster, Purpose, Site
 

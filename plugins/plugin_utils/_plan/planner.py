@@ -14,7 +14,7 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.manual_steps import Action
-from ...module_utils._base.output.summary_fields import Entry
+from .._common.summary_fields import Entry
 from .facts.goal_facts import find_move_sides
 from .goals.goal_rules import check_goal
 from .goals.registry import choose_next_step

@@ -13,7 +13,6 @@ from __future__ import annotations
 import enum
 import typing as t
 
-from ...module_utils._base.host_access import AccessProblem
 from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE, find_variable_default
 from ...module_utils._cluster.recorded_nodes import SealTarget as SealTarget
@@ -21,6 +20,7 @@ from ...module_utils._store.backups.known_backups import NO_TARGETS as NO_TARGET
 from ...module_utils._store.backups.known_backups import Backup as Backup
 from ...module_utils._store.rehearsal_progress import RunningRehearsal
 from ...module_utils._store.retention import pins
+from .._common.host_access import AccessProblem
 from .node_configs import NodeConfigs
 from .replica_count import ReplicaLayout
 

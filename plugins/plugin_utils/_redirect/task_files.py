@@ -27,10 +27,10 @@ from ansible.errors import AnsibleError
 from ansible.playbook.task import Task
 from ansible.plugins.loader import action_loader, module_loader
 
-from ...module_utils._base.output.failures import list_failed_items
 from ...module_utils._base.problems import Problem, Problems
 from ...module_utils._base.process.site_commands import redact_secrets
 from .._common import site_task_files
+from .._common.failures import list_failed_items
 from .._output.failed_commands import describe_cause, is_hidden
 from .._output.masked_secrets import mask_secrets
 from .._settings import controller_files, entry_checks

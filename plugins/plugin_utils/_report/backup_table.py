@@ -17,10 +17,8 @@ import typing as t
 
 from ...module_utils._base.names import normalise_name, parse_serial
 from ...module_utils._base.output import tables
-from ...module_utils._base.output.entry_wording import format_cause, format_entry
 from ...module_utils._base.output.formatting import UNKNOWN, Record, format_count, format_size
 from ...module_utils._base.output.playbook_commands import build_command
-from ...module_utils._base.output.summary_fields import Entry, SummaryFields
 from ...module_utils._base.parsers.entered_times import check_rotation_time
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster.event_log import EventLog
@@ -29,6 +27,8 @@ from ...module_utils._store.backups.backup_listing import ListedBackup, ListedCl
 from ...module_utils._store.backups.backup_status import describe_unchecked_backups
 from ...module_utils._store.backups.stored_backups import TimeSettings
 from ...module_utils._store.packed_catalogue import unpack_backups
+from .._common.entry_wording import format_cause, format_entry
+from .._common.summary_fields import Entry, SummaryFields
 from .._plan.facts.backup_choice import list_backups_newest_first, rate_decryption_certainty
 from .._plan.observe.node_identities import NodeIdentities
 from .._plan.observe.observed_site import build_site_from_store

@@ -11,7 +11,6 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.output import playbook_commands
-from ...module_utils._base.output.entry_wording import Clause, word_steps
 from ...module_utils._base.output.formatting import (
     Record,
     coerce_record,
@@ -23,6 +22,7 @@ from ...module_utils._base.output.formatting import (
 )
 from ...module_utils._base.problems import Way
 from ...module_utils._store.drill_kinds import is_rehearsal
+from .._common.entry_wording import Clause, word_steps
 from .heading import describe_drill_kind, is_drill, read_verdict, was_isolated
 
 SOURCES = {"observed": "Observed by this run", "proved": "Proved by a restore", "attested": "Attested by a person"}

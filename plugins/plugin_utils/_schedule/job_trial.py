@@ -12,11 +12,11 @@ import json
 import re
 import typing as t
 
-from ...module_utils._base.output.entry_wording import format_cause
-from ...module_utils._base.output.failures import read_failure
 from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.output.tables import format_hosts, group_by_key
 from ...module_utils._base.problems import UNCHECKED, Fix, Problem, Way
+from .._common.entry_wording import format_cause
+from .._common.failures import read_failure
 from .._common.unreadable_variables import OPEN_THE_VAULT, is_closed_vault
 from .._output.ansible_messages import strip_ansible_prefixes
 from . import account

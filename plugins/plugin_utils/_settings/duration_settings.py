@@ -24,7 +24,7 @@ from ...module_utils._base.parsers import durations
 from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
-from ...module_utils._lifecycle.reason_wording import format_reason
+from .._common.reason_wording import format_reason
 from . import retention_mistakes, setting_lookup
 
 Data = t.Mapping[str, t.Any]

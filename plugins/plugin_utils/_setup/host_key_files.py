@@ -13,8 +13,8 @@ import os
 import typing as t
 
 from ...module_utils._base import names, reasons
-from ...module_utils._base.output.summary_fields import Entry, serialise_entries
 from ...module_utils._base.parsers import host_keys
+from .._common.summary_fields import Entry, serialise_entries
 from .._settings import host_variables
 from . import team_host_keys
 

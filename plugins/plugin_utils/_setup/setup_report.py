@@ -14,7 +14,6 @@ from dataclasses import replace
 from datetime import datetime, timezone
 
 from ...module_utils._base import module
-from ...module_utils._base.output.summary_fields import CAUTION, Entry, SummaryFields
 from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.reasons import split_by_acceptance
 from ...module_utils._base.settings.variables import VARIABLES, find_variable_default
@@ -29,6 +28,7 @@ from .._assessment.readiness_input import ReadinessInput
 from .._assessment.setup_problems import build_setup_warning, list_setup_problems
 from .._assessment.standby_hosts import StandbyHost
 from .._common.hostnames import check_hostname
+from .._common.summary_fields import CAUTION, Entry, SummaryFields
 from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters, safe_settings
 from .._inventory.checks import command_checks, recovery_destination, setup_check, target_checks
 from .._plan.facts.readiness_facts import InventoryFacts, Member

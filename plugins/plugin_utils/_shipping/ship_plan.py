@@ -13,12 +13,9 @@ import itertools
 import posixpath
 import typing as t
 
-from ...module_utils._base.host_access import diagnose_result
 from ...module_utils._base.names import format_known_hosts_name, normalise_names
 from ...module_utils._base.output import tables
-from ...module_utils._base.output.failures import Failure, read_failure
 from ...module_utils._base.output.formatting import format_count
-from ...module_utils._base.output.summary_fields import SummaryFields
 from ...module_utils._base.problems import Problem, Problems, read_ways
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
@@ -26,6 +23,9 @@ from ...module_utils._cluster.parsers import versions
 from ...module_utils._ship.buckets import bucket_settings
 from ...module_utils._ship.screening.backup_owners import SourceOwnership, build_foreign_sources_reason
 from ...module_utils._store.backups.suspects import IN_DOUBT
+from .._common.failures import Failure, read_failure
+from .._common.host_access import diagnose_result
+from .._common.summary_fields import SummaryFields
 from .._plan.facts.missing_backups import BackupCause
 from .._plan.observe.host_reports import lacks_ready_pod
 

@@ -12,12 +12,12 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.harm import Harm
-from ...module_utils._base.output.entry_wording import format_entry
 from ...module_utils._base.output.playbook_commands import build_command
-from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, Entry, SummaryFields
 from ...module_utils._base.output.tables import format_hosts
 from ...module_utils._base.problems import Problem, Way
 from .._assessment.assessment import read_problems
+from .._common.entry_wording import format_entry
+from .._common.summary_fields import BAD, CAUTION, GOOD, Entry, SummaryFields
 from .._plan.next_steps.work import (
     Kind,
     Work,

@@ -13,12 +13,12 @@ from __future__ import annotations
 import typing as t
 from collections import Counter
 
-from ...module_utils._base import host_access
 from ...module_utils._base.names import normalise_name, normalise_names
 from ...module_utils._base.output.playbook_commands import YOUR_NAME, build_command
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import GenerationRecord
+from .._common import host_access
 from .._plan.observe.host_reports import Result, read_first_address
 from .._plan.observe.observed_site import build_site_from_store
 

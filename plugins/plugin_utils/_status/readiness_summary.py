@@ -9,11 +9,11 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.output.formatting import format_duration_range, format_seconds, format_time
-from ...module_utils._base.output.summary_fields import BAD, CAUTION, GOOD, SummaryFields
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE
 from ...module_utils._store.backups.freshness import format_age
 from .._assessment import wording
 from .._assessment.assessment import read_problems, select_problems_with_steps
+from .._common.summary_fields import BAD, CAUTION, GOOD, SummaryFields
 from .._plan.next_steps.work import is_emergency, select_next_work
 from .._plan.observe.host_reports import Result
 from .site_summary import RecordedProduction, build_work_fields, read_site_state, read_standing

@@ -10,8 +10,8 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.output.playbook_commands import build_command
-from ...module_utils._base.output.summary_fields import BAD, Entry, SummaryFields, serialise_entries
 from ...module_utils._base.problems import Problem, Way
+from .._common.summary_fields import BAD, Entry, SummaryFields, serialise_entries
 from .._plan.next_steps.inventory_needs import depends_on_groups
 from .._plan.next_steps.plan_steps import CHECK_READINESS
 from .._plan.next_steps.site_state import SiteState

@@ -16,8 +16,9 @@ import typing as t
 from collections import Counter
 from dataclasses import dataclass, replace
 
-from ...module_utils._base import host_access, names
+from ...module_utils._base import names
 from ...module_utils._cluster import quorum
+from .._common import host_access
 
 FULL = "full"
 READ_ONLY = "read_only"

@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_reuse import share_healthy_cluster
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import diagnose_connection
 
 
 def member(fingerprint: str = "ab", status: int = 204) -> dict[str, Any]:

@@ -9,7 +9,7 @@ import json
 import pytest
 import recordings
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import host_access
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import host_access
 
 FAILED = "Task failed: Failed to connect to the host via ssh: "
 BANNERS = ["", "Idle logins are timed out.\nElse: connection refused, permission denied (by law).\n"]

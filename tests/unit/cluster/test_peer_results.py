@@ -16,7 +16,6 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.action import cluster_info as plugins
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peer_results
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import (
     module_action,
@@ -24,6 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import
     read_back,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import diagnose_connection
 
 
 @pytest.fixture

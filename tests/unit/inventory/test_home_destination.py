@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import discovery, inventory_file
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.home_destination import (
     MANUAL_STEP,

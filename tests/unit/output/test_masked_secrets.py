@@ -11,9 +11,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.failures import Failure
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.failures import Failure
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import masked_secrets, summary, task_results
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.line_wrapping import is_command_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes

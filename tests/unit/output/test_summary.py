@@ -12,25 +12,25 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.action.show import build_message_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import (
-    CHECK_CONTROLLER,
-    diagnose_connection,
-)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     build_command,
     build_rerun,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import (
     DATA_LOSS,
     UNCHECKED,
     Problem,
     Way,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.reason_wording import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import (
+    CHECK_CONTROLLER,
+    diagnose_connection,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.reason_wording import (
     build_failure_result,
     build_refusal_result,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary, task_results
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_digest import PlanDigest

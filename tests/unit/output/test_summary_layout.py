@@ -11,13 +11,13 @@ import pytest
 from ansible import constants
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import Clause
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     AnsibleCommand,
     build_command,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.entry_wording import Clause
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner, summary_layout
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.line_wrapping import (
     is_command_line,

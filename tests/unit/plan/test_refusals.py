@@ -27,7 +27,6 @@ from plan_sites import (
     with_host,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import (
     DATA_LOSS,
     DELAY,
@@ -38,6 +37,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey.config_outline import build_outline
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.unreadable_variables import OPEN_THE_VAULT
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import node_regions
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.result_rules import check_expanded_size

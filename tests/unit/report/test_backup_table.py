@@ -13,11 +13,11 @@ from many_backups import CLUSTER, Filler, fill, golden, store_of
 from module_run import run
 from store_runs import module, pin, prune
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import dump_identity
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import (
     SummaryFields,
     list_commands,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import dump_identity
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import line_wrapping, summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.backup_table import (

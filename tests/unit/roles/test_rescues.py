@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import TimedOut
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.failures import read_failure
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import reason_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.failures import read_failure
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import failed_commands
 
 LOOK = Way("check the status", build_command("cluster_status"))

@@ -13,11 +13,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
     AnsibleCommand,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import (
     list_commands,
     read_entries,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import Member
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, Work, build_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_status_summary

@@ -14,11 +14,11 @@ from many_backups import FINGERPRINT, Filler, failing, fill, store_of
 from module_run import run
 from store_runs import gauges, module, prune, verify
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import host_access
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import read_ways
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.account import account_owner, account_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.identity_rebuild import RebuiltIdentity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import host_access
 
 SECOND, THIRD, STRANGER = "2" * 64, "3" * 64, "e" * 64
 

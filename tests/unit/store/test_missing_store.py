@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import host_access
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import host_access
 
 
 @pytest.mark.parametrize(

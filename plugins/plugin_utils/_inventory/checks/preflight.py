@@ -10,7 +10,6 @@ import re
 import shlex
 import typing as t
 
-from ....module_utils._base import host_access
 from ....module_utils._base.filesystem.text_encoding import list_printed_lines
 from ....module_utils._base.names import normalise_name, parse_item_list
 from ....module_utils._base.output.playbook_commands import build_rerun
@@ -18,6 +17,7 @@ from ....module_utils._base.problems import Fix, Problem, Way
 from ....module_utils._base.releases import describe_ansible_upgrade
 from ....module_utils._cluster.parsers.versions import is_older
 from ....module_utils._cluster.quorum import ENOUGH
+from ..._common import host_access
 from ..._plan.observe.host_reports import Result
 
 

@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import replace
 
 from ....module_utils._api import canary_app
-from ....module_utils._base import host_access, names
+from ....module_utils._base import names
 from ....module_utils._base.output.playbook_commands import build_command, build_prepare_command
 from ....module_utils._base.output.tables import group_by_key
 from ....module_utils._base.problems import UNCHECKED, Problem, Problems, Way, read_ways
@@ -19,7 +19,7 @@ from ....module_utils._cluster.event_log import EventLog
 from ....module_utils._cluster.parsers import versions
 from ....module_utils._ship.buckets import bucket_settings
 from ....module_utils._ship.screening import merged_backups
-from ..._common import site_task_files, unreadable_variables
+from ..._common import host_access, site_task_files, unreadable_variables
 from ..._plan.observe import observed_appliance
 from ..._plan.observe.host_reports import NodeReport, ReportedEndpoint
 from ..._plan.observe.node_identities import NodeIdentities

@@ -9,7 +9,7 @@ No side effects.
 
 from __future__ import annotations
 
-from ....module_utils._base.output.summary_fields import CAUTION, SummaryFields
+from ..._common.summary_fields import CAUTION, SummaryFields
 from ..facts.site_facts import find_current_recovery
 from ..plan_types import Goal
 from ..site import Cluster, Site, Stage

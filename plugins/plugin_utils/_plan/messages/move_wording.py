@@ -7,11 +7,11 @@
 from __future__ import annotations
 
 from ....module_utils._base.names import may_be_same_node
-from ....module_utils._base.output.entry_wording import format_entry
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, AnsibleCommand, build_command, build_rerun
-from ....module_utils._base.output.summary_fields import Entry, SummaryFields
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Problem, Way
+from ..._common.entry_wording import format_entry
+from ..._common.summary_fields import Entry, SummaryFields
 from ..facts.goal_facts import MoveSides, find_move_sides, split_members_for_move
 from ..plan_types import Goal, Plan, join_names
 from ..planner import predict_site

@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 from ....module_utils._base.output.playbook_commands import build_back_out_command
-from ....module_utils._base.output.summary_fields import Entry, SummaryFields
 from ....module_utils._base.problems import Way
 from ....module_utils._cluster.event_log import EventLog
+from ..._common.summary_fields import Entry, SummaryFields
 from ..execution.run_facts import ObservedRun
 from ..facts.back_out_facts import find_guest
 from ..facts.backup_choice import should_decrypt

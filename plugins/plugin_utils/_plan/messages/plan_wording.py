@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ....module_utils._base.output.entry_wording import format_entry
-from ....module_utils._lifecycle.reason_wording import format_reasons
+from ..._common.entry_wording import format_entry
+from ..._common.reason_wording import format_reasons
 from ..plan_types import Plan
 from ..site import Site
 from ..steps.copy_step import find_backup_copy_step

@@ -11,8 +11,8 @@ import typing as t
 from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action
 from ....module_utils._base.output.playbook_commands import build_command
-from ....module_utils._base.output.summary_fields import Entry, SummaryFields
 from ....module_utils._base.problems import Way
+from ..._common.summary_fields import Entry, SummaryFields
 from ..facts.cluster_overview import BEGUN, ClusterOverview
 from ..facts.goal_facts import find_move_sides
 from ..facts.site_facts import find_current_recovery, production_works, serves_clients

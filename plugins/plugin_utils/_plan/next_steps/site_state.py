@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.output.summary_fields import SummaryFields
 from ....module_utils._base.output.tables import format_hosts
+from ..._common.summary_fields import SummaryFields
 from ..facts.cluster_overview import RECOVERED
 from .common_ways import join_hosts
 from .open_work import list_work_for_summary

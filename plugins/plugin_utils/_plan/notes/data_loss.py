@@ -9,10 +9,10 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._base.output.playbook_commands import build_rerun
-from ....module_utils._base.output.summary_fields import Entry
 from ....module_utils._base.output.time_spans import format_duration
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
+from ..._common.summary_fields import Entry
 from ..client_gate import list_newer_backups
 from ..facts.backup_choice import (
     SkippedBackup,

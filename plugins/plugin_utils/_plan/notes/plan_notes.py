@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.output.summary_fields import Entry
 from ....module_utils._base.problems import Problem
+from ..._common.summary_fields import Entry
 from ..facts import recovery_config
 from ..facts.goal_facts import find_move_sides, holds_last_writes
 from ..facts.last_copies import has_nothing_new

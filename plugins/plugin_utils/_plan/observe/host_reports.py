@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.host_access import AccessProblem
 from ....module_utils._cluster.cluster_model import MEMBER_APPS
+from ..._common.host_access import AccessProblem
 
 #: A result, or part of one, whose structure is defined in another package
 Result = t.Mapping[str, t.Any]

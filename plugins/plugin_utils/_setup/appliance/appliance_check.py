@@ -11,8 +11,8 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ....module_utils._base import host_access
 from ....module_utils._base.settings.variables import find_variable_default
+from ..._common import host_access
 from ..._settings import host_variables
 from . import appliance_answers, appliance_report, site_findings
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Advice uses the names that a site has for its groups."""
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import Clause
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.entry_wording import Clause
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.line_wrapping import wrap_messages
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
 

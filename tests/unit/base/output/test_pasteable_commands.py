@@ -18,8 +18,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.p
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import UNCHECKED, Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import pasteable_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import pasteable_commands, reason_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.line_wrapping import is_command_line
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes

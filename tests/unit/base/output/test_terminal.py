@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import queue
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output import terminal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import terminal
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.sign_of_life import SignOfLife
 
 

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import reason_wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import member_responses
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import member_responses, reason_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import target_checks
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.inventory_filters import (
     check_inventory,

@@ -19,8 +19,8 @@ from plan_sites import (
     unknown,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import site_facts
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.site import (
     STARTING,

@@ -20,8 +20,8 @@ from plan_sites import (
 )
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Condition, When
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.active_cluster import (
     build_standing_fields,
     list_failover_authors,

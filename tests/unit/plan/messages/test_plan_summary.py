@@ -8,11 +8,11 @@ from typing import Any
 
 from plan_sites import RECORDED, accepted_recovery, backup, cases, names, production, recovery, rehearsal, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_rerun
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import list_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.entry_wording import format_entry
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import list_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import (
     ObservedRun,
     RunSettings,

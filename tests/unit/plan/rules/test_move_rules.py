@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from plan_sites import HARD, Refused, offers, start, verdict, warning_of
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.entry_wording import format_entry
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import node_regions
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.goal_rules import check_goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import move_wording

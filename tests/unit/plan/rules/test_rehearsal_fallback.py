@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from plan_sites import backup, cases, production, rehearsal, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import list_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import list_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.newer_data import check_rehearsal_fallback
 

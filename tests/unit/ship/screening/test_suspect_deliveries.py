@@ -22,11 +22,11 @@ import pytest
 from ansible.parsing.splitter import parse_kv
 from many_backups import FINGERPRINT, MEMBERS, disk
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.failures import read_failure
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.summary_fields import list_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import LocalSession
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.archives import archive_check
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import unpack_backups
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.failures import read_failure
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import list_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import backup_choice
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_site import (

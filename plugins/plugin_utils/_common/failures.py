@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from .. import host_access
-from ..problems import Problem, Way, read_ways
-from ..reasons import parse_accepted_codes
+from ...module_utils._base.problems import Problem, Way, read_ways
+from ...module_utils._base.reasons import parse_accepted_codes
+from . import host_access
 
 Data = t.Mapping[str, t.Any]
 _HIDDEN = "no_log hides this task's output. If no_log is set in ansible.cfg, rerun with ANSIBLE_NO_LOG=false."

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..problems import Problem, Way
-from .playbook_commands import AnsibleCommand
+from ...module_utils._base.output.playbook_commands import AnsibleCommand
+from ...module_utils._base.problems import Problem, Way
 from .terminal import format_terminal_text
 
 #: Text is only ever printed as text. Commands are in the ways.

@@ -15,8 +15,8 @@ import shlex
 import typing as t
 from dataclasses import dataclass
 
-from .output.playbook_commands import AnsibleCommand, build_prepare_command
-from .problems import Fix, Problem, Way, read_ways
+from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_prepare_command
+from ...module_utils._base.problems import Fix, Problem, Way, read_ways
 
 Result = t.Mapping[str, t.Any]
 AccessKind = t.Literal["silent", "jump host", "host key", "login", "module", "new store", "lost store"]

@@ -9,9 +9,9 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..manual_steps import Action, ManualStep
-from ..problems import Problem, Way
-from .playbook_commands import AnsibleCommand
+from ...module_utils._base.manual_steps import Action, ManualStep
+from ...module_utils._base.output.playbook_commands import AnsibleCommand
+from ...module_utils._base.problems import Problem, Way
 from .summary_fields import LABELS, Entry, SummaryFields
 from .terminal import format_terminal_text
 

@@ -9,10 +9,10 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._base.output.failures import Failure, merge_failures, read_failure
-from .._base.output.tables import format_hosts, group_by_key
-from .._base.problems import Problem, Way, format_fix
-from .._base.reasons import Codes, build_override_command, parse_accepted_codes
+from ...module_utils._base.output.tables import format_hosts, group_by_key
+from ...module_utils._base.problems import Problem, Way, format_fix
+from ...module_utils._base.reasons import Codes, build_override_command, parse_accepted_codes
+from .failures import Failure, merge_failures, read_failure
 
 Given = t.Mapping[str, t.Any]
 #: The number of nodes with which a cluster survives the loss of one
