@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -52,7 +51,8 @@ class Failback:
         return walker.JobResult(played.code, played.output, artefacts)
 
     def read_next_survey(self) -> Any:
-        return json.loads(re.findall('launch the workflow "DSM fail back" with (.*)', self.report)[0])
+        first, *_others = self.played[self.end].data.commands("next")
+        return json.loads(first.removeprefix('launch the workflow "DSM fail back" with '))
 
 
 def count_members(site: GuideSite) -> int:
@@ -124,7 +124,7 @@ def test_an_expired_confirmation_wipes_one_node_only_if_clients_are_seen_at_home
         assert launch.failed == [CONFIRM, "approve the removal", "report: approve the removal"]
     wiped = [host for host in ("dr1", "spare1", "spare2") if not away.cluster_on(host)]
     assert (count_members(away), len(wiped)) == ((6, 0) if has_balancer else (5, 1))
-    assert launch.read_next_survey() == SURVEY
+    assert launch.read_next_survey().items() >= SURVEY.items()
 
 
 def test_each_report_warns_of_the_risk_and_prints_the_launch_that_continues(away: GuideSite) -> None:

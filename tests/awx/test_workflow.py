@@ -19,6 +19,7 @@ from site_jobs import play_job
 from walker import APPROVED, DENIED, KIT, TIMED_OUT
 
 HOUR = 3600
+LAUNCH = 'launch the workflow "DSM fail over" with '
 BEFORE_THE_PLAN = ("status", "last backups", "readiness")
 
 
@@ -65,12 +66,14 @@ class Launch:
         assert " -e " not in played.summary
         return walker.JobResult(played.code, played.output, artefacts)
 
-    def read_next_survey(self, stopped_at: str, cause: str) -> dict[str, str]:
-        """Return the answers of the first launch in the mail of the report."""
+    def read_next_survey(self, stopped_at: str, cause: str, field: str = "next") -> dict[str, str]:
+        """Return the answers of the first launch in this field of the report, which must be in its mail."""
         assert (self.status, self.end) == ("failed", f"report: {stopped_at}")
         mail = awx_api.render_mail(KIT["failure_mail"], artifacts=self.artefacts[self.end])
-        assert cause in " ".join(mail.split())
-        return dict(json.loads(re.findall('launch the workflow "DSM fail over" with (.*)', mail)[0]))
+        assert mail.startswith("Result:    FAILOVER INCOMPLETE.") and cause in " ".join(mail.split())
+        launch = next(one for one in self.played[self.end].data.commands(field) if one.startswith(LAUNCH))
+        assert launch in mail
+        return dict(json.loads(launch.removeprefix(LAUNCH)))
 
     def ran(self, *modules: str) -> bool:
         return any(played.ran(*modules) for played in self.played.values())
@@ -106,7 +109,7 @@ def test_each_step_fails_once_and_the_reports_lead_to_served_clients(prepared: G
     survey = Launch(site, survey, APPROVED).read_next_survey("restore", "DISK_FULL")
 
     launch = Launch(site, survey, APPROVED)
-    survey = launch.read_next_survey("data loss", "NEWER_BACKUP")
+    survey = launch.read_next_survey("data loss", "NEWER_BACKUP", "override")
     assert "made no changes" not in launch.report
 
     launch = Launch(site, survey, APPROVED, TIMED_OUT)
@@ -135,7 +138,10 @@ def test_each_step_fails_once_and_the_reports_lead_to_served_clients(prepared: G
     assert {site.cluster_on(host) for host in ("dr1", "spare1", "spare2")} == {site.world.service}
     for fact in ("old at the disaster", "THIS LOSS IS ACCEPTED by Ada", "AWX user launcher", "survey is Ada"):
         assert fact in launch.report
-    assert "nothing to do" not in launch.report.lower()
+    assert launch.artefacts["report"]["kmsops_subject"] == "DSM failover complete"
+    assert launch.played["report"].field("Result").startswith("FAILOVER COMPLETE.")
+    for misleading in ("nothing to do", "redirecting clients will", "dsm discover"):
+        assert misleading not in launch.report.lower()
     # The survey's name is recorded with the failover, but it does not show who answered the approvals in AWX.
     notes = launch.played["report"].field("Note")
     assert "Cannot determine who gave the approvals" in notes and "approved by" not in notes
@@ -157,7 +163,7 @@ def test_the_survey_overrides_a_removed_option_in_the_inventory(prepared: GuideS
     prepared.lose_production()
     killed = (*BEFORE_THE_PLAN, "expand")
     launch = Launch(prepared, {"dsm_accepted_by": "Ada"}, killed=killed)
-    survey = launch.read_next_survey("plan", "OPTION_REMOVED")
+    survey = launch.read_next_survey("plan", "OPTION_REMOVED", "override")
     assert "OPTION_REMOVED:open_service_steps" in survey["dsm_accept"] and not prepared.cluster_on("dr1")
 
     launch = Launch(prepared, survey, APPROVED, APPROVED, killed=killed)

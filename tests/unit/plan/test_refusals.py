@@ -421,7 +421,7 @@ TABLE = [
         FAIL_OVER._replace(asks_gate=True),
         lost(recovery(keys_proved=True), now=4e9),
     ),
-    Row("CLIENTS_ELSEWHERE", None, "no approver has confirmed", MOVE._replace(only_if_served=True), running()),
+    Row("CLIENTS_ELSEWHERE", None, "no approver has said so", MOVE._replace(only_if_served=True), running()),
     Row("CLIENTS_ELSEWHERE", None, "not been approved", OPEN._replace(only_if_served=True), lost()),
     Row(
         "CLIENTS_ELSEWHERE",

@@ -138,7 +138,7 @@ def clients_have_followed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     staying = find_move_sides(goal, site).staying
     has_hidden_targets = site.is_balanced or site.service_answers
     if has_hidden_targets or not site.service <= staying:
-        why = f"cannot confirm that clients are using only {join_names(goal.hosts)}, and no approver has confirmed it"
+        why = f"cannot confirm that clients are using only {', '.join(goal.hosts)}, and no approver has said so"
         yield Refusal("CLIENTS_ELSEWHERE", "service", why, _READ_THE_REPORT)
 
 
