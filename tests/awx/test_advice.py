@@ -235,7 +235,7 @@ def test_nobody_is_told_to_rehearse_on_the_node_that_is_about_to_be_restored() -
 def test_the_report_has_no_data_loss_that_was_only_planned(is_restored: bool) -> None:
     run = failover_step("plan")
     run.note_plan("dr1", PlanDigest(data_loss="4 hours.", accepted_loss="By Ada.", goes_on=not is_restored))
-    passed_on = awx_summary.build_job_artefacts(run, [], awx_summary.build_job_summary(run, []))
+    passed_on = awx_summary.build_job_artefacts(run, [], awx_summary.build_job_summary(run, []), str)
     assert "4 hours." in passed_on["kmsops_verdict"] and "By Ada." in passed_on["kmsops_summary"]
     assert ("Data loss: 4 hours.\nWarning:   By Ada." in fail_report(**passed_on)["kmsops_summary"]) is is_restored
 
@@ -248,7 +248,8 @@ def test_a_text_is_printed_unchanged_and_an_override_becomes_a_launch() -> None:
 
 def fail_job(run: RunNotes, *problems: Problem) -> dict[str, str]:
     run.failures = {"dr1": Failure(problems)}
-    return awx_summary.build_job_artefacts(run, ["dr1"], awx_summary.build_job_summary(run, ["dr1"]))
+    told = awx_summary.build_job_summary(run, ["dr1"])
+    return awx_summary.build_job_artefacts(run, ["dr1"], told, masked_secrets.mask_secrets)
 
 
 def fail_report(*of_status: Way, name: str = "redirect clients", **variables: Any) -> dict[str, str]:

@@ -77,6 +77,7 @@ COMMANDS: dict[str, Goal] = {
     "move to a1,a2,a3": Goal("move", hosts=PRODUCTION),
     "join at a1,a2,a3": Goal("move", hosts=PRODUCTION, redirect_clients=False, accepted_by_person=False),
     "lead to a1,a2,a3": Goal("move", hosts=PRODUCTION, accepted_by_person=False),
+    "lead to a1,a2,a3 unconfirmed": Goal("move", hosts=PRODUCTION, accepted_by_person=False, only_if_served=True),
     **{f"replace a3 by {name}": Goal("replace", name, broken_node="a3") for name in (*STANDBY, "a2")},
     "move to a1,a2,d2": Goal("move", hosts=("a1", "a2", "d2"), dead_nodes=frozenset({"a3", "s1"})),
     "lead to d1,d2,s1": Goal("move", hosts=STANDBY, accepted_by_person=False),

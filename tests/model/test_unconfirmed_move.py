@@ -5,12 +5,12 @@
 from __future__ import annotations
 
 import pytest
-from model.story import COMMANDS, run_goal
+from model.story import Command, run
 from model.test_kills import AWAY, FIRST_STAGE
 from model.test_wipes import play
 from model.world import BALANCER, PRODUCTION, STANDBY
 
-UNCONFIRMED = COMMANDS["lead to a1,a2,a3"]._replace(only_if_served=True)
+UNCONFIRMED = Command("lead to a1,a2,a3 unconfirmed")
 EQUAL = f"{AWAY}; {FIRST_STAGE}; lead to a1,a2,a3 cut after join"
 
 
@@ -19,7 +19,7 @@ EQUAL = f"{AWAY}; {FIRST_STAGE}; lead to a1,a2,a3 cut after join"
 def test_only_clients_that_are_seen_at_home_allow_a_wipe(clients_use: tuple[str, ...], has_balancer: bool) -> None:
     before = play(f"{BALANCER}; {EQUAL}" if has_balancer else EQUAL)._replace(service=frozenset(clients_use))
     assert len(before.clusters[before.used()].members) == 6
-    outcome = run_goal(before, UNCONFIRMED)
+    outcome = run(before, UNCONFIRMED)
     assert not outcome.findings
     if clients_use == PRODUCTION and not has_balancer:
         assert outcome.result == "done"

@@ -22,12 +22,14 @@ from .._common.summary_fields import Entry, SummaryFields, list_commands, list_e
 from .failure_fields import merge_host_failures
 from .fix_steps import move_fixes_to_steps
 from .line_wrapping import wrap_messages
-from .masked_secrets import mask_secrets
 from .reported_fields import merge_reported_fields
 from .run_notes import RunNotes
 from .summary import RunSummary, build_run_summary
 from .summary_layout import lay_out_fields, list_lines
 from .unreachable_hosts import add_unreachable_hosts
+
+#: Returns a text with its secrets masked
+Mask = t.Callable[[str], str]
 
 #: Artefacts for the report of a workflow. Each stays until a later step sets it again.
 _FAILURE = "__dsm_failure"
@@ -55,9 +57,9 @@ class _FailedJob(t.NamedTuple):
         data = json.loads(text)
         return cls(SummaryFields.from_result(data["fields"]), data["invocation"])
 
-    def as_artefact(self) -> str:
+    def as_artefact(self, mask: Mask) -> str:
         """Return JSON text, because Ansible would change the type of a value such as "007" in a structure."""
-        return json.dumps(_mask_values({"fields": self.fields.as_result(), "invocation": self.invocation}))
+        return json.dumps(_mask_values({"fields": self.fields.as_result(), "invocation": self.invocation}, mask))
 
     def adopt(self, report: RunNotes) -> RunNotes:
         """Return the report's run as if it were this job, so that a rerun repeats this job and not the report."""
@@ -88,7 +90,7 @@ def build_job_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
     return summary
 
 
-def build_job_artefacts(run: RunNotes, failed: t.Collection[str], summary: RunSummary) -> dict[str, str]:
+def build_job_artefacts(run: RunNotes, failed: t.Collection[str], summary: RunSummary, mask: Mask) -> dict[str, str]:
     """Return a job's artefacts, with secrets masked.
 
     Later jobs receive them as extra variables, so they must not contain templates.
@@ -102,19 +104,19 @@ def build_job_artefacts(run: RunNotes, failed: t.Collection[str], summary: RunSu
         "kmsops_next_step": "\n".join(list_lines(steps or lay_out_fields(summary.run, failure))),
         **_build_workflow_artefacts(run),
     }
-    artefacts: dict[str, str] = _mask_values(texts)
+    artefacts: dict[str, str] = _mask_values(texts, mask)
     if run.awx_job.stops_workflow and failure.error:
-        artefacts[_FAILURE] = _FailedJob.from_run(run, failure).as_artefact()
+        artefacts[_FAILURE] = _FailedJob.from_run(run, failure).as_artefact(mask)
     return {name: _TEMPLATE_BRACE.sub("{ ", text) for name, text in artefacts.items()}
 
 
-def _mask_values(data: t.Any) -> t.Any:
+def _mask_values(data: t.Any, mask: Mask) -> t.Any:
     """Mask the secrets in each text. Once a secret is encoded as JSON, it may no longer be recognised."""
     if isinstance(data, t.Mapping):
-        return {key: _mask_values(value) for key, value in data.items()}
+        return {key: _mask_values(value, mask) for key, value in data.items()}
     if isinstance(data, (list, tuple)):
-        return list(map(_mask_values, data))
-    return mask_secrets(data) if isinstance(data, str) else data
+        return [_mask_values(value, mask) for value in data]
+    return mask(data) if isinstance(data, str) else data
 
 
 def _is_workflow_report(run: RunNotes) -> bool:

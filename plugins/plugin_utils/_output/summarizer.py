@@ -299,7 +299,7 @@ def _end_awx_job(run: RunNotes, failed: t.Collection[str], of_tasks: t.Mapping[s
     for line in summary.format_changed_tasks(run):
         stdout_owner.print_message(line)
     told = awx_summary.build_job_summary(run, failed)
-    own = awx_summary.build_job_artefacts(run, failed, told)
+    own = awx_summary.build_job_artefacts(run, failed, told, mask_secrets)
     with stdout_owner.attach_artefacts({**of_tasks, **own}):
         stdout_owner.print_message(f"\n{BANNER}")
     # Each message is one event, and AWX's web interface shows only the first 1,024 characters of an event.

@@ -120,8 +120,6 @@ def _build_move_result(goal: Goal, site: Site, planned: Plan) -> SummaryFields:
     if has_redirected:
         result = f"Stage 2 of 3 is complete: clients are directed to {joined}. The move can still be undone."
     fields = SummaryFields(result=[result])
-    if site.is_balanced:
-        fields = fields._replace(warning=["A run cannot detect which node a load balancer or a virtual address uses."])
     if site.move:
         return fields
     # The store has not recorded this move, so the list of open work does not include it.

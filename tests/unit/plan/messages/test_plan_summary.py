@@ -126,16 +126,16 @@ def test_an_unfinished_plan_has_no_result() -> None:
 @cases(
     "fields age",
     {
-        "no time is known": ({}, "is 4 hours old"),
-        "an earlier run noted the time": ({"noted_limits": (DISASTER_AT_TWO,)}, "60 minutes old at the disaster"),
+        "no time is known": ({}, "is 4 h old"),
+        "an earlier run noted the time": ({"noted_limits": (DISASTER_AT_TWO,)}, "1 h old at the disaster"),
         "a typed time replaces it": (
             {"noted_limits": (DISASTER_AT_TWO,), "disaster_at": 1.5 * HOUR},
-            "30 minutes old at the disaster",
+            "30 min old at the disaster",
         ),
-        "it was noted before the backup": ({"noted_limits": (NotedLimit("disaster_at", 0, 10),)}, "is 4 hours old"),
+        "it was noted before the backup": ({"noted_limits": (NotedLimit("disaster_at", 0, 10),)}, "is 4 h old"),
         "that recovery was aborted": (
             {"noted_limits": (DISASTER_AT_TWO, NotedLimit("called_off", 3 * HOUR, 3 * HOUR))},
-            "is 4 hours old",
+            "is 4 h old",
         ),
     },
 )
@@ -148,8 +148,8 @@ def test_the_data_loss_is_measured_at_the_disaster(fields: dict[str, Any], age: 
 def test_a_restore_point_does_not_hide_the_current_age() -> None:
     goal = Goal("fail_over", "d1", choice=BackupChoice(before_time="1970-01-01T01:10:00Z"))
     (loss,) = summarise(goal, restored_at_five()).fields.data_loss
-    assert "10 minutes old at 1970-01-01T01:10:00Z" in loss
-    assert "now 4 hours old" in loss
+    assert "10 min old at 1970-01-01T01:10:00Z" in loss
+    assert "now 4 h old" in loss
 
 
 def test_a_noted_time_does_not_open_the_gate() -> None:
