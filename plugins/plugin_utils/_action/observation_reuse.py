@@ -17,7 +17,6 @@ from ...module_utils._cluster.event_log import EventLog
 from .._common import member_responses
 from .observation_cache import WHOLE_RUN, ObservationCache
 
-Data = t.Dict[str, t.Any]
 #: Options that only add information to a result
 _ADDITIONS = ("timeout", "config_path", "secrets_path", "staging", "version_argv")
 

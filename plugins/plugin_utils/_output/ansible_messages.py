@@ -9,13 +9,10 @@ from __future__ import annotations
 import re
 
 _PREFIX = re.compile(r"^(Task failed: |Action failed: |Module failed: |Failed to connect to the host via ssh: )+")
-#: A hint for users who call the module directly
-_MODULE_OPTION = re.compile(r" \([^()]+ of a module\)")
 #: Ansible's account of how it reached the filter that rejected a value
 _BEFORE_A_WRONG_VALUE = re.compile(r"(?s)^.*(?:\._\w+' failed|original message): (?=VARIABLE_TYPE: )")
 
 
 def strip_ansible_prefixes(text: str) -> str:
-    """Return a message without the prefixes that Ansible adds, and without hints about module options."""
-    own_words = _PREFIX.sub("", _BEFORE_A_WRONG_VALUE.sub("", text.strip()))
-    return _MODULE_OPTION.sub("", own_words)
+    """Return a message without the prefixes that Ansible adds."""
+    return _PREFIX.sub("", _BEFORE_A_WRONG_VALUE.sub("", text.strip()))

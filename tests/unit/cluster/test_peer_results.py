@@ -96,7 +96,7 @@ def test_a_plan_gets_the_last_word_of_each_host_since_the_last_change(cache, clo
     cache.put("failed", "n2", {"msg": "no Python"})
     cache.put("cluster_info", "n3", {"membership": "none"})
     observations = cache.collect_reports(cache.window())
-    assert observations["silent"] == {"n1": diagnose_connection("timed out")._asdict(), "n2": {"msg": "no Python"}}
+    assert observations["silent"] == {"n1": diagnose_connection("timed out").as_dict(), "n2": {"msg": "no Python"}}
     assert (observations["cluster_info"], observations["backup_info"]) == ({"n3": {"membership": "none"}}, {})
 
 

@@ -50,9 +50,5 @@ def explain_hold(record: ExpiryRecord, second_store_group: str = "") -> list[Pro
     return [Problem(LARGE_EXPIRY, message, remedy, risk=UNCHECKED)]
 
 
-def format_warnings(reasons: list[Problem]) -> list[str]:
-    return [f"{reason.code}: {reason.message}. Fix: {reason.remedy}" for reason in reasons]
-
-
 def _format_day(moment: float) -> str:
     return format_time(format_utc_time(moment), clock=False)
