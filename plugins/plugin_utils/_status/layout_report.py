@@ -11,6 +11,7 @@ import textwrap
 import typing as t
 
 from ...module_utils._base.output import tables
+from ...module_utils._base.output.formatting import format_count, format_list
 from ...module_utils._cluster import quorum
 from . import quorum_layout as layouts
 
@@ -175,11 +176,11 @@ def format_name_list(names: t.Sequence[str], word: str) -> str:
     """Join names into a list. A long list is cut short and ends with the number of remaining names."""
     if len(names) > _NAMES + 1:
         return f"{', '.join(names[:_NAMES])} {word} {len(names) - _NAMES} more"
-    return f" {word} ".join(filter(None, (", ".join(names[:-1]), names[-1])))
+    return format_list(names, word)
 
 
 def _format_node_count(number: int) -> str:
-    return f"{number} node{'' if number == 1 else 's'}"
+    return format_count(number, "node")
 
 
 def _format_datacenter_count(number: int) -> str:

@@ -17,6 +17,7 @@ from collections import Counter
 from dataclasses import dataclass, replace
 
 from ...module_utils._base import names
+from ...module_utils._base.output.formatting import format_list
 from ...module_utils._cluster import quorum
 from .._common import host_access
 
@@ -513,5 +514,4 @@ def _format_host(name: str) -> str:
 
 
 def _format_hosts(found: t.Sequence[str]) -> str:
-    places = [_format_host(name) for name in found]
-    return " and ".join(filter(None, (", ".join(places[:-1]), places[-1])))
+    return format_list(map(_format_host, found))

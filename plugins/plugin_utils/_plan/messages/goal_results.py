@@ -9,6 +9,7 @@ No side effects.
 
 from __future__ import annotations
 
+from ....module_utils._base.output.formatting import format_count
 from ..._common.summary_fields import CAUTION, SummaryFields
 from ..facts.site_facts import find_current_recovery
 from ..plan_types import Goal
@@ -26,7 +27,7 @@ def build_goal_result(goal: Goal, site: Site) -> SummaryFields:
     if not cluster:
         return SummaryFields()
     if goal.kind == "expand":
-        size = "1 node" if len(cluster.up) == 1 else f"{len(cluster.up)} nodes"
+        size = format_count(len(cluster.up), "node")
         return SummaryFields(result=[f"The cluster has {size}: {format_host_names(cluster.up, site)}."])
     if goal.kind == "open":
         return _build_failover_result(goal, cluster, site)
