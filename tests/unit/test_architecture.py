@@ -55,6 +55,11 @@ HARMLESS = """
     difflib enum errno fnmatch functools hashlib heapq hmac html ipaddress itertools json math numbers operator
     posixpath re shlex stat statistics string struct textwrap typing unicodedata urllib.parse zlib zoneinfo
 """
+#: The harmless names in modules that also have side effects
+HARMLESS_NAMES = {
+    "ssl": {"PEM_HEADER", "PEM_FOOTER", "PEM_cert_to_DER_cert", "DER_cert_to_PEM_cert"},
+    "ansible.module_utils.parsing.convert_bool": {"BOOLEANS", "boolean"},
+}
 FILES = {
     ".".join(path.relative_to(PLUGINS).with_suffix("").parts): path
     for folder in ("module_utils", "plugin_utils", "modules")
@@ -72,6 +77,8 @@ def imports(name: str) -> set[str]:
             found |= {alias.name for alias in node.names}
         elif isinstance(node, ast.ImportFrom):
             module = node.module or ""
+            if {alias.name for alias in node.names} <= HARMLESS_NAMES.get(module, set()):
+                continue
             if node.level:
                 module = ".".join([*name.split(".")[: -node.level], *filter(None, [module])])
             module = module.replace(PACKAGE, "")

@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import re
-import ssl
+from ssl import PEM_FOOTER, PEM_HEADER, DER_cert_to_PEM_cert, PEM_cert_to_DER_cert
 
 from ..filesystem import text_encoding
 from .certificate import parse_certificate_fields
 
-CERTIFICATE = re.compile(f"{ssl.PEM_HEADER}[^-]+{ssl.PEM_FOOTER}")
+CERTIFICATE = re.compile(f"{PEM_HEADER}[^-]+{PEM_FOOTER}")
 _BEGIN_OR_END = re.compile(r"(?:BEGIN|END) (?:\w+ )?CERTIFICATE(?! REQUEST)")
 
 
@@ -20,16 +20,16 @@ def list_certificates(text: str) -> list[str]:
     """Return each certificate in standard PEM form. Raises :class:`ValueError` if there is none, or one is unusable."""
     blocks = CERTIFICATE.findall(text_encoding.require_text(text))
     if len(_BEGIN_OR_END.findall(text)) != 2 * len(blocks):
-        raise ValueError(f"a certificate is not enclosed in the lines {ssl.PEM_HEADER} and {ssl.PEM_FOOTER}")
+        raise ValueError(f"a certificate is not enclosed in the lines {PEM_HEADER} and {PEM_FOOTER}")
     if not blocks:
         raise ValueError("it contains no certificate in PEM format")
     try:
-        found = [ssl.PEM_cert_to_DER_cert(block) for block in blocks]
+        found = [PEM_cert_to_DER_cert(block) for block in blocks]
         for der in found:
             parse_certificate_fields(der)
     except ValueError:
         raise ValueError("lines of a certificate are missing or altered") from None
-    return [ssl.DER_cert_to_PEM_cert(der) for der in found]
+    return [DER_cert_to_PEM_cert(der) for der in found]
 
 
 def normalise_certificates(data: bytes | str) -> str:

@@ -11,7 +11,7 @@ its own CA, which all of its nodes share (inferred).
 from __future__ import annotations
 
 import hashlib
-import ssl
+from ssl import PEM_cert_to_DER_cert
 
 from ..._base.parsers.certificate import parse_certificate_fields
 from ..._base.parsers.pem import list_certificates
@@ -31,4 +31,4 @@ def convert_pem_to_der(pem: str) -> bytes:
 
     :raises ValueError: there is no certificate, or it cannot be decoded
     """
-    return ssl.PEM_cert_to_DER_cert(list_certificates(pem)[0])
+    return PEM_cert_to_DER_cert(list_certificates(pem)[0])
