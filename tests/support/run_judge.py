@@ -21,7 +21,7 @@ HOSTS = rf"{HOST}(?:(?:, | and ){HOST})*"
 BACKUP = r"\d{8}-\d{8}T\d{6}Z"
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ|\d+ \w{3} \d{4}, \d\d:\d\d UTC"
 DURATION = r"(?: ?\d+ (?:s|min|h|days?)\b)+"
-SECONDS = {"s": 1, "min": 60, "minutes": 60, "h": 3600, "hours": 3600, "day": 86400, "days": 86400}
+SECONDS = {"s": 1, "min": 60, "h": 3600, "day": 86400, "days": 86400}
 SILENT = r"(?:do(?:es)? not respond|(?:is|are) (?:not responding|unreachable))(?! (?:to|on|or|only|from(?! both))\b)"
 #: The label of a field, which is padded to a fixed width
 LABEL = re.compile(r"(Result|Clients|Data loss|Backups|Error|Warning|Plan|Note|Report|Next|Override): +")
@@ -610,11 +610,12 @@ def check_data_loss(run: Run, loss: str) -> Objections:
             yield f"that backup is {age:.0f} s old"
 
 
-@judges(rf"taken ({TIME})\..*? The backup is ([\d.]+) (s|minutes|hours|days) old", under=("Data loss",))
-def check_restored_age(run: Run, moment: str, amount: str, unit: str) -> Objections:
-    """Hours and days are printed with one decimal place."""
+@judges(rf"taken ({TIME})\..*? The backup is ({DURATION}) old", under=("Data loss",))
+def check_restored_age(run: Run, moment: str, stated: str) -> Objections:
+    """An age of a day or more is printed to the hour, and any other to the minute."""
     age = run.after.world["now"] - _parse_time(moment)
-    if abs(age - float(amount) * SECONDS[unit]) > SECONDS[unit] / 10 + SLACK:
+    rounding = SECONDS["h" if "day" in stated else "min"]
+    if abs(age - _parse_duration(stated)) > rounding + SLACK:
         yield f"that backup is {age:.0f} s old"
 
 
