@@ -612,9 +612,11 @@ def check_data_loss(run: Run, loss: str) -> Objections:
 
 @judges(rf"taken ({TIME})\..*? The backup is ({DURATION}) old", under=("Data loss",))
 def check_restored_age(run: Run, moment: str, stated: str) -> Objections:
-    """An age of a day or more is printed to the hour, and any other to the minute."""
+    """An age is printed to the minute, from one day on to the hour, and from ten days on to the nearest day."""
     age = run.after.world["now"] - _parse_time(moment)
     rounding = SECONDS["h" if "day" in stated else "min"]
+    if _parse_duration(stated) >= 10 * SECONDS["day"]:
+        rounding = SECONDS["day"] // 2
     if abs(age - _parse_duration(stated)) > rounding + SLACK:
         yield f"that backup is {age:.0f} s old"
 
