@@ -187,6 +187,8 @@ class Verification:
         entries = [entry for entry in entries if not entry.select_problems("CHECKSUM_FILE")]
         self._check_newest(entries)
         self._check_event_log(entries)
+        if self.write and any(entry.id in self.request.ids and not entry.record for entry in entries):
+            self._append(self._record_missing_shipments(entries))
         self._read_chosen(entries)
         self._record_unchanged()
         self._check_unread(entries)
@@ -233,6 +235,17 @@ class Verification:
         self.reasons += lost_history
         if self.request.is_about_all_backups and not lost_history:
             self._compare_with_log(entries)
+
+    def _record_missing_shipments(self, entries: t.Sequence[BackupEntry]) -> t.Iterator[events.Record]:
+        """Record requested backups that the event log lacks, as the next shipment would.
+
+        Otherwise, their verdicts would not count, and a failover could not continue after the log was truncated.
+        """
+        recorded = self.store.ledger.state().backups
+        for entry in entries:
+            is_missing = entry.id in self.request.ids and entry.id not in recorded
+            if is_missing and entry.manifest and self.store.has_manifest(entry.id):
+                yield "shipped", entry.id, events.build_shipped_data(entry.manifest)
 
     def _chosen(self, entries: t.Sequence[BackupEntry]) -> t.Sequence[str]:
         """Return the IDs of the backups to verify. For ``newest``, return all candidates, best first.

@@ -191,17 +191,27 @@ class _LogBuilder:
         """Add a generation and its nodes from ``store.json`` if the event log does not have them."""
         if generation.is_unknown:
             return
+        members: list[Mapping[str, Any]] = [{"name": name} for name in generation.members]
         if generation.generation == 1:
             if self.state.generations:
                 return
+            members = members or self._list_members_in_manifest(generation)
         elif generation.fingerprint in self._recovered:
             return
         else:
             (backup,) = generation.because.split()[1:2] or ["unknown"]
             self._add_missing_restore([*generation.members, "unknown"][0], generation.fingerprint, backup)
-        if generation.members:
-            data = {"members": [{"name": name} for name in generation.members], "fingerprint": generation.fingerprint}
+        if members:
+            data = {"members": members, "fingerprint": generation.fingerprint}
             self._add("observed_members", self._evidence.identity.cluster_id, {**data, READ_FROM: self._aside})
+
+    def _list_members_in_manifest(self, generation: Generation) -> list[Mapping[str, Any]]:
+        """Return the members that a generation's newest backup lists, without DR nodes that were being prepared."""
+        for manifest in reversed(self._evidence.manifests):
+            if manifest.fingerprint == generation.fingerprint and manifest.members:
+                prepared = {sealed.node for sealed in manifest.sealed_for}
+                return [member for member in manifest.members if member["name"] not in prepared]
+        return []
 
     def _add_missing_restore(self, node: str, fingerprint: str, backup: str) -> None:
         if fingerprint not in self._recovered:

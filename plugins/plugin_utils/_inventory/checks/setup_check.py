@@ -340,13 +340,13 @@ def _check_bucket_listing(listing: Known) -> t.Iterator[Problem]:
         yield Problem(
             "NO_RCLONE", what, Way("to install the environment", build_command("ship_backups")), risk=UNCHECKED
         )
-    for note in listing.get("notes") or ():
-        code, _colon, text = str(note).partition(": ")
+    for notice in listing.get("notices") or ():
+        code = notice["code"]
         usual = (
             f"correct the entry in the bucket, exclude it with dsm_backup_exclude, or override {code} when "
             "shipping backups"
         )
-        yield Problem(code, text, merged_backups.REMEDY if code == "STRAY_FILE" else usual, risk=UNCHECKED)
+        yield Problem(code, notice["message"], merged_backups.REMEDY if code == "STRAY_FILE" else usual, risk=UNCHECKED)
 
 
 def check_empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Known]) -> list[Problem]:

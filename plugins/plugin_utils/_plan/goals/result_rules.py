@@ -108,7 +108,7 @@ def _refuse_for_the_store(lack: str, site: Site) -> Refusal:
         return Refusal(code, "store", f"{lack}, because the store {problem}", remedy, DELAY)
 
     if site.store is None:
-        return refuse("STORE_UNREADABLE", site.store_absence, [remedies.start_store(site), remedies.RERUN])
+        return refuse("STORE_UNREADABLE", site.store_absence, [*remedies.start_store(site), remedies.RERUN])
     if site.store.log_is_damaged:
         return refuse("LEDGER_BROKEN", "has a damaged event log", remedies.REPAIR_EVENT_LOG)
     if site.store.problem:

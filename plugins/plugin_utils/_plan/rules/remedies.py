@@ -115,9 +115,9 @@ def start_apart(hosts: str) -> Way:
     return Way(first=(ManualStep(Action.START_APART, _split(hosts)),))
 
 
-def start_store(site: Site) -> Way:
+def start_store(site: Site) -> tuple[Way, ...]:
     access = site.store_access if site.store is None else None
-    return Way(access.remedy if access else "start the store, or mount its disk")
+    return access.ways if access else (Way("start the store, or mount its disk"),)
 
 
 def give_up_hosts(hosts: str) -> Way:

@@ -72,7 +72,7 @@ def advise_on_unusable_store(site: Site) -> Fix:
         return remedies.REPAIR_EVENT_LOG
     if site.second_store:
         other = Way("alternatively, use the second store", build_rerun(dsm_store_group=site.second_store))
-        return [remedies.start_store(site), remedies.RERUN, other]
+        return [*remedies.start_store(site), remedies.RERUN, other]
     return remedies.start_store(site)
 
 

@@ -54,11 +54,18 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     # During initial setup, production has no generation number yet, and an empty store is expected.
     is_first_day = name in site.clusters and not site.clusters[name].generation
-    if not is_first_day:
-        why = "the store has no record of the production cluster: either it is an old copy, or its disk is not mounted"
-        if site.store.log_is_damaged:
-            why = "the store has no record of the production cluster because its event log is damaged"
-        yield Refusal("OTHER_STORE", name, why, advise_on_unusable_store(site), OLDER_DATA)
+    if is_first_day:
+        return
+    why = "the store has no record of the production cluster"
+    fix = advise_on_unusable_store(site)
+    if site.store.log_is_damaged:
+        why += " because its event log (ledger.jsonl) is damaged"
+    elif site.store.backups and not site.store.accepted:
+        why += ": it has backups, but its event log (ledger.jsonl) is missing or incomplete"
+        fix = ["restore ledger.jsonl from another copy of the store, if there is one", remedies.RERUN]
+    else:
+        why += ": either it is an old copy, or its disk is not mounted"
+    yield Refusal("OTHER_STORE", name, why, fix, OLDER_DATA)
 
 
 def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

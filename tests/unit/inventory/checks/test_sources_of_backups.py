@@ -64,11 +64,14 @@ def test_the_settings_of_a_bucket(bucket: Any, codes: list[str]) -> None:
 @pytest.mark.parametrize(
     ("listing", "expected"),
     [
-        ({"at_sources": [], "notes": []}, []),
+        ({"at_sources": [], "notices": []}, []),
         ({"error_code": "BUCKET_DENIED", "msg": "denied", "remedy": "allow it"}, [("BUCKET_DENIED", True)]),
         ({"error_code": "NO_RCLONE", "msg": "no boto3", "remedy": "ship"}, [("NO_RCLONE", False)]),
         ({"rc": 127, "msg": "The module interpreter was not found."}, [("NO_RCLONE", False)]),
-        ({"notes": ["TOO_SMALL: a has 5 bytes", "STRAY_FILE: b"]}, [("TOO_SMALL", False), ("STRAY_FILE", False)]),
+        (
+            {"notices": [{"code": "TOO_SMALL", "message": "a has 5 bytes"}, {"code": "STRAY_FILE", "message": "b"}]},
+            [("TOO_SMALL", False), ("STRAY_FILE", False)],
+        ),
     ],
 )
 def test_what_the_listing_of_a_bucket_has_shown(listing: dict[str, Any], expected: list[tuple[str, bool]]) -> None:
