@@ -19,10 +19,10 @@ from playbook_site import STORE
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import host_access
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import read_ways
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import build_plan_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.remedies import REPAIR_EVENT_LOG
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_file
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import unpack_backups
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_result import build_plan_result
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.remedies import REPAIR_EVENT_LOG
 
 OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
 DAMAGE = {

@@ -14,7 +14,7 @@ import uuid
 from .._base.errors import DsmError, Unreadable
 from .._base.filesystem.disk import make_directory, read_bytes, replace_in_store
 from .._base.parsers.json_documents import InvalidDocumentError
-from .._base.problems import Problem, Way
+from .._base.problems import Fix, Problem, Way
 from .ad_hoc_commands import build_store_command
 from .backups.manifest import BACKUP_ID, Manifest, parse_manifest
 from .identity_rebuild import RebuiltIdentity, rebuild_identity
@@ -101,7 +101,7 @@ def _rebuild(root: str, cluster_id: str, trusted: str, damage: Problem) -> Rebui
         adopt = build_store_command(
             "ledger", state="repaired", store=root, fingerprint=newest.fingerprint, events="false"
         )
-        ways = [
+        ways: Fix = [
             _RESTORE,
             "If the backup was copied here by mistake, move it out of the store.",
             Way("Only if all stored backups are this cluster's, rebuild the file from them", adopt, is_override=True),

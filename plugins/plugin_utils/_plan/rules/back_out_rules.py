@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._base.problems import Fix
 from ..facts.back_out_facts import find_guest, is_store_unread
 from ..plan_types import Goal, Refusal, Step
 from ..site import Site
@@ -33,7 +34,7 @@ def backs_out_no_regular_member(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     if not production or site.nodes[goal.host].name not in production.permanent_members:
         return
     why = f"{goal.host} is a member of production, and nothing shows that it joined only to be prepared as a DR node"
-    remedy = remedies.check_status("check dsm_confirm against the list of members")
+    remedy: Fix = remedies.check_status("check dsm_confirm against the list of members")
     if is_store_unread(site):
         why += f". The store, which records every preparation, {site.store_absence}"
         remedy = remedies.start_store(site)
