@@ -11,7 +11,6 @@ import ipaddress
 import re
 import typing as t
 
-from ..output.formatting import format_list
 from ..problems import Problem
 from . import appliance_guesses, unquoted_arguments
 
@@ -131,7 +130,8 @@ def check_appliance_keys(given: t.Any) -> list[Problem]:
 
 def format_appliance_keys(*keys: str) -> str:
     """Format keys for a message, such as ``dsm_appliance.umask or dsm_appliance.directory``."""
-    return format_list((f"{VARIABLE}.{key}" for key in keys), "or")
+    *others, last = (f"{VARIABLE}.{key}" for key in keys)
+    return f"{', '.join(others)} or {last}" if others else last
 
 
 def _convert_value(key: str, value: t.Any) -> t.Any:
