@@ -57,7 +57,7 @@ def test_a_damaged_backup_is_passed_over_and_the_loss_is_put_to_a_person(prepare
     stopped = prepared.play("fail_over", **OPENING)
     assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
     assert "days old" in stopped.summary and "read the store store2 or the delivery host landing" in stopped.summary
-    assert "it is damaged. This loses 60" in stopped.summary and "(target: 2 hours)" in stopped.summary
+    assert "it is damaged. This loses 60" in stopped.summary and "(target: 2 h)" in stopped.summary
     assert prepared.world.works(prepared.cluster_on("dr1")) and prepared.world.hosts["dr1"].isolated
     assert not prepared.served_by()
     assert prepared.paste(stopped.command_with("dsm_accept=")).code == 0 and prepared.served_by()
@@ -173,7 +173,7 @@ def test_leaving_an_option_out_answers_no_question(prepared: GuideSite) -> None:
     prepared.lose_production()
     now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
     unconfirmed = {**OPENING, "dsm_accepted_by": "", "dsm_confirm": ""}
-    assert "old (target: 2 hours)" in prepared.play("fail_over", "--check", **OPENING).summary
+    assert "old (target: 2 h)" in prepared.play("fail_over", "--check", **OPENING).summary
     assert prepared.play("fail_over", dsm_disaster_at=now, dsm_target_data_loss="10min", **unconfirmed).code != 0
     asked = prepared.play("fail_over", "--check", **OPENING)
     assert asked.codes == {"NEWER_BACKUP"}, asked.output
@@ -188,7 +188,7 @@ def test_the_default_target_follows_the_schedule_and_no_outage_is_assumed(prepar
     prepared.wait(5 * HOUR)
     stopped = prepared.play("fail_over", dsm_disaster_at=" ", **OPENING)
     assert stopped.codes == {"NEWER_BACKUP"} and not prepared.served_by(), stopped.output
-    assert "(target: 2 hours)" in stopped.field("Error") and "dsm_disaster_at" in stopped.field("Error")
+    assert "(target: 2 h)" in stopped.field("Error") and "dsm_disaster_at" in stopped.field("Error")
 
     played = prepared.play("fail_over", dsm_disaster_at=lost_at, **OPENING)
     assert played.code == 0 and prepared.served_by(), played.output

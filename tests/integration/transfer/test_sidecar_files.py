@@ -106,6 +106,17 @@ def test_a_checksum_file_may_come_later(site: Site, source: dict[str, Any], when
     assert not site.ship(sources=[source], run_id="run-3", accept=["SOURCE_HASH"]).failed
 
 
+def test_a_checksum_file_in_utf_16_is_named_and_does_no_harm(site: Site, source: dict[str, Any]) -> None:
+    (archive,) = nights(site, 1)
+    sidecar = sums(archive)
+    sidecar.write_text(sidecar.read_text(), "utf-16")
+    for run_id in ("run-1", "run-2"):
+        result = site.ship(sources=[source], run_id=run_id)
+        assert not result.failed, result.output
+        assert [note for note in result.value["notes"] if str(sidecar) in note and "UTF-16" in note]
+    assert site.names() == [archive.name] and not list(site.cluster.glob("backups/*/beside"))
+
+
 def test_a_checksum_file_that_says_nothing_of_a_backup_is_no_reason(site: Site, source: dict[str, Any]) -> None:
     (archive,) = nights(site, 1)
     (site.source / f"{archive.name}.sha256").write_text(f"{'0' * 64}  dump.tmp\n{'0' * 10}\n")
