@@ -120,7 +120,6 @@ def test_only_a_cancelled_recovery_that_clients_could_reach_is_asked_about(prepa
         assert checked.codes == (set() if is_isolated else {"NEWER_BACKUP"}), checked.output
 
 
-@pytest.mark.slow(reason="it concerns only a rehearsal; CI plays the same fallback in a failover")
 def test_a_rehearsal_that_falls_back_beyond_the_target_fails_and_cleans_up(prepared: GuideSite) -> None:
     prepared.world.clusters[prepared.production].sealed_for.remove("dr1")
     ship(prepared, "after a rotation", after=20 * DAY)
