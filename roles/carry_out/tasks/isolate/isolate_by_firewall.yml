@@ -40,7 +40,7 @@
   become: false
   vars: {ansible_become: null}
   when: __carry_out_loaded.other_client | length > 0 and __carry_out_api_host == 'localhost'
-  register: __carry_out_route
+  register: __carry_out_controller_route
 
 - name: Allow the gateway to reach the API
   kmsops.fortanix_dsm.node_firewall: *rules
@@ -48,7 +48,7 @@
     __dsm_node_options: true
     __carry_out_gateways: ["{{ __carry_out_loaded.other_client }}"]
   delegate_to: "{{ __carry_out_firewall.host }}"
-  when: __carry_out_route.is_translated | default(false)
+  when: __carry_out_controller_route.is_translated | default(false)
 
 - name: Warn about problems with dsm_isolation_allow
   kmsops.fortanix_dsm.show:
