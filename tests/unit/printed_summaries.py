@@ -176,7 +176,7 @@ def unchanged_host() -> Lines:
 
 
 def timed_out_host() -> Lines:
-    return summary.format_run_summary(RunNotes("x", silent={"dr1": diagnose_connection("timed out").why}), ["dr1"])
+    return summary.format_run_summary(RunNotes("x", silent={"dr1": diagnose_connection("timed out").message}), ["dr1"])
 
 
 def absent_host() -> Lines:

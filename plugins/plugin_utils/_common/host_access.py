@@ -43,13 +43,6 @@ class AccessProblem(Problem):
     def as_dict(self) -> dict[str, t.Any]:
         return {**super().as_dict(), "kind": self.kind}
 
-    from_result = from_dict  # LEGACY
-    _asdict = as_dict  # LEGACY
-
-    @property
-    def why(self) -> str:  # LEGACY
-        return self.message
-
     @property
     def is_silence(self) -> bool:
         return self.kind == "silent"

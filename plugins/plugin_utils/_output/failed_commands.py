@@ -44,11 +44,6 @@ def read_step_failure(result: Data, task: Data) -> dict[str, t.Any]:
     return build_failure_result(result)
 
 
-def describe_step_failure(result: Data, task: Data) -> str:
-    """Return a task's error with its fix, as plain text."""
-    return str(read_step_failure({"msg": task.get("name", ""), **result}, task)["msg"])
-
-
 def describe_cause(result: Data) -> str:
     """Return the error of one of this collection's modules without its fix, for use in another message."""
     if not result.get("msg"):

@@ -144,9 +144,3 @@ def format_extra_var(variable: str, value: t.Any) -> str:
 def is_name_placeholder(name: str) -> bool:
     """Whether a command was pasted without replacing :data:`YOUR_NAME`."""
     return bool(_PLACEHOLDER.fullmatch(name))
-
-
-def format_command(playbook: str, *options: str, **variables: str) -> str:
-    """Return the command that runs one of the collection's playbooks."""
-    given = [format_extra_var(name, value) for name, value in variables.items()]
-    return " ".join([f"ansible-playbook -i inventory kmsops.fortanix_dsm.{playbook}", *given, *options])

@@ -17,7 +17,7 @@ from ..._base.errors import Refused, Unreadable
 from ..._base.filesystem.atomic_write import sync_directory
 from ..._base.filesystem.disk import explain_write_error
 from ..._base.parsers.json_documents import InvalidDocumentError, format_utc_time
-from ..._base.problems import Way, format_fix
+from ..._base.problems import Way
 from ..ad_hoc_commands import build_store_command
 from ..document_formats import attach_fix
 from ..locks import hold_file_lock
@@ -42,7 +42,6 @@ class LedgerFile:
         repair = build_store_command("ledger", state="repaired", store=root, cluster_id=cluster_id, events="false")
         text = "Repair the event log, which keeps the damaged file and all intact events, and reports any lost events"
         self.ways = (Way(text, repair),)
-        self.remedy = format_fix(self.ways)  # LEGACY
         self.checkpoint_path = f"{os.path.splitext(path)[0]}.checkpoint"
         self._open = functools.partial(open_log, path)
         self._stamp: object = None
