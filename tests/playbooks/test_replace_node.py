@@ -106,7 +106,7 @@ def test_no_node_is_replaced_while_quorum_is_lost(broken: Site) -> None:
     played = broken.play("replace_node", dsm_broken_node="dc2-n1", dsm_new_node="spare2")
     assert played.code != 0 and "QUORUM_LOST" in played.codes, played.output
     for phrase in ("etcd", "more than half of its members", "fail over (docs/disaster-runbook.md)", "call the vendor"):
-        assert phrase in played.field("Error"), played.summary
+        assert phrase in played.field("Next"), played.summary
     assert played.ran("cluster_remove", "cluster_join") == []
 
 

@@ -32,8 +32,8 @@ IF_NODETOOL_FAILS = (
     f"check {format_appliance_keys('database_pods', 'database_container', 'nodetool', 'nodetool_login')}."
 )
 NO_REMOVAL_WITHOUT_QUORUM = (
-    "Removing a node updates etcd (the Kubernetes database), which requires more than half of its members to be up. "
-    "Start the other nodes first; they will rejoin when they boot. If they are permanently lost, keep the read-only "
+    "Start the other nodes first; they will rejoin when they boot. A removal updates etcd (the Kubernetes database), "
+    "which requires more than half of its members to be up. If the nodes are permanently lost, keep the read-only "
     "data centre in service, and either fail over (docs/disaster-runbook.md) or call the vendor (Installation Guide, "
     "section 8)."
 )
