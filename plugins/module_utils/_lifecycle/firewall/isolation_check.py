@@ -10,7 +10,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._base import names
-from ..._base.problems import UNCHECKED, Problem, Problems
+from ..._base.problems import OLDER_DATA, UNCHECKED, Problem, Problems
 from ..._base.settings.appliance import format_appliance_keys
 from ..._cluster.local_node import resolve_host_name, try_connection
 from ..._cluster.own_membership import ConnectionAttempt
@@ -121,7 +121,7 @@ def _check_service_address(isolation: t.Mapping[str, t.Any], mine: frozenset[str
             f"{accept if can_be_accepted else 'Point'} the name to another address first. If the new cluster claimed "
             "the address from its config.yaml, assign a different one with "
             f"{format_appliance_keys('recovery_address')}.",
-            risk=UNCHECKED if can_be_accepted else None,
+            risk=OLDER_DATA if can_be_accepted else None,
         )
     if address and not declared:
         reasons.add(
