@@ -11,10 +11,9 @@ from guide_site import DR_NODE, SPARE_NODES, GuideSite
 from playbook_site import Played
 
 
-def go_on(site: GuideSite, played: Played) -> Played:
-    """Paste the first command of a summary."""
-    command = next(line.strip() for line in played.summary_lines if line.startswith("    ansible-playbook"))
-    return site.paste(command.replace("YOUR-NAME", "Ada"))
+def go_on(site: GuideSite, played: Played, *fields: str) -> Played:
+    """Paste the first command of a summary, or of these fields."""
+    return site.paste(played.data.commands(*fields)[0].replace("YOUR-NAME", "Ada"))
 
 
 def ends_briefly(played: Played) -> Played:
@@ -30,7 +29,7 @@ def test_a_failover_goes_on_if_dns_was_changed_first(prepared: GuideSite) -> Non
     site.world.balancer_target = DR_NODE
     asked = site.play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True, dsm_accepted_by="Bob")
     assert "SERVICE_LEADS_HERE" in asked.codes and not site.cluster_on(DR_NODE), asked.output
-    assert ends_briefly(go_on(site, asked)).field("Backups").startswith("Enabled")
+    assert ends_briefly(go_on(site, asked, "override")).field("Backups").startswith("Enabled")
 
 
 @pytest.mark.slow(reason="four runs; CI changes DNS before the first one")
@@ -42,9 +41,9 @@ def test_an_interrupted_failover_goes_on_if_dns_was_changed_meanwhile(prepared: 
     site.play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True, dsm_accepted_by="Bob")
     site.world.lead_to(site.world.hosts[DR_NODE])
     may_be_used = go_on(site, site.play("cluster_status"))
-    asked = go_on(site, may_be_used)
+    asked = go_on(site, may_be_used, "override")
     assert "SERVICE_LEADS_HERE" in asked.codes and "UNVERIFIED" not in asked.summary, asked.output
-    assert go_on(site, asked).field("Backups").startswith("Enabled")
+    assert go_on(site, asked, "override").field("Backups").startswith("Enabled")
 
 
 @pytest.mark.slow(reason="six runs")

@@ -87,7 +87,7 @@ def test_a_backup_that_was_chosen_for_one_role_does_not_count_for_the_next(
         stopped = play_roles(prepared, call)
         restores += stopped.ran("restore")
         assert stopped.codes == {"NEWER_BACKUP"} and not prepared.served_by(), stopped.output
-        assert "the inventory sets dsm_accept" in stopped.output
+        assert "The inventory sets dsm_accept" in stopped.output
         assert len(restores) == 1, "no other backup is restored"
 
     del prepared.variables["dsm_accept"]
@@ -100,7 +100,8 @@ def test_a_backup_id_in_the_inventory_stops_a_failover_but_not_shipping(prepared
     prepared.hostvars["store1"] = {"dsm_accept": ["LARGE_EXPIRY"]}
     prepared.variables.update(dsm_also_dead="{{ renamed }}", dsm_disaster_at="yesterday")
     checked = prepared.play("check_setup")
-    assert checked.code != 0 and checked.summary.count("CHOICE_IN_INVENTORY") == 4, checked.output
+    errors = [error.code for error in checked.data.select("error")]
+    assert checked.code != 0 and errors.count("CHOICE_IN_INVENTORY") == 4, checked.output
     readiness = prepared.play("report_readiness")
     assert "AT RISK" in readiness.field("Result") and "dsm_accept" in readiness.summary, readiness.output
     assert prepared.play("ship_backups").code == 0

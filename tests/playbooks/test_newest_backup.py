@@ -210,7 +210,7 @@ def test_a_dr_node_that_was_upgraded_with_production_is_prepared_again(prepared:
     assert "sealed for DSM 5.4.2031, and dr1 now runs 5.6.1000" in warnings
     assert "failover to dr1 would be refused" in warnings
     checked = prepared.play("check_setup")
-    assert checked.code != 0 and "dr1: it can no longer decrypt any backup" in checked.output, checked.output
+    assert checked.code != 0 and "dr1 cannot decrypt backups taken" in checked.summary, checked.output
     planned = prepared.play("fail_over", "--check", dsm_confirm="dr1")
     assert planned.code != 0 and "NO_BACKUP" in planned.codes and RELEASE in planned.output, planned.output
     played = prepared.play("prepare_dr_node", dsm_confirm="dr1")
@@ -222,7 +222,7 @@ def test_only_the_dr_node_was_upgraded(prepared: Site) -> None:
     """Without dsm_version_argv, its release is known only once dr1 has a cluster. Then nothing is wiped or restored."""
     prepared.upgrade(NEWER, "dr1")
     checked = prepared.play("check_setup", dsm_version_argv=["dsm-release"])
-    assert "it runs DSM 5.6.1000, but production runs 5.4.2031" in checked.output, checked.output
+    assert "DSM 5.6.1000 is installed on dr1, but production runs 5.4.2031" in checked.output, checked.output
     refused = prepared.play("prepare_dr_node", dsm_confirm="dr1", dsm_version_argv=["dsm-release"])
     assert refused.code != 0 and "VERSION" in refused.output and not refused.ran("cluster_join"), refused.output
     prepared.lose_production()
