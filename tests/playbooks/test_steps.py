@@ -92,7 +92,7 @@ def test_a_good_failover_says_each_thing_once_in_40_lines_without_red(prepared: 
     assert "approved by Ada" in status
     assert "The failover to dr1 was started by Bob at " in status
     (page,) = (prepared.top / "reports").glob("recovery-*.html")
-    assert re.search("Started by</dt><dd>Bob, <time.*Approved by</dt><dd>Ada, <time", page.read_text(), re.DOTALL)
+    assert re.search(r"(?s)Started by</dt><dd>\s*Bob, <time.*Approved by</dt><dd>\s*Ada, <time", page.read_text())
 
 
 def test_a_shipment_has_10_lines_at_most(prepared: Site, steps: None) -> None:
