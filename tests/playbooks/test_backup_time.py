@@ -105,9 +105,9 @@ def test_a_mistyped_name_does_not_restore_the_newest_backup(prepared: GuideSite)
     wanted = before_now(prepared)
     played = prepared.play("fail_over", dsm_confirm="dr1", before=wanted.partition(":")[2])
     assert "VARIABLE_UNKNOWN" in played.codes and not played.calls, played.output
-    assert f"fail_over -e dsm_confirm=dr1 -e dsm_backup_id={wanted}" in played.field("Error")
+    assert f"fail_over -e dsm_confirm=dr1 -e dsm_backup_id={wanted}" in played.data.commands("next")[0]
     override = "VARIABLE_UNKNOWN:before"
-    assert f"fail_over -e dsm_confirm=dr1 -e dsm_accept={override}" in played.field("Next")
+    assert f"fail_over -e dsm_confirm=dr1 -e dsm_accept={override}" in played.data.commands("override")[0]
     planned = prepared.play("fail_over", "--check", dsm_confirm="dr1", before=wanted, dsm_accept=override)
     assert planned.code == 0 and "VARIABLE_UNKNOWN" not in planned.summary, planned.output
 

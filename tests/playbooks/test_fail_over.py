@@ -159,9 +159,9 @@ def test_the_first_backup_is_that_of_the_opened_recovery(recovered: Site) -> Non
 
 
 def fencing_error(played: Played) -> str:
-    """Return the cause that the NOT_FENCED error reports, without its fix."""
+    """Return the cause that the NOT_FENCED error reports."""
     (error,) = (error for error in played.entries("Error") if error.startswith("NOT_FENCED"))
-    return error.partition("Fix:")[0]
+    return error
 
 
 def test_production_that_only_the_controller_cannot_reach_is_alive(recovered: Site) -> None:
