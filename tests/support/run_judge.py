@@ -284,7 +284,10 @@ def check_silence(run: Run, names: str) -> Objections:
 def check_silent_subjects(run: Run) -> Objections:
     """A problem without a code lists hosts that did not answer. Its subject also has those that the text omits."""
     for entry in run.entries:
-        is_about_silence = entry.get("code") == "" and not entry["text"].startswith("Cannot query")
+        # A task that failed without a code is reported as "HOSTS: its message".
+        first_host = entry.get("subject", "").partition(",")[0]
+        has_responded = entry["text"].startswith(("Cannot query", f"{first_host}: ", f"{first_host}, "))
+        is_about_silence = entry.get("code") == "" and not has_responded
         if is_about_silence:
             yield from (f"'{entry['text']}', but {one}" for one in check_silence(run, entry.get("subject", "")))
 
