@@ -98,7 +98,7 @@ def test_a_load_balancer_that_leads_to_a_recovery_which_cannot_be_identified(shi
     """Nobody is told to switch off the nodes behind the service name, which are those of the recovery."""
     shipped.lose_production()
     shift = fail_over(shipped, "load balancer that was pointed to the DR node", "rotated API key")
-    assert "switch them off" not in shift.transcript
+    assert "power off the nodes behind the service name" not in " ".join(shift.transcript.lower().split())
 
 
 @pytest.mark.parametrize("trait", TRAITS)
