@@ -94,7 +94,7 @@ def _list_fixes(problems: t.Sequence[Problem]) -> list[Way]:
     for problem in problems:
         if problem.ways:
             codes.setdefault(problem.ways, []).append(problem.code)
-    has_several_codes = len({problem.code for problem in problems}) > 1 and len(codes) > 1
+    has_several_codes = len({problem.code for problem in problems if problem.ways}) > 1 and len(codes) > 1
     ways = []
     for (first, *others), resolved in codes.items():
         # A manual step or a condition names its hosts, which is enough to find its error.

@@ -17,8 +17,6 @@ class PlanDigest(t.NamedTuple):
 
     #: What the summary says if this is the last plan
     fields: SummaryFields = SummaryFields()
-    #: The state of the site, for goal ``status`` only. The summary uses ``fields`` instead.
-    standing: t.Sequence[Entry] = ()
     #: The state while the first step is running, if that step changes it
     standing_meanwhile: t.Sequence[Entry] = ()
     #: What the operator must do immediately if the run ends during that step
@@ -29,7 +27,6 @@ class PlanDigest(t.NamedTuple):
     notes: t.Sequence[Entry] = ()
     #: Which backup is restored, followed by the data that it lacks
     restore_notes: t.Sequence[Entry] = ()
-    is_reached: bool = False
     #: The operator's next steps after a successful run
     following: t.Sequence[Entry] = ()
     #: The operator's next steps after a failed run

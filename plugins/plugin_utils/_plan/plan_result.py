@@ -204,9 +204,7 @@ def _build_messages(run: ObservedRun, planned: Plan, summary: PlanDigest) -> Dat
     return {
         "notes": [format_entry(note) for note in (*warnings, *planned.notes) if note],
         "refusal_notes": [format_entry(note) for note in refusal_notes if note],
-        "warning": " ".join(map(format_entry, planned.warning)),
         "lines": plan_wording.format_plan(planned, run.site),
-        "standing": list(map(format_entry, summary.standing)),
     }
 
 

@@ -32,6 +32,7 @@ argument_specs:
       - 'C(dsm_readiness_metrics): The OpenMetrics file (C(*.prom)) that C(report_readiness) writes on the backup store.'
       - 'C(dsm_readiness_output): The JSON file that C(report_readiness) writes on the backup store.'
       - 'C(dsm_recovery_kit_days): The maximum age of the recovery kit, in days.'
+      - 'C(dsm_watch_group): The inventory group of hosts on which C(quorum_watch) runs.'
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors

@@ -54,7 +54,6 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
     omits_steps = goal.kind == "move" or goal.asks_gate
     digest = PlanDigest(
         fields=outcome.extended(state)._replace(data_loss=loss.list_entries()),
-        standing=[*state.clients, *state.warning] if goal.kind == "status" else [],
         standing_meanwhile=_format_state_during_step(goal, planned, site),
         alarm=move_wording.warn_of_equal_sites(goal, site, planned)
         or plan_notes.warn_before_first_backup(goal, planned),
@@ -65,7 +64,6 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
         steps=[] if omits_steps else plan_wording.format_numbered_steps(planned, site) or ["Nothing to do."],
         notes=[note for note in planned.notes if note not in omitted_notes],
         restore_notes=loss.list_restore_notes(),
-        is_reached=is_reached,
         lost_hosts=_list_lost_hosts(run) if goal.traits.is_about_clients else [],
         silence=silence,
         back_out=_offer_back_out(goal) if _is_in_production(goal.host, site) else [],
