@@ -90,7 +90,8 @@ def build_status_summary(
     described = _describe_cluster(found, declared, of_nodes, selected)
 
     of_readiness = [problem for problem in assessed if not isinstance(problem, Work) and problem.ways]
-    worst_finding = [] if any(map(has_command, selected)) or not found.is_writable else of_readiness[:1]
+    has_urgent_work = not found.is_writable or any(map(is_emergency, items))
+    worst_finding = [] if has_urgent_work or any(map(has_command, selected)) else of_readiness[:1]
     fields = build_work_fields([*items, *worst_finding], [*selected, *worst_finding])
     if worst_finding and len(of_readiness) > 1:
         more = Way("review the other readiness findings", build_command("report_readiness"))

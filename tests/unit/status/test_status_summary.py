@@ -55,14 +55,19 @@ def assess(*of_site: Work, **changes: Any) -> dict[str, Any]:
     return judge_readiness(replace(READY, site_problems=of_site, **changes))
 
 
-def summarise(states: str, *of_site: Work, **changes: Any) -> dict[str, Any]:
-    """Return the status fields. ``states`` has a letter for each node: full, degraded or unreachable."""
+def check_health(states: str) -> dict[str, Any]:
+    """Return one host's health checks. ``states`` has a letter for each node: full, degraded or unreachable."""
     names = {"F": "full", "D": "degraded", ".": "unreachable"}
     endpoints = []
     for name, letter in zip(HOSTVARS, states):
         answer = {"failure": "timeout" if letter == "." else None, "connected": letter != "."}
         endpoints.append({"name": name, "state": names[letter], "answers": {"plain": answer}})
-    asked = {"localhost": {"endpoints": endpoints}, "store": {"endpoints": endpoints}}
+    return {"endpoints": endpoints}
+
+
+def summarise(states: str, *of_site: Work, from_controller: str = "", **changes: Any) -> dict[str, Any]:
+    """Return the status fields."""
+    asked = {"localhost": check_health(from_controller or states), "store": check_health(states)}
     return build_status_summary(HOSTVARS, HOSTVARS, asked, "", (), assess(*of_site, **changes)["problems"])["fields"]
 
 
@@ -122,6 +127,12 @@ def test_a_member_that_is_down_hides_the_steps_but_not_the_findings_of_lesser_wo
 def test_the_status_prints_the_worst_readiness_finding_once_the_site_needs_nothing_else() -> None:
     assert playbooks(summarise("FFF", **NO_KIT, **UNVERIFIED)) == ["verify_backups", "report_readiness"]
     assert playbooks(summarise("FFF", NO_DR_NODE, **NO_KIT, **UNVERIFIED)) == ["fail_back"]
+
+
+def test_readiness_findings_wait_until_the_controller_has_a_connection() -> None:
+    fields = summarise("FFF", from_controller="...", **NO_KIT, **UNVERIFIED)
+    assert [problem["code"] for problem in fields["error"]] == [Kind.OWN_CONNECTION]
+    assert playbooks(fields) == []
 
 
 def test_readiness_prints_every_step_and_puts_the_dr_node_before_the_kit() -> None:
