@@ -173,7 +173,14 @@ def _list_offered_ways(world: World, operator: Operator) -> list[tuple[Work, Way
 def _choose_way(world: World, work: Work, operator: Operator) -> Way | None:
     """Return the first way whose condition holds. A blocked way is only chosen if there is no other."""
     possible = [way for way in work.ways if operator.agrees(world, way.condition) and operator.can_take(way)]
-    return min(possible, key=lambda way: bool(way.blocked), default=None)
+    return min(possible, key=lambda way: (bool(way.blocked), _mounts_new_store(world, way)), default=None)
+
+
+def _mounts_new_store(world: World, way: Way) -> bool:
+    """Return whether a way repairs a store that is empty only because it is new. The operator prefers any other way."""
+    repairs_store = any(step.action is Action.REPAIR and step.hosts == ("store",) for step in way.first)
+    store = world.stores["store"]
+    return repairs_store and not store.backups and repair_store(world).stores["store"] == store
 
 
 def _take_way(world: World, way: Way, operator: Operator) -> Outcome | None:

@@ -128,6 +128,11 @@ MISADVISED = {
     "members that the inventory lacks": f"{BALANCER}; {FAILED_OVER}; inventory without d1 and s1; follow advice",
     "a wrong address": f"{FAILED_OVER}; expand d2 with d1; d2 has the address of a3; follow advice and fail back",
     "an unmounted store": f"{FAILED_OVER}; store not mounted; follow advice and fail back",
+    "an approval while the store was not mounted": (
+        "prepare d1; power lost at A; fail_over d1; store not mounted; "
+        "open d1 at the disaster accepting IS_IT_OFF:unknown,OTHER_STORE:store; follow advice and fail back"
+    ),
+    "a new store, which has no disk to mount": "store copied; prepare d1 using copy; follow advice",
     "a guest outside dsm_dr_nodes": (
         f"{FAILED_OVER}; {GROWN}; prepare a1 accepting RETIRED_MEMBER:a1 cut after join_as_guest; follow advice"
     ),

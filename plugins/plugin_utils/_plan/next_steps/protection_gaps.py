@@ -56,7 +56,8 @@ def find_mount_step(situation: Situation) -> ManualStep | None:
     store = situation.groups.store
     if not store or not site.store or not site.can_record or site.store.accepted or site.backups:
         return None
-    return ManualStep(Action.REPAIR, (store,), f"unless {store} is new, mount its disk or correct dsm_store_path")
+    instruction = f"if {store} has held backups before, mount its disk or correct dsm_store_path"
+    return ManualStep(Action.REPAIR, (store,), instruction)
 
 
 def find_emptied_store(situation: Situation) -> Work | None:
@@ -68,8 +69,10 @@ def find_emptied_store(situation: Situation) -> Work | None:
     if not mount or not production or not production.generation:
         return None
     finding = f"The backup store ({store}) is empty, although production has used a store before."
-    way = Way(first=(mount,), command=build_command("ship_backups"), text="ship the delivered backups")
-    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, way)
+    # The disk may have missed a change of production while it was not mounted, and shipping would then be refused.
+    remount = Way("check the status for the remaining steps", build_command("cluster_status"), first=(mount,))
+    use_new_store = Way("ship the delivered backups to the new store", build_command("ship_backups"))
+    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, [remount, use_new_store])
 
 
 def find_outdated_store(situation: Situation) -> Work | None:
