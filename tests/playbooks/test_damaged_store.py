@@ -17,10 +17,10 @@ from many_backups import fill_store
 from module_run import run
 from playbook_site import STORE
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import host_access
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import read_ways
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_file
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.packed_catalogue import unpack_backups
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common import host_access
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_result import build_plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.remedies import REPAIR_EVENT_LOG
 
