@@ -15,7 +15,7 @@ import os
 from ansible.release import __version__
 
 #: The locked release of ansible-core
-RELEASE = "2.19.14"
+RELEASE = "2.22.1"
 #: The environment variable that makes runs plain
 SWITCH = "PLAIN_ANSIBLE"
 

@@ -19,7 +19,7 @@ from .cache import SHARED
 _plain_routing = _collection_finder._meta_yml_to_dict
 
 
-def compile_module(source: str | bytes, filename: str, **_unused: Any) -> CodeType:
+def compile_module(source: str | bytes, filename: str, *_name: str | None, **_unused: Any) -> CodeType:
     """Return the code of a module. Each site has the collection under another path, which is not part of the key."""
     code: CodeType = SHARED.fetch(("python", source), lambda: compile(source, filename, "exec", dont_inherit=True))
     _imp._fix_co_filename(code, str(filename))

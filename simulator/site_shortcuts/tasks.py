@@ -17,6 +17,7 @@ from multiprocessing.reduction import ForkingPickler
 from typing import Any
 
 from ansible._internal._task import TaskContext
+from ansible._internal._worker._inventory_rpc import InventoryRPC
 from ansible.executor.process import worker
 from ansible.executor.task_queue_manager import FinalQueue
 from ansible.module_utils.common import warnings
@@ -43,6 +44,13 @@ class Outbox(FinalQueue):
 _outbox = Outbox()
 
 
+class DirectInventory:
+    """Changes the inventory at once. A worker would wait for the main process, which is busy with the task."""
+
+    add_host = InventoryRPC.add_host.__wrapped__
+    add_group = InventoryRPC.add_group.__wrapped__
+
+
 class InlineWorker(worker.WorkerProcess):
     """A worker that runs its task when it is started, on copies of what a task changes."""
 
@@ -57,7 +65,9 @@ class InlineWorker(worker.WorkerProcess):
         self._task = _copy_task(self._task)
         self._task_vars = dict(self._task_vars)
         self._play_context = _copy_attributes(self._play_context)
-        with _defer_ctrl_c(), _detach_streams(), _restore_process(), TaskContext(self._task):
+        context = TaskContext.create(task=self._task, task_vars=self._task_vars, host_name=self._host.name)
+        context.inventory_rpc_client = DirectInventory
+        with _defer_ctrl_c(), _detach_streams(), _restore_process(), context:
             self._run()
 
 
