@@ -54,12 +54,12 @@ def begin_record(drill_id: str, scenario: str, now: float, earlier: Drill | None
         (the data loss and recovery time targets, in seconds)
     """
     if earlier is not None:
-        drill = {**earlier, "result": ABORTED, "ended": None, "steps": [dict(entry) for entry in earlier["steps"]]}
-        if drill["steps"]:
-            last = drill["steps"][-1]
+        steps = [dict(entry) for entry in earlier["steps"]]
+        if steps:
+            last = steps[-1]
             pause = now - parse_utc_time(last["began"]) - last["seconds"]
-            drill["steps"].append(_build_step(PAUSE, now - max(0.0, pause), "people", max(0.0, pause), "ok"))
-        return _add_summary(drill)
+            steps.append(_build_step(PAUSE, now - max(0.0, pause), "people", max(0.0, pause), "ok"))
+        return _add_summary({**earlier, "result": ABORTED, "ended": None, "steps": steps})
     loss, time = facts["targets"]
     return _add_summary(
         {

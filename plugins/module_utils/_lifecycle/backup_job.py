@@ -192,14 +192,13 @@ class BackupTrigger:
 
         check = self._context.check_mode
         try:
-            versions: SchemaVersions | None
             _elapsed, versions = poll_until_met(
                 one_version,
                 0.0 if check else timeout,
                 backup_schedule.POLL_SECONDS,
                 "all database nodes have the same schema",
             )
-            return versions
+            return t.cast("SchemaVersions | None", versions)
         except TimedOut:
             reason = db_schema.build_schema_split_reason(splits[-1])
         if check:

@@ -227,7 +227,6 @@ class NodeJoin:
                 self._failed(status)
 
     def _await(self) -> ModuleOutcome:
-        outcome: ModuleOutcome
         try:
             _elapsed, outcome = poll_until_met(
                 self._look, self._params["timeout"], _POLL, f"{self._host.name} is a full member"
@@ -242,7 +241,7 @@ class NodeJoin:
             )
             error.details["output_tail"] = status.output_tail if status else ""
             raise
-        return outcome
+        return t.cast(ModuleOutcome, outcome)
 
     def _has_joined(self, member: Member, status: OperationResult | None) -> bool:
         """Return whether the join counts. If its command failed, only ready pods show that DSM works on the node."""

@@ -78,7 +78,8 @@ def dump_identity(identity: StoreIdentity) -> bytes:
 def parse_identity(data: bytes, directory: str) -> StoreIdentity:
     """Parse the ``store.json`` in the named cluster directory. Raises :class:`InvalidDocumentError`."""
     value, _checksum = _DOCUMENT.parse(data, "store.json", cluster_id=directory)
-    found = tuple(Generation(**dict(fields, members=tuple(fields["members"]))) for fields in value["generations"])
+    stored: list[dict[str, Any]] = [{**one, "members": tuple(one["members"])} for one in value["generations"]]
+    found = tuple(Generation(**fields) for fields in stored)
     numbers = list(range(1, len({generation.fingerprint for generation in found}) + 1))
     require_conditions(
         "store.json",

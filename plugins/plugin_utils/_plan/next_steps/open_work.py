@@ -73,10 +73,10 @@ def _build_doubt_work(situation: Situation) -> Work:
     )
     unreachable = tuple(filter(situation.is_unreachable, listed))
     store = (situation.groups.store,) if situation.groups.store and not situation.site.store else ()
-    ways = (Way(first=(ManualStep(Action.START, store + unreachable),)),) if store or unreachable else ()
+    ways = [Way(first=(ManualStep(Action.START, store + unreachable),))] if store or unreachable else []
     if mount := protection_gaps.find_mount_step(situation):
         # The missing records would identify production. Without a quorum, nothing shows whether there were any.
-        ways = (Way(first=(mount,)), *ways)
+        ways.insert(0, Way(first=(mount,)))
     return build_work(Kind.UNDETERMINED, Harm.NO_SERVICE, listed, finding, ways)
 
 
