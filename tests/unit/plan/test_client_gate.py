@@ -256,4 +256,5 @@ def test_the_loss_names_both_ends():
 
 def test_the_gate_imports_nothing_of_the_choice():
     imports = [node for node in ast.walk(ast.parse(inspect.getsource(client_gate))) if isinstance(node, ast.ImportFrom)]
-    assert {node.module for node in imports if node.level} == {"site", "_base.settings", "_cluster.parsers"}
+    allowed = {"site", "module_utils._base.settings", "module_utils._cluster.parsers"}
+    assert {node.module for node in imports if node.level} == allowed
