@@ -57,22 +57,21 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     pythons = python_versions(wish["pythons"])
     machines = wish["machines"] or [platform.machine()]
     password = password_of(wish["password_file"])
-    for_buckets = [wish["bucket_requirements"]] if site.get("uses_buckets") else []
-    wanted = kit_wheels.requirements([*wish["requirements"], *for_buckets])
-    wanted += kit_wheels.of_packages(site["task_files"]["packages"], wish["package_requirements"], wanted)
+    wanted = {python: list_pins(wish, site, python) for python in pythons}
 
     kit, sources = of_site(wish, site, password, kit_wheels.pinned_hashes(wanted))
     kit.files["known_hosts"], without_host_key = kit_host_keys.known_hosts(site["hosts"], wish["known_hosts"])
     add_collection(kit, Path(wish["collection"]), site["node"])
     refuse_unusable_paths(kit.files)
-    add_instructions(kit, {**facts(kit, wish, site), "inventories": sources, "pythons": pythons, "machines": machines})
+    systems = {"pythons": pythons, "machines": machines, "ansible": kit_wheels.ansible_versions(wanted)}
+    add_instructions(kit, {**facts(kit, wish, site), "inventories": sources, **systems})
     told: dict[str, Any] = {"contents": kit_pages.contents(kit.states), "reasons": []}
     told["warnings"] = list_warnings(kit, wish, site, without_host_key)
     said = [describe_site_files(kit), *told["warnings"]]
     if wish["check"]:
         return {"lines": [f"A kit with {len(kit.files)} files and the wheels would be built.", *said], **told}
 
-    for name, wheel in kit_wheels.wheels(wanted, pythons, machines, wish["wheelhouse"]).items():
+    for name, wheel in kit_wheels.wheels(wanted, machines, wish["wheelhouse"]).items():
         kit.files[f"wheels/{name}"] = wheel
     data = packed(kit)
     digest = hashlib.sha256(data).hexdigest()
@@ -84,6 +83,14 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     lines = [f"{name} ({len(data) >> 20} MiB) is in", *(f"  {place}" for place in wish["places"])]
     lines += [f"To use the kit, run: tar xf {shlex.quote(name)} && {TOP}/recover.sh", *said]
     return {"archive": str(archive), "name": name, "sha256": digest, "lines": lines, **told}
+
+
+def list_pins(wish: Mapping[str, Any], site: Mapping[str, Any], python: str) -> list[kit_wheels.Pin]:
+    """Return the packages that this site's kit needs on one Python version."""
+    for_buckets = [wish["bucket_requirements"]] if site.get("uses_buckets") else []
+    pins = kit_wheels.requirements([*wish["requirements"], *for_buckets], python)
+    optional = kit_wheels.requirements(wish["package_requirements"], python)
+    return [*pins, *kit_wheels.of_packages(site["task_files"]["packages"], optional, pins)]
 
 
 def of_site(

@@ -186,6 +186,7 @@ def first_page(kit: Mapping[str, Any]) -> str:
 
 This kit lets you follow the [disaster runbook](runbook/disaster-runbook.html) without AWX, Git or DNS.
 It requires {fits(kit)}, and an SSH client.
+If the DSM nodes have Python 3.8, run the kit with Python 3.13 or older.
 
 Run these commands from this directory as a normal user:
 

@@ -14,51 +14,76 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from dataclasses import dataclass
 from pathlib import Path
-from typing import Sequence
+from typing import Iterable, Mapping, Sequence
 
 from kit_files import Refusal
+from packaging.markers import Marker
 
 PLATFORMS = ("manylinux_2_34", "manylinux_2_28", "manylinux_2_17", "manylinux2014")
-_FOR_OLDER_PYTHON = re.compile(r'python_version (< "3\.1[01]"|== "3\.10")')
 #: What the packages of ready task files depend on
 DEPENDENCIES = {"boto3": ("botocore", "jmespath", "python-dateutil", "s3transfer", "tzdata", "urllib3")}
 
 
-def requirements(lists: Sequence[str]) -> str:
-    """Merge the pinned packages of these lists for Python 3.11 and newer."""
+@dataclass(frozen=True)
+class Pin:
+    """A release of a package, and the SHA-256 of each of its files."""
+
+    package: str
+    version: str
+    hashes: tuple[str, ...]
+
+    def __str__(self) -> str:
+        return " ".join([f"{self.package}=={self.version}", *(f"--hash=sha256:{digest}" for digest in self.hashes)])
+
+
+#: The pins for each Python version
+Wanted = Mapping[str, Sequence[Pin]]
+
+
+def requirements(lists: Sequence[str], python: str) -> list[Pin]:
+    """Merge the pins in these lists for one Python version.
+
+    Markers are evaluated here, because pip would use its own Python version even with ``--python-version``.
+    """
     found = {}
     for path in lists:
         text = re.sub(r"(?m)^\s*#.*\n", "", Path(path).read_text("utf-8")).replace("\\\n", " ")
         for line in filter(str.strip, text.split("\n")):
-            name, _equals, _rest = line.partition("==")
-            if not _FOR_OLDER_PYTHON.search(line):
-                found[name] = re.sub(r";[^-]*", "", line)
-    return "\n".join(found.values()) + "\n"
+            requirement, *hashes = map(str.strip, line.split("--hash=sha256:"))
+            release, _semicolon, marker = requirement.partition(";")
+            package, _equals, version = release.strip().partition("==")
+            if not marker or Marker(marker).evaluate({"python_version": python}):
+                found[package] = Pin(package, version, tuple(hashes))
+    return list(found.values())
 
 
-def of_packages(packages: Sequence[str], lists: Sequence[str], present: str) -> str:
-    """Return the pins in these lists for some packages and their dependencies, without those that are present."""
-    if not packages:
-        return ""
+def of_packages(packages: Sequence[str], available: Iterable[Pin], present: Sequence[Pin]) -> list[Pin]:
+    """Return the available pins for some packages and their dependencies, without those that are present."""
     names = {name for package in packages for name in (package, *DEPENDENCIES.get(package, ()))}
-    names -= {line.partition("==")[0] for line in present.splitlines()}
-    return "".join(line for line in requirements(lists).splitlines(keepends=True) if line.partition("==")[0] in names)
+    return [pin for pin in available if pin.package in names and pin not in present]
 
 
-def pinned_hashes(wanted: str) -> set[str]:
-    """Return the SHA-256 of all files that requirements allow."""
-    return set(re.findall(r"--hash=sha256:([0-9a-f]{64})", wanted))
+def pinned_hashes(wanted: Wanted) -> set[str]:
+    """Return the SHA-256 of all files that the pins allow."""
+    return {digest for pins in wanted.values() for pin in pins for digest in pin.hashes}
 
 
-def wheels(wanted: str, pythons: Sequence[str], machines: Sequence[str], wheelhouse: str) -> dict[str, bytes]:
+def ansible_versions(wanted: Wanted) -> dict[str, str]:
+    """Return the version of ansible-core for each Python version."""
+    return {python: pin.version for python, pins in wanted.items() for pin in pins if pin.package == "ansible-core"}
+
+
+def wheels(wanted: Wanted, machines: Sequence[str], wheelhouse: str) -> dict[str, bytes]:
     """Return the wheels by their names. They are downloaded once, and again if their cache has been changed."""
-    key = hashlib.sha256(json.dumps([wanted, sorted(pythons), sorted(machines)]).encode()).hexdigest()[:16]
+    described = json.dumps([wanted, sorted(machines)], sort_keys=True, default=str)
+    key = hashlib.sha256(described.encode()).hexdigest()[:16]
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kmsops-recovery-kit" / f"wheels-{key}"
     if found := _verified(cache, wanted):
         return found
     shutil.rmtree(cache, ignore_errors=True)
-    _fill(cache, wanted, pythons, machines, wheelhouse)
+    _fill(cache, wanted, machines, wheelhouse)
     if found := _verified(cache, wanted):
         return found
     raise Refusal(
@@ -68,29 +93,28 @@ def wheels(wanted: str, pythons: Sequence[str], machines: Sequence[str], wheelho
     )
 
 
-def _verified(cache: Path, wanted: str) -> dict[str, bytes]:
-    """Return the wheels in a directory, or nothing if a package is missing or a wheel does not match its hashes."""
+def _verified(cache: Path, wanted: Wanted) -> dict[str, bytes]:
+    """Return the wheels in a directory, or nothing if a release is missing or a wheel does not match its hashes."""
     found = {wheel.name: wheel.read_bytes() for wheel in sorted(cache.glob("*.whl"))}
-    hashes = {_package(line.partition("==")[0]): pinned_hashes(line) for line in wanted.splitlines()}
-    packages = {name: _package(name.partition("-")[0]) for name in found}
-    if set(packages.values()) != set(hashes):
-        return {}
-    are_pinned = all(hashlib.sha256(data).hexdigest() in hashes[packages[name]] for name, data in found.items())
-    return found if are_pinned else {}
+    present = {(_package(name.partition("-")[0]), hashlib.sha256(data).hexdigest()) for name, data in found.items()}
+    releases = [{(_package(pin.package), digest) for digest in pin.hashes} for pins in wanted.values() for pin in pins]
+    is_complete = all(files & present for files in releases)
+    are_pinned = present <= set().union(*releases)
+    return found if is_complete and are_pinned else {}
 
 
 def _package(name: str) -> str:
     return re.sub(r"[-_.]+", "-", name.strip().lower())
 
 
-def _fill(cache: Path, wanted: str, pythons: Sequence[str], machines: Sequence[str], wheelhouse: str) -> None:
+def _fill(cache: Path, wanted: Wanted, machines: Sequence[str], wheelhouse: str) -> None:
     """Create the wheel cache atomically."""
     cache.parent.mkdir(parents=True, exist_ok=True)
     partial = Path(tempfile.mkdtemp(prefix="partial-", dir=cache.parent))
     try:
-        (partial / "wanted.txt").write_text(wanted, "utf-8")
-        for machine in machines:
-            for python in pythons:
+        for python, pins in wanted.items():
+            (partial / "wanted.txt").write_text("".join(f"{pin}\n" for pin in pins), "utf-8")
+            for machine in machines:
                 download(partial, python, machine, wheelhouse)
         (partial / "wanted.txt").unlink()
         try:

@@ -175,14 +175,15 @@ def test_a_script_is_kept_as_it_answers_now_and_its_vaults_stay_closed(tmp_path:
     assert "hunter2" not in copied.data.decode()
 
 
-def test_the_pinned_packages_are_listed_once() -> None:
+@pytest.mark.parametrize(("python", "ansible"), [("3.11", "2.19."), ("3.13", "2.19."), ("3.14", "2.22.")])
+def test_each_python_gets_one_pinned_release_of_each_package(python: str, ansible: str) -> None:
     lists = [FILES / "pip.txt", *(ROOT / "roles/backup_store/files").glob("*.txt")]
-    wanted = kit_wheels.requirements([str(path) for path in lists]).splitlines()
-    names = [line.partition("==")[0] for line in wanted]
-    assert len(set(names)) == len(names) and {"pip", "ansible-core", "paramiko", "cffi"} <= set(names)
-    assert {"boto3", "azure-storage-blob"} <= set(names)
-    assert not any(line.startswith("urllib3==1.") for line in wanted)
-    assert all("--hash=sha256:" in line and ";" not in line and "\\" not in line for line in wanted)
+    pins = kit_wheels.requirements([str(path) for path in lists], python)
+    versions = {pin.package: pin.version for pin in pins}
+    assert len(versions) == len(pins) and {"pip", "paramiko", "cffi", "boto3", "azure-storage-blob"} <= set(versions)
+    assert kit_wheels.ansible_versions({python: pins})[python].startswith(ansible)
+    assert not versions["urllib3"].startswith("1.") and "six" not in versions
+    assert all(re.fullmatch(r"[\w-]+==[\w.]+( --hash=sha256:[0-9a-f]{64})+", str(pin)) for pin in pins)
 
 
 @pytest.mark.parametrize(

@@ -127,20 +127,30 @@ def test_all_of_this_checkout_is_packed() -> None:
     assert {root / name for name in listed.stdout.splitlines()} <= set(build_kit.files_of_collection(root))
 
 
-@pytest.mark.parametrize("change", [{"a_b-1.whl": b"changed"}, {"a_b-2.whl": b"added"}, {"a_b-1.whl": None}])
+@pytest.mark.parametrize("change", [{"a_b-1.whl": b"changed"}, {"a_b-3.whl": b"added"}, {"a_b-1.whl": None}])
 def test_a_cache_that_was_changed_is_downloaded_again(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, change: dict[str, bytes | None]
 ) -> None:
-    downloads: list[int] = []
+    versions = {"3.11": "1", "3.15": "2"}
+    downloads: list[str] = []
+
+    def download(target: Path, python: str, *_rest: str) -> None:
+        downloads.append((target / "wanted.txt").read_text().split()[0])
+        (target / f"a_b-{versions[python]}.whl").write_text(versions[python])
+
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-    monkeypatch.setattr(kit_wheels, "download", lambda to, *_rest: downloads.append((to / "a_b-1.whl").write_text("1")))
-    wish = (f"a-b==1 --hash=sha256:{hashlib.sha256(b'1').hexdigest()}\n", ["3.11"], ["x86_64"], "")
-    assert kit_wheels.wheels(*wish) == kit_wheels.wheels(*wish) == {"a_b-1.whl": b"1"}
+    monkeypatch.setattr(kit_wheels, "download", download)
+    wanted = {
+        python: [kit_wheels.Pin("a-b", version, (hashlib.sha256(version.encode()).hexdigest(),))]
+        for python, version in versions.items()
+    }
+    wish, expected = (wanted, ["x86_64"], ""), {"a_b-1.whl": b"1", "a_b-2.whl": b"2"}
+    assert kit_wheels.wheels(*wish) == kit_wheels.wheels(*wish) == expected
     (cache,) = tmp_path.glob("*/wheels-*")
     for name, data in change.items():
         (cache / name).write_bytes(data) if data else (cache / name).unlink()
-    assert kit_wheels.wheels(*wish) == {"a_b-1.whl": b"1"}
-    assert len(downloads) == 2
+    assert kit_wheels.wheels(*wish) == expected
+    assert downloads == ["a-b==1", "a-b==2"] * 2
 
 
 def test_a_run_deletes_what_a_killed_one_has_left_and_spares_a_running_one(tmp_path: Path) -> None:

@@ -323,7 +323,8 @@ def test_a_command_among_task_files_runs_from_the_kit_as_well(top: Path) -> None
 def test_a_ready_file_gets_its_libraries_pinned_and_no_others(top: Path, step: str, wheels: str) -> None:
     packages = site_of(top, {STEPS: [{"tasks": step}]})["task_files"]["packages"]
     lists = [str(FILES / "dnspython.txt"), str(ROOT / "roles/backup_store/files/buckets.txt")]
-    pinned = kit_wheels.of_packages(packages, lists, "")
-    assert [line.partition("==")[0] for line in pinned.splitlines()] == wheels.split()
-    assert all("--hash=sha256:" in line for line in pinned.splitlines())
-    assert kit_wheels.of_packages(packages, lists, pinned) == ""
+    available = kit_wheels.requirements(lists, "3.15")
+    pinned = kit_wheels.of_packages(packages, available, [])
+    assert [pin.package for pin in pinned] == wheels.split()
+    assert all(pin.hashes for pin in pinned)
+    assert kit_wheels.of_packages(packages, available, pinned) == []

@@ -22,6 +22,7 @@ import opening
 
 KIT = Path(__file__).resolve().parent
 COLLECTION = KIT / "collections/ansible_collections/kmsops/fortanix_dsm"
+PYTHON = f"{sys.version_info[0]}.{sys.version_info[1]}"
 #: Options that pass vault passwords.
 VAULT_OPTIONS = ("--vault-id", "--vault-pass", "--ask-vault-pass", "-J")
 #: What Python, Ansible or ssh take for a pattern, a separator, a variable or a quote if it is in the path of the kit
@@ -35,8 +36,7 @@ def leave(problem: str, remedy: str) -> None:
 
 def fits(kit: Mapping[str, Any]) -> bool:
     """Whether the wheels were made for this Python and this machine."""
-    python = f"{sys.version_info[0]}.{sys.version_info[1]}"
-    return python in kit["pythons"] and platform.machine() in kit["machines"]
+    return PYTHON in kit["pythons"] and platform.machine() in kit["machines"]
 
 
 def misread_in(directory: Path) -> list[str]:
@@ -80,8 +80,8 @@ def explain(kit: Mapping[str, Any]) -> None:
 
 
 def installed(packages: list[str]) -> Path:
-    """Return the directory that holds Ansible and these packages, installing them atomically on first use."""
-    target = KIT / "installed" / f"python{sys.version_info[0]}.{sys.version_info[1]}-{platform.machine()}"
+    """Return the directory that holds these packages, installing them atomically on first use."""
+    target = KIT / "installed" / f"python{PYTHON}-{platform.machine()}"
     if target.is_dir():
         return target
     pip = next((KIT / "wheels").glob("pip-*.whl"))
@@ -102,7 +102,6 @@ def installed(packages: list[str]) -> Path:
             "--root-user-action=ignore",
             "--target",
             str(partial),
-            "ansible-core",
             *packages,
         ]
         environment = {name: value for name, value in os.environ.items() if not name.startswith(("PIP_", "PYTHON"))}
@@ -181,7 +180,7 @@ def open_files(
 
 def run(kit: Mapping[str, Any], playbook: str, options: list[str]) -> int:
     """Run a playbook with the inventory of the kit, and return its exit code."""
-    library = installed(kit["packages"])
+    library = installed([f"ansible-core=={kit['ansible'][PYTHON]}", *kit["packages"]])
     sys.path.insert(0, str(library))
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda caught, _frame: sys.exit(128 + caught))

@@ -43,7 +43,7 @@ VARIABLES = (
     Variable(
         "dsm_recovery_kit_pythons",
         "list",
-        ["3.11", "3.12", "3.13"],
+        ["3.11", "3.12", "3.13", "3.14", "3.15"],
         OPEN,
         "The Python versions that the recovery kit must support.",
         used_by={UsedBy.OTHER},
