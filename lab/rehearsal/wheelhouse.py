@@ -16,6 +16,8 @@ import shutil
 import subprocess
 import sys
 
+from packaging.requirements import Requirement
+
 LISTS = pathlib.Path(__file__).resolve().parents[2] / "roles" / "backup_store" / "files"
 WANTED = (LISTS / "requirements.txt",)
 WITH_TIMERS = (*WANTED, LISTS / "timers.txt", LISTS.parents[1] / "recovery_kit" / "files" / "pip.txt")
@@ -48,20 +50,40 @@ def provide(wanted: tuple[pathlib.Path, ...] = WANTED) -> pathlib.Path:
     return target
 
 
+def select_pins(text: str) -> str:
+    """Return the pins of a requirements file that apply to the lab's hosts, without their markers.
+
+    pip would evaluate the markers for its own Python version, even with ``--python-version``.
+    """
+    selected = ""
+    for line in text.replace("\\\n", " ").splitlines():
+        pin, option, hashes = line.partition("#")[0].partition("--hash")
+        if not pin.strip():
+            continue
+        wanted = Requirement(pin)
+        if wanted.marker is None or wanted.marker.evaluate({"python_version": PYTHON}):
+            selected += f"{wanted.name}{wanted.specifier} {option}{hashes}\n"
+    return selected
+
+
 def download(wanted: tuple[pathlib.Path, ...], target: pathlib.Path) -> None:
     """Download the wheels. The directory appears only when it has all of them."""
     partial = target.with_suffix(".partial")
     shutil.rmtree(partial, ignore_errors=True)
+    partial.mkdir()
+    pins = partial / "pins.txt"
+    pins.write_text("".join(select_pins(path.read_text(encoding="utf-8")) for path in wanted), encoding="utf-8")
     argv = [sys.executable, "-m", "pip", "download", "--quiet", "--disable-pip-version-check", "--require-hashes"]
     argv += ["--no-deps", "--only-binary", ":all:", "--implementation", "cp", "--python-version", PYTHON]
     argv += [word for platform in PLATFORMS for word in ("--platform", platform)]
-    argv += [word for path in wanted for word in ("--requirement", str(path))] + ["--dest", str(partial)]
+    argv += ["--requirement", str(pins), "--dest", str(partial)]
     if subprocess.run(argv, check=False, stdin=subprocess.DEVNULL).returncode != 0:
         names = " and ".join(path.name for path in wanted)
         raise NoWheels(
             f"the wheels of {names} could not be downloaded (see the output of pip above). What to do: "
             "connect this machine to a package index and run this again; later runs need no network"
         )
+    pins.unlink()
     partial.rename(target)
 
 
