@@ -257,6 +257,7 @@ def checkout(tmp_path: Path) -> Path:
     """The launchers in a checkout without a virtual environment."""
     for name in ("lab", "molecule", "requirements"):
         (tmp_path / name).mkdir()
+    shutil.copy(paths.CHECKOUT / ".python-version", tmp_path)
     shutil.copy(paths.LAB / "rehearse", tmp_path / "lab" / "rehearse")
     shutil.copy(paths.CHECKOUT / "molecule" / "run", tmp_path / "molecule" / "run")
     shutil.copy(paths.CHECKOUT / "requirements" / "make-venv", tmp_path / "requirements" / "make-venv")
@@ -277,19 +278,14 @@ def test_wrong_use_unsupported_python_for_a_rehearsal(checkout: Path) -> None:
 
 
 def test_wrong_use_unsupported_python_for_make(checkout: Path, tmp_path: Path) -> None:
-    """Without a Python for the locked ansible-core, no environment is created, and the error has a remedy."""
-    tools = tmp_path / "tools"
-    tools.mkdir()
-    old = tools / "python3"
-    old.write_text('#!/bin/sh\n[ "$1" = --version ] && echo Python 3.8.19 && exit 0\nexit 1\n')
+    """With another Python than that of the locks, no environment is created, and the error has a remedy."""
+    wanted = (checkout / ".python-version").read_text().strip()
+    old = tmp_path / "python3"
+    old.write_text("#!/bin/sh\necho 3.8\n")
     old.chmod(0o755)
-    for name in ("bash", "dirname"):
-        (tools / name).symlink_to(shutil.which(name) or name)
-    script = checkout / "requirements" / "make-venv"
-    script.write_text(script.read_text().replace("/usr/bin/python3", str(old)))  # hides the good one of this machine
-    done = run("/bin/bash", script, old, checkout / ".venv", "lock.txt", path=str(tools))
+    done = run(checkout / "requirements" / "make-venv", old, checkout / ".venv", "lock.txt")
     assert done.returncode == 1
-    assert "Python 3.8.19" in done.stderr and "ansible-core" in done.stderr and "make PYTHON=" in done.stderr
+    assert f"needs Python {wanted}; found: 3.8" in done.stderr and "make PYTHON=" in done.stderr
     assert not (checkout / ".venv").exists()
 
 
