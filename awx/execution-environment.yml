@@ -12,9 +12,9 @@ dependencies:
   python_interpreter:
     package_system: python3.11
     python_path: /usr/bin/python3.11
-  # The releases that the tests run with
+  # 2.19 is the last release that can manage appliances with Python 3.8. It supports Python 3.11 to 3.13 on the controller.
   ansible_core:
-    package_pip: ansible-core==2.19.14
+    package_pip: ansible-core==2.19.15
   ansible_runner:
     package_pip: ansible-runner==2.4.3
   system:
@@ -25,8 +25,8 @@ dependencies:
       - name: /build/collections/kmsops-fortanix_dsm-0.7.0.tar.gz
         type: file
       # For a step in dsm_open_service_steps, remove the # from the lines that name it.
-      # - {name: community.general, version: 11.4.2}  # nsupdate, haproxy
-      # - {name: amazon.aws, version: 10.1.2}  # route53; ansible-builder adds boto3
+      # - {name: community.general, version: 14.1.0}  # nsupdate, haproxy
+      # - {name: amazon.aws, version: 12.1.0}  # route53; ansible-builder adds boto3
   # python: [dnspython]  # nsupdate
   # Only the store needs it, which has its own.
   exclude:

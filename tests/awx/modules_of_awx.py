@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Provides the collection ``awx.awx`` from the wheel of ``ansible`` that ``requirements/collections.txt`` pins."""
+"""Provides the collection ``awx.awx`` from the wheel of ``ansible`` that ``requirements/awx.txt`` pins."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-LOCK = Path(__file__).resolve().parents[2] / "requirements" / "collections.txt"
+LOCK = Path(__file__).resolve().parents[2] / "requirements" / "awx.txt"
 
 
 def provide() -> Path:
@@ -25,7 +25,7 @@ def provide() -> Path:
     with tempfile.TemporaryDirectory(dir=cache) as scratch:
         wheels, unpacked = Path(scratch, "wheels"), Path(scratch, "unpacked")
         argv = [sys.executable, "-m", "pip", "download", "--quiet", "--disable-pip-version-check", "--no-deps"]
-        argv += ["--require-hashes", "--only-binary", ":all:", "--python-version", "3.11"]
+        argv += ["--require-hashes", "--only-binary", ":all:"]
         subprocess.run([*argv, "--requirement", str(LOCK), "--dest", str(wheels)], check=True, stdin=subprocess.DEVNULL)
         (wheel,) = wheels.iterdir()
         with zipfile.ZipFile(wheel) as archive:
