@@ -72,8 +72,7 @@
   kmsops.fortanix_dsm.refuse:
     reasons:
       - code: CLUSTER_UNKNOWN
-        message: >-
-          backup_ship_members is empty, so no member was queried
+        message: backup_ship_members is empty, so no member was queried
         remedy: list the production nodes in the inventory, or pass them to the role
   no_log: false
   when: __backup_ship_whose.cluster.fingerprint | length == 0 and __backup_ship_members | length == 0

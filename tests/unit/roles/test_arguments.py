@@ -35,7 +35,7 @@ def test_a_list_is_read_in_one_way_or_handed_on_as_it_is(role: Path) -> None:
             rf"\[{name}\] \| select \| flatten\(levels=1\)"  # read
             rf'|^ *(?!loop:)[\w-]+: "\{{\{{ {name} \}}\}}"$'  # passed on
             rf"|^ *{name}:"  # assigned
-            rf"|^ *[A-Z_]+: {name} is empty"  # named in a refusal
+            rf"|^ *message: {name} is empty"  # named in a refusal
         )
         for path in (path for part in ("tasks", "vars", "templates") for path in sorted((role / part).glob("*"))):
             lines = path.read_text(encoding="utf-8").split("\n")
