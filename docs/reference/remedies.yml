@@ -14,7 +14,7 @@ Refusals that you can override:
     not match the job's name.
   BACKUP_KEY_UNKNOWN: Remove these keys from the file. Override the refusal only if the keys do not send anything to production's backup destinations.
   BACKUP_WAS_CHOSEN: >-
-    To use the same backup as before, add the `dsm_backup_id` option that the message shows. If you override the refusal, the newest backup will be
+    To use the same backup as before, add the `dsm_backup_id` option that the summary shows. If you override the refusal, the newest backup will be
     restored.
   BAD_SOURCE: Specify an absolute path that ends with `/*`.
   BELOW_MINIMUM: Add nodes with `expand_cluster` first. If you are replacing a node, specify a new node that is not yet a member.
@@ -51,7 +51,7 @@ Refusals that you can override:
   ISOLATION_UNDECLARED: Set the module's `isolation.production_endpoints` option.
   ISOLATION_UNPROVED: >-
     Configure the firewall to drop packets instead of rejecting them. Override the refusal only if you know that the rejections come from the firewall. If
-    the isolation rules are missing, reload them with the command that the message shows.
+    the isolation rules are missing, reload them with the command that the summary shows.
   IS_IT_OFF: Make sure that the old production cluster is powered off, then give your name with `dsm_accepted_by`.
   JOB_TRIAL_FAILED: >-
     Give the jobs [the settings that are missing from cron's environment](schedule.md#what-a-job-gets). If the cause is a host that is temporarily down,
@@ -88,11 +88,11 @@ Refusals that you can override:
   NOT_CONFINED: Give the user a shell that can start Python. The override gives the key SFTP access to all of that user's files.
   NOT_KEPT: >-
     Correct `database_path` or `kept_path` in `dsm_appliance`. The database has not been changed. To continue without making a copy, run the command that
-    the message shows.
+    the summary shows.
   NOT_READ: Correct the cause that the message gives, so that the check can be made.
   NOT_SERVING: >-
     Rerun the command, which waits again for up to `dsm_start_timeout`. If DSM's log shows that the master key cannot be decrypted, add the
-    `KEY_DID_NOT_OPEN` option that the message shows. With this option, the playbook wipes the restored cluster and tries the next backup.
+    `KEY_DID_NOT_OPEN` option that the summary shows. With this option, the playbook wipes the restored cluster and tries the next backup.
     In a move or replacement, you can [continue without DSM on that node](moves.md#if-dsm-does-not-start-on-a-new-node).
   NO_BACKUP: >-
     Run `ship_backups`. Alternatively, if production is operational, run `prepare_dr_node`. If you override the refusal, the playbook will try a backup that
@@ -119,7 +119,7 @@ Refusals that you can override:
     There may have been a failover that this store did not record. Before you override the refusal, check whether clients are using that node. If they are,
     an override will cause their writes to be lost.
   PRODUCTION_RESTORED: >-
-    If another operator has completed the failover on another DR node, wipe your own restored cluster with the `abort_recovery` command that the message
+    If another operator has completed the failover on another DR node, wipe your own restored cluster with the `abort_recovery` command that the summary
     shows.
   REDIRECTS_AWAY: Set [`dsm_home_service_steps`](moves.md#which-steps-redirect-clients).
   REDIRECT_FAILED: Fix the step and rerun the command. If you have completed the redirection manually, override the refusal.
@@ -189,6 +189,9 @@ Refusals that you can override:
   ZERO_LENGTH_PART: If the file is meant to be empty, override the refusal.
 
 Other refusals and errors:
+  ANOTHER_CLUSTER: >-
+    Give each cluster [its own `dsm_store_path`](../options/existing-inventory.md#one-store-host-for-several-clusters). If two stores record different
+    recoveries, follow the instructions in the summary.
   API_*: If `API_STATUS` reports HTTP status 401, correct `dsm_api_key`. For the other codes, check the address, route and firewall mentioned in the message.
   API_CERTIFICATE: Correct `dsm_api_ca`, `dsm_node_api_ca` or `dsm_service_name`, or renew the certificate.
   ARCHIVED: Restore the object in the bucket.
@@ -257,7 +260,7 @@ Other refusals and errors:
     If the store has held backups, mount its disk or correct `dsm_store_path`. For a new store, list its host in `dsm_store` and run `ship_backups`.
   STORE_NOT_WRITABLE: Check the store's disk and its mount options.
   TRUNCATED: Check the delivery host's disk, and take a new backup.
-  VARIABLE_UNKNOWN: Correct the name. If an `-e` option sets a variable of your own, use the override that the message shows.
+  VARIABLE_UNKNOWN: Correct the name. If an `-e` option sets a variable of your own, use the override that the summary shows.
   VARIABLE_UNREADABLE: >-
     Define the missing variable, or pass the setting with `-e`. If the value is in a vault, add `--ask-vault-pass`. If the vault password is lost, pass each
     secret with `-e`, or pass empty values: `-e vault_dsm_api_key= -e vault_dsm_recovery_scp_password=`. If you leave a secret empty, the playbook prints
