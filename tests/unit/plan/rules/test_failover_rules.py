@@ -491,5 +491,6 @@ def test_the_advice_names_the_better_backup_and_what_speaks_against_it(newer: li
 
 def test_shipping_without_production_and_without_any_event_leads_to_the_repair_of_the_log() -> None:
     site = lost(store=Store((backup(1),), log_is_damaged=True))
-    assert "its event log is damaged" in told(Goal("ship"), site) and "verify_backups" in told(Goal("ship"), site)
+    text = told(Goal("ship"), site)
+    assert "its event log (ledger.jsonl) is damaged" in text and "verify_backups" in text
     assert refused(accepting(Goal("ship"), "OTHER_STORE"), site) == {"NO_HEALTHY_MEMBER": False}
