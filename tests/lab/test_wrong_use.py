@@ -239,14 +239,14 @@ def test_wheels_for_timers_come_only_when_asked_for(tmp_path: Path, monkeypatch:
     asked: list[str] = []
 
     def pip(argv: list[str], **_options: object) -> subprocess.CompletedProcess[str]:
-        asked.append(" ".join(Path(argv[at + 1]).name for at, word in enumerate(argv) if word == "--requirement"))
-        Path(argv[-1]).mkdir(parents=True)
+        pins = Path(argv[argv.index("--requirement") + 1]).read_text()
+        asked.append(" ".join(name for name in ("paramiko", "ansible-core", "pip") if f"\n{name}==" in f"\n{pins}"))
         return subprocess.CompletedProcess(argv, 0)
 
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(wheelhouse.subprocess, "run", pip)
     assert wheelhouse.provide() == wheelhouse.provide() != wheelhouse.provide(wheelhouse.WITH_TIMERS)
-    assert asked == ["requirements.txt", "requirements.txt timers.txt pip.txt"]
+    assert asked == ["paramiko", "paramiko ansible-core pip"]
 
 
 # -- Python and ansible-core of the controller -------------------------------------------------------------------------
