@@ -20,7 +20,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store_identity
-from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import SSHD, await_that, keygen
+from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
+    SSHD,
+    await_that,
+    keygen,
+    parse_result,
+)
 
 ROOT = Path(__file__).resolve().parents[3]
 ADDRESS, NODE = "203.0.113.50", "203.0.113.11"
@@ -128,8 +133,10 @@ class Store:
     def _run_module(self, name: str, options: dict[str, Any]) -> dict[str, Any]:
         module = f"ansible_collections.kmsops.fortanix_dsm.plugins.modules.{name}"
         done = self.run(sys.executable, "-m", module, stdin=json.dumps({"ANSIBLE_MODULE_ARGS": options}))
-        assert done.stdout and "canary-7f3a" not in done.stdout, done.stderr
-        return dict(json.loads(done.stdout))
+        assert done.stdout, done.stderr
+        result = parse_result(done.stdout)
+        assert "canary-7f3a" not in result.output
+        return result.value
 
     def reload(self) -> None:
         def count_starts() -> int:
