@@ -89,7 +89,7 @@ def _find_out_of_order(oldest_first: t.Sequence[ListedDelivery]) -> t.Iterator[t
     if not any(one.is_new for one in oldest_first):
         return
     # A date in the shared parent directory's name is not a backup date.
-    directory = posixpath.dirname(posixpath.commonprefix([one.name for one in oldest_first]))
+    directory = posixpath.commonpath([posixpath.dirname(one.name).lstrip("/") for one in oldest_first])
     shared = _find_date_in_name(oldest_first[-1]._replace(name=directory))
     dated = [(one, date) for one in oldest_first if (date := _find_date_in_name(one)) is not None and date != shared]
     latest_date = -math.inf
