@@ -41,8 +41,8 @@ class CallbackModule(CallbackBase):
                 stream.write(json.dumps(line, default=str) + "\n")
 
     def _result(self, kind, result):
-        task = result._task
-        outcome = result._result
+        task = result.task
+        outcome = result.result
         if task.no_log or outcome.get("_ansible_no_log"):
             return
         items = outcome.get("results") if task.loop is not None else None
@@ -53,7 +53,7 @@ class CallbackModule(CallbackBase):
                 {
                     "at": round(time.time(), 3),
                     "kind": kind,
-                    "host": result._host.get_name(),
+                    "host": result.host.get_name(),
                     "task": task.get_name(),
                     "action": task.action,
                     "seconds": round(time.time() - self._started.get(task._uuid, time.time()), 3),
