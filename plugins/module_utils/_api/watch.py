@@ -21,6 +21,7 @@ from dataclasses import asdict, replace
 
 from .._base.errors import DsmError
 from .._base.filesystem.atomic_write import write_atomic
+from .._base.problems import format_problem
 from .._base.process.site_commands import SiteCommand, redact_secrets
 from . import health, watch_rules
 from .client import ApiClient, ApiEndpoint
@@ -99,7 +100,7 @@ def _read_memory(path: str) -> watch_rules.WatchMemory:
 def watch_once(config: Config) -> int:
     """Make one observation. Return 1 if an event could not be delivered; the next run will retry it."""
     for reason in watch_rules.check_reference_hosts(config["references"]):
-        sys.stderr.write(f"{reason.message}. Fix: {reason.remedy}.\n")
+        sys.stderr.write(f"{format_problem(reason)}\n")
     memory = _read_memory(config["memory"])
     seen = observe_cluster(config)
     now = time.time()

@@ -10,6 +10,7 @@ enumerations are numbers, because Ansible masks any text in a result that equals
 
 from __future__ import annotations
 
+import re
 import typing as t
 from dataclasses import dataclass
 
@@ -25,6 +26,8 @@ DATA_LOSS: t.Final = "lost"
 OLDER_DATA: t.Final = "older"  # clients are temporarily without the newest data
 UNCHECKED: t.Final = "unchecked"  # the problem remains, and may cause a later backup or recovery to fail
 DELAY: t.Final = "time"
+#: A plain first word. Names of hosts, programs and variables keep their case.
+_FIRST_WORD = re.compile(r"(?!(?:ansible|kubectl|pip|ssh|sudo|systemctl)\b)[a-z]+(?=[ ,:]|\.?$)")
 
 
 class Way(t.NamedTuple):
@@ -200,11 +203,26 @@ def build_fix_fields(ways: t.Sequence[Way]) -> dict[str, t.Any]:
     return {"remedy": remedy} if is_only_text else {"remedy": remedy, "ways": [way.as_dict() for way in ways]}
 
 
+def capitalise(text: str) -> str:
+    """Capitalise the first letter, unless the text starts with a name."""
+    return text[0].upper() + text[1:] if _FIRST_WORD.match(text) else text
+
+
+def format_problem(problem: Problem) -> str:
+    """Return a problem's code, message and fix on one line, for module results, logs and files."""
+    label = f"{problem.code}: " if problem.code else ""
+    cause = f"{label}{problem.message.rstrip('.')}."
+    if not problem.ways:
+        return cause
+    ending = "" if problem.remedy.endswith(("?", ".")) else "."
+    return f"{cause} Fix: {problem.remedy}{ending}"
+
+
 def format_fix(ways: t.Sequence[Way]) -> str:
     """Return the texts and commands of a fix on one line, for module results, logs and files."""
     first, *others = [_format_way(way) for way in ways] or [""]
     for sentence in others:
-        first = f"{first.rstrip('.')}. {sentence[:1].upper()}{sentence[1:]}"
+        first = f"{first.rstrip('.')}. {capitalise(sentence)}"
     return first
 
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.output.playbook_commands import build_command
-from .._base.problems import Way, list_ways
+from .._base.problems import Way, capitalise, list_ways
 
 Result = t.Mapping[str, t.Any]
 
@@ -65,7 +65,7 @@ class DeliveryTry(t.NamedTuple):
 
     @property
     def sentence(self) -> str:
-        return f"{self.message[0].upper()}{self.message[1:]}."
+        return f"{capitalise(self.message)}."
 
     @property
     def ways(self) -> tuple[Way, ...]:

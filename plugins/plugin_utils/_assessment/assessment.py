@@ -14,9 +14,8 @@ from dataclasses import replace
 
 from ...module_utils._base.harm import Harm
 from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_prepare_command, build_rehearse_command
-from ...module_utils._base.problems import Problem, Way
+from ...module_utils._base.problems import Problem, Way, capitalise
 from ...module_utils._drills.running_rehearsals import find_running_rehearsals
-from .._common.entry_wording import capitalise
 from .._plan import host_kinds
 from .._plan.next_steps.work import Kind, Work, is_emergency, is_start_forbidden, select_next_work, sort_by_harm
 from .checks import (

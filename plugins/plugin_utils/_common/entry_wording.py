@@ -11,15 +11,13 @@ import typing as t
 
 from ...module_utils._base.manual_steps import Action, ManualStep
 from ...module_utils._base.output.playbook_commands import AnsibleCommand
-from ...module_utils._base.problems import Problem, Way
+from ...module_utils._base.problems import Problem, Way, capitalise
 from .summary_fields import LABELS, Entry, SummaryFields
 from .terminal import format_terminal_text
 
 _PREVIEWS = {"fail_over": "call Fortanix support or preview a failover", "fail_back": "preview the failback"}
 #: A preview changes nothing, so these steps wait until the operator has seen it.
 _AFTER_PREVIEW = (Action.KEEP_OFF, Action.POWER_OFF)
-#: A plain first word. Names of hosts, programs and variables keep their case.
-_FIRST_WORD = re.compile(r"(?!(?:ansible|kubectl|pip|ssh|sudo|systemctl)\b)[a-z]+(?=[ ,:]|\.?$)")
 
 
 class Clause(t.NamedTuple):
@@ -95,11 +93,6 @@ def format_fields(fields: SummaryFields, has_labels: bool = True) -> list[str]:
         label = format_label(field) if has_labels else ""
         lines += [label + format_entry(entry) for entry in getattr(fields, field)]
     return lines
-
-
-def capitalise(text: str) -> str:
-    """Capitalise the first letter, unless the text starts with a name."""
-    return text[0].upper() + text[1:] if _FIRST_WORD.match(text) else text
 
 
 def _list_clauses(way: Way) -> list[Clause]:

@@ -10,23 +10,12 @@ import typing as t
 from dataclasses import replace
 
 from ...module_utils._base.output.tables import format_hosts, group_by_key
-from ...module_utils._base.problems import Problem, Way, format_fix
+from ...module_utils._base.problems import Problem, Way, format_fix, format_problem
 from ...module_utils._base.reasons import Codes, build_override_command, parse_accepted_codes
+from ...module_utils._cluster.quorum import ENOUGH
 from .failures import Failure, merge_failures, read_failure
 
 Given = t.Mapping[str, t.Any]
-#: The number of nodes with which a cluster survives the loss of one
-_SMALLEST_TOLERANT_CLUSTER = 3
-
-
-def format_reason(reason: Problem) -> str:
-    """Format a reason's code, message and fix as a single line."""
-    label = f"{reason.code}: " if reason.code else ""
-    cause = f"{label}{reason.message.rstrip('.')}."
-    if not reason.ways:
-        return cause
-    ending = "" if reason.remedy.endswith(("?", ".")) else "."
-    return f"{cause} Fix: {reason.remedy}{ending}"
 
 
 def format_reasons(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str]:
@@ -38,7 +27,7 @@ def format_reasons(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str
     """
     found = [Problem.from_dict(given) for given in reasons]
     alike = group_by_key((Problem(one.code, "", one.ways), one.message.rstrip(".")) for one in found)
-    lines = [format_reason(replace(one, message="; ".join(dict.fromkeys(texts)))) for one, texts in alike.items()]
+    lines = [format_problem(replace(one, message="; ".join(dict.fromkeys(texts)))) for one, texts in alike.items()]
     if override := build_override_command(found, accepted):
         soft = dict.fromkeys(one.code for one in found if not one.is_hard)
         lines.append(f"To override {', '.join(soft)}: {override.line}.")
@@ -103,12 +92,12 @@ def build_expansion_failure(
 
 def _describe_shortfall(size: int, target: int, failed: t.Sequence[str]) -> Failure:
     fragile = (
-        f"With fewer than {_SMALLEST_TOLERANT_CLUSTER} nodes, the cluster will stop if any node fails. Clients can "
+        f"With fewer than {ENOUGH} nodes, the cluster will stop if any node fails. Clients can "
         "still use it in the meantime."
     )
     return Failure(
         introduction=f"The restored cluster has {size} of {target} nodes. The run failed for {format_hosts(failed)}.",
-        notes=(fragile,) if size < _SMALLEST_TOLERANT_CLUSTER else (),
+        notes=(fragile,) if size < ENOUGH else (),
         ways=(Way("to use another empty node instead, add it to dsm_spare_nodes and rerun the playbook"),),
     )
 

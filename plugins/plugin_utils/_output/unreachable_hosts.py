@@ -9,9 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._base.output.tables import format_hosts, group_by_key
-from ...module_utils._base.problems import Fix, Problem
+from ...module_utils._base.problems import Fix, Problem, capitalise
 from .._common import awx_launch, host_access
-from .._common.entry_wording import capitalise
 from .._common.summary_fields import BAD, SummaryFields
 from .run_notes import RunNotes
 

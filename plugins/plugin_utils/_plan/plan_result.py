@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._base.problems import capitalise
 from ...module_utils._base.settings.variables import find_variable_default
 from .._common.entry_wording import format_entry
 from . import plan_options
@@ -226,10 +227,9 @@ def _build_task_values(run: ObservedRun, planned: Plan) -> Data:
 def _build_next_step(run: ObservedRun, planned: Plan) -> Data:
     """Return the first step, with its title and the codes that the operator has overridden for it."""
     step = planned.steps[0]
-    summary = step.summary(run.site)
     return {
         **_build_step_arguments(run, step),
-        "told": summary[0].upper() + summary[1:],
+        "told": capitalise(step.summary(run.site)),
         "waived": sorted({refusal.code for refusal in planned.accepted if refusal.step == step}),
     }
 

@@ -20,14 +20,14 @@ from ...module_utils._base.output import tables
 from ...module_utils._base.output.formatting import UNKNOWN, Record, format_count, format_size
 from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.parsers.entered_times import check_rotation_time
-from ...module_utils._base.problems import Problem, Way
+from ...module_utils._base.problems import Problem, Way, format_problem
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.parsers import versions
 from ...module_utils._store.backups.backup_listing import ListedBackup, ListedCluster
 from ...module_utils._store.backups.backup_status import describe_unchecked_backups
 from ...module_utils._store.backups.stored_backups import TimeSettings
 from ...module_utils._store.packed_catalogue import unpack_backups
-from .._common.entry_wording import format_cause, format_entry
+from .._common.entry_wording import format_entry
 from .._common.summary_fields import Entry, SummaryFields
 from .._plan.facts.backup_choice import list_backups_newest_first, rate_decryption_certainty
 from .._plan.observe.node_identities import NodeIdentities
@@ -155,14 +155,7 @@ def _format_lines(remarks: t.Sequence[Entry], listings: t.Sequence[BackupListing
     rows = _format_rows(listings, fold)
     if not rows:
         entries.append(_NO_BACKUP)
-    return [*map(_format_headline, entries), *rows]
-
-
-def _format_headline(entry: Entry) -> str:
-    """Return an entry on one line."""
-    if isinstance(entry, Problem) and entry.ways:
-        return f"{format_cause(entry)} Fix: {entry.remedy}"
-    return format_entry(entry)
+    return [*(format_problem(entry) if isinstance(entry, Problem) else format_entry(entry) for entry in entries), *rows]
 
 
 def build_listing_fields(listings: t.Sequence[BackupListing]) -> SummaryFields:

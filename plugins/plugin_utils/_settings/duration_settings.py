@@ -21,10 +21,9 @@ from ansible.errors import AnsibleFilterError
 from ...module_utils._base.errors import Refused
 from ...module_utils._base.output import formatting
 from ...module_utils._base.parsers import durations
-from ...module_utils._base.problems import Problem
+from ...module_utils._base.problems import Problem, format_problem
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
-from .._common.reason_wording import format_reason
 from . import retention_mistakes, setting_lookup
 
 Data = t.Mapping[str, t.Any]
@@ -145,7 +144,7 @@ def read_variable_seconds(context: t.Any, name: str, whole: bool = False) -> int
         return math.ceil(seconds) if whole else seconds
     # A role's private variable may have taken its value from a setting.
     origins = {origin: setting_lookup.look_up_setting(context, origin) for origin in variables.DURATIONS}
-    raise AnsibleFilterError(format_reason(_build_refusal(name, value, origins)))
+    raise AnsibleFilterError(format_problem(_build_refusal(name, value, origins)))
 
 
 def format_duration_setting(value: t.Any) -> str:

@@ -13,12 +13,11 @@ from collections import Counter
 from dataclasses import replace
 
 from ...module_utils._base.output.playbook_commands import build_command
-from ...module_utils._base.problems import UNCHECKED, Problem, Way
+from ...module_utils._base.problems import UNCHECKED, Problem, Way, capitalise
 from ...module_utils._ship import recovery_places
 from ...module_utils._ship.account import old_scp
 from ...module_utils._ship.recovery_places import BACKUP, Known
 from .._common import unreadable_variables
-from .._common.entry_wording import capitalise
 from .._settings import derived_variables, host_variables, value_checks
 
 ByHost = t.Mapping[str, Known]

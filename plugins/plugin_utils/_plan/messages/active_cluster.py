@@ -13,8 +13,8 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._base.output.tables import format_hosts
+from ....module_utils._base.problems import capitalise
 from ....module_utils._cluster.event_log import EventLog
-from ..._common.entry_wording import capitalise
 from ..._common.summary_fields import SummaryFields
 from ..facts.dns_reading import read_dns
 from ..facts.site_facts import (

@@ -12,9 +12,8 @@ from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.playbook_commands import AnsibleCommand, build_command
 from ....module_utils._base.output.tables import format_hosts
-from ....module_utils._base.problems import Way
+from ....module_utils._base.problems import Way, capitalise
 from ....module_utils._cluster.quorum import ENOUGH
-from ..._common.entry_wording import capitalise
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
 from ..facts.cluster_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, ClusterOverview
 from ..plan_types import Goal
