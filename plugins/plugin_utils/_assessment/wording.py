@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats a readiness report as text, either on one line or with each problem and its fix. No side effects."""
+"""Formats a readiness report as text: its figures, its verdict, and each problem with its fix. No side effects."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ def name_cluster(report: Report) -> str:
 def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
     """Format the first report with its problems, fixes and next change, followed by the other reports' verdicts."""
     first = reports[0]
-    verdict, *figures = _format_verdict(first)
     lines = [
-        verdict,
+        " ".join([f"{name_cluster(first)}: {format_verdict(first)}.", *describe_chosen_backup(first)]),
         describe_completeness(first),
-        *figures,
+        *(f"Data loss: {loss}" for loss in describe_data_loss(first)),
+        *describe_recovery_time(first),
         *(fact["message"] for fact in first["facts"] if fact["code"] == "HISTORY_REACH"),
         *_format_findings([fact for fact in first["facts"] if fact["state"] != GOOD]),
         *format_untried_needs(first),
@@ -43,20 +43,34 @@ def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
     return list(filter(None, lines))
 
 
-def _format_verdict(report: Report) -> t.Iterator[str]:
-    """Yield the verdict, the data loss and the recovery time."""
-    loss, time = report["data_loss"], report["recovery_time"]
-    where = _describe_recovery(report)
-    yield format_verdict_line({**report, "sentence": f"{report['verdict'].upper().replace('_', ' ')}.{where}"})
-    if loss["seconds"] is not None:
-        target = (
-            f" (default target {format_seconds(TARGET_WITHOUT_SCHEDULE)})"
-            if loss["target"] is None
-            else _format_target(loss)
-        )
-        yield f"Data loss: {format_seconds(loss['seconds'])}{target}"
-    if where and time["low"] is not None:
-        yield f"Recovery time: {format_duration_range(time['low'], time['high'])}{_format_target(time)}"
+def format_verdict(report: Report) -> str:
+    return str(report["verdict"]).upper().replace("_", " ")
+
+
+def describe_data_loss(report: Report) -> list[str]:
+    loss = report["data_loss"]
+    if loss["seconds"] is None:
+        return []
+    target = _format_target(loss) or f"default target: {format_seconds(TARGET_WITHOUT_SCHEDULE)}"
+    return [f"{format_seconds(loss['seconds'])} if you failed over now ({target})"]
+
+
+def describe_recovery_time(report: Report) -> list[str]:
+    time = report["recovery_time"]
+    if not report["recovery"]["node"] or time["low"] is None:
+        return []
+    duration = format_duration_range(time["low"], time["high"])
+    return [f"Recovery time: {duration} ({_format_target(time) or 'no target'})"]
+
+
+def describe_chosen_backup(report: Report) -> list[str]:
+    """Return the node and the backup that a recovery would use, with a caveat if the node is unreachable."""
+    node = report["recovery"]["node"]
+    if not node:
+        return []
+    is_unreachable = any(fact["code"] == "NODE_SILENT" and fact["subject"] == node for fact in report["facts"])
+    condition = ", but only once it is reachable" if is_unreachable else ""
+    return [f"{node} would restore the backup from {format_time(report['recovery']['taken_at'])}{condition}."]
 
 
 def _format_findings(facts: t.Sequence[Report]) -> t.Iterator[str]:
@@ -64,16 +78,6 @@ def _format_findings(facts: t.Sequence[Report]) -> t.Iterator[str]:
     for remedy in dict.fromkeys(fact["remedy"] for fact in facts):
         yield from dict.fromkeys(f"- {fact['message']}" for fact in facts if fact["remedy"] == remedy)
         yield f"  {remedy}"
-
-
-def _describe_recovery(report: Report) -> str:
-    """Return the node and the backup that a recovery would use, with a caveat if the node is unreachable."""
-    node = report["recovery"]["node"]
-    if not node:
-        return ""
-    is_silent = any(fact["code"] == "NODE_SILENT" and fact["subject"] == node for fact in report["facts"])
-    condition = f", but not until {node} responds" if is_silent else ""
-    return f" Recovery on {node} from the backup of {format_time(report['recovery']['taken_at'])}{condition}."
 
 
 def format_untried_needs(report: Report) -> list[str]:
@@ -100,5 +104,5 @@ def format_protection_checklist(report: Report) -> list[str]:
 
 def _format_target(measured: Report) -> str:
     if measured["target"] is None:
-        return " (no target)"
-    return f" (target {format_seconds(measured['target'])}{', missed' if measured['met'] is False else ''})"
+        return ""
+    return f"target: {format_seconds(measured['target'])}{', missed' if measured['met'] is False else ''}"

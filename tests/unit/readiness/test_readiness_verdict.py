@@ -379,7 +379,9 @@ def test_the_headline_names_the_variable_that_a_failover_lacks() -> None:
 
 def test_without_a_target_the_data_loss_is_shown_against_the_default() -> None:
     found = judge_readiness(replace(READY, data_loss_target=None, drills=()))
-    assert "Data loss: 52 min (default target 1 day 2 h)" in wording.format_readiness_report([found])
+    assert "Data loss: 52 min if you failed over now (default target: 1 day 2 h)" in wording.format_readiness_report(
+        [found]
+    )
     assert "Within the target of 1 day 2 h" in page.render_report_page(found)
 
 
@@ -471,7 +473,7 @@ def test_a_production_that_responds_is_not_called_silent(silence: str) -> None:
     assert silence in message and "is not responding" not in message
 
 
-@pytest.mark.parametrize(("others", "end"), [((), "UTC, but not until dr1 responds."), ((host("dr2"),), "UTC.")])
+@pytest.mark.parametrize(("others", "end"), [((), "UTC, but only once it is reachable."), ((host("dr2"),), "UTC.")])
 def test_no_recovery_is_promised_on_a_silent_node(others: tuple[StandbyHost, ...], end: str) -> None:
     found = judge_readiness(replace(READY, standby=(StandbyHost("dr1", "dr"), *others, *SPARES)))
     assert wording.format_readiness_report([found])[0].endswith(end)
