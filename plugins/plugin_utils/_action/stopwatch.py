@@ -19,6 +19,7 @@ import typing as t
 
 from ansible import constants as C
 
+from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._drills.time_to_serve import RunTime
 
 Data = t.Dict[str, t.Any]
@@ -45,10 +46,7 @@ class Stopwatch:
         :param command_seconds: the time spent running the site's own commands
         """
         notes = [note for note in self._read() if note["at"] >= began]
-        attempts: dict[str, list[float]] = {}
-        for note in notes:
-            if "task" in note:
-                attempts.setdefault(note["task"], []).append(note["at"])
+        attempts = group_by_key((note["task"], note["at"]) for note in notes if "task" in note)
         waited = sum(max(times) - min(times) for times in attempts.values())
         return RunTime(
             id=f"{began:.3f}",

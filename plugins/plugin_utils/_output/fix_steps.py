@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from ...module_utils._base.output.formatting import format_list
 from ...module_utils._base.output.playbook_commands import THIS_RUN, AnsibleCommand, build_rerun
+from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._base.problems import DATA_LOSS, DELAY, OLDER_DATA, UNCHECKED, Problem, Way
 from ...module_utils._base.reasons import build_override_command
 from .._common.pasteable_commands import merge_variables
@@ -73,10 +74,7 @@ def _abbreviate(entries: t.Sequence[Entry]) -> list[Entry]:
 
     A problem whose subject appears in an override is always kept. The fix of an omitted problem is omitted with it.
     """
-    alike: dict[str, list[Problem]] = {}
-    for problem in _select_problems(entries):
-        if problem.code and not problem.scope:
-            alike.setdefault(problem.code, []).append(problem)
+    alike = group_by_key((one.code, one) for one in _select_problems(entries) if one.code and not one.scope)
     omitted: set[Entry] = set()
     counts = []
     for code, problems in alike.items():
@@ -90,10 +88,7 @@ def _abbreviate(entries: t.Sequence[Entry]) -> list[Entry]:
 
 def _list_fixes(problems: t.Sequence[Problem]) -> list[Way]:
     """Return each distinct fix once. If there are several, each begins with the codes that it resolves."""
-    codes: dict[tuple[Way, ...], list[str]] = {}
-    for problem in problems:
-        if problem.ways:
-            codes.setdefault(problem.ways, []).append(problem.code)
+    codes = group_by_key((problem.ways, problem.code) for problem in problems if problem.ways)
     has_several_codes = len({problem.code for problem in problems if problem.ways}) > 1 and len(codes) > 1
     ways = []
     for (first, *others), resolved in codes.items():

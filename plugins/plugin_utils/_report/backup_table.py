@@ -29,10 +29,10 @@ from ...module_utils._store.backups.stored_backups import TimeSettings
 from ...module_utils._store.packed_catalogue import unpack_backups
 from .._common.entry_wording import format_entry
 from .._common.summary_fields import Entry, SummaryFields
-from .._plan.facts.backup_choice import list_backups_newest_first, rate_decryption_certainty
+from .._plan.facts.backup_choice import find_newest_good_time, rate_decryption_certainty
 from .._plan.observe.node_identities import NodeIdentities
 from .._plan.observe.observed_site import build_site_from_store
-from .._plan.site import Backup, Node, SealTarget, Site
+from .._plan.site import Backup, Node, SealTarget
 
 HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "DECRYPTS ON", "KEPT BECAUSE")
 #: Number of recent rows that the summary never collapses, shared among the store's clusters
@@ -135,16 +135,8 @@ def _build_listing(cluster: ListedCluster, dr_nodes: Record, serials: Record, ro
         )
         rows.append(row)
     fields = _describe_cluster(cluster, {backup.cluster[:16] for backup in site.backups})
-    return BackupListing(fields, rows, _find_newest_good_time(site, cluster["backups"]))
-
-
-def _find_newest_good_time(site: Site, listed: t.Iterable[ListedBackup]) -> float | None:
-    truncated = {backup["id"] for backup in listed if backup["is_truncated"]}
-    for backup in list_backups_newest_first(site):
-        is_good = not backup.is_damaged and not backup.suspect and backup.name not in truncated
-        if is_good and backup.taken:
-            return backup.taken.earliest
-    return None
+    truncated = {listed["id"] for listed in cluster["backups"] if listed["is_truncated"]}
+    return BackupListing(fields, rows, find_newest_good_time(site, excluded=truncated))
 
 
 def _format_lines(remarks: t.Sequence[Entry], listings: t.Sequence[BackupListing], fold: bool) -> list[str]:

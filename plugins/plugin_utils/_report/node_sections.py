@@ -19,6 +19,7 @@ from ...module_utils._base.output.formatting import (
     format_count,
     format_size,
 )
+from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._store.drill_kinds import is_rehearsal
 from .heading import was_isolated
 
@@ -64,10 +65,8 @@ class NodeMap(t.NamedTuple):
 
     def group_by_datacenter(self, most: int) -> dict[str, list[PlacedNode]]:
         """Return the first nodes in groups: the data centres by name, and then a rehearsal's node."""
-        groups: dict[str, list[PlacedNode]] = {}
-        for node in sorted(self.nodes[:most], key=lambda node: (node.datacenter == _OUTSIDE, node.datacenter)):
-            groups.setdefault(node.datacenter, []).append(node)
-        return groups
+        nodes = sorted(self.nodes[:most], key=lambda node: (node.datacenter == _OUTSIDE, node.datacenter))
+        return group_by_key((node.datacenter, node) for node in nodes)
 
 
 def list_decrypting_nodes(document: Record) -> list[DecryptingNode]:

@@ -19,6 +19,7 @@ from ...module_utils._base.output.playbook_commands import HOST, AnsibleCommand,
 from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster import quorum
+from .._plan.next_steps import work
 from .._plan.next_steps.common_ways import NEW_HOST, build_replace_command
 from .._plan.next_steps.outages import build_restart_way
 from .._plan.next_steps.work import Kind, build_work, is_start_forbidden, list_cautions, sort_by_harm
@@ -39,10 +40,6 @@ _CHECK_CONNECTION = "check this controller's network connection, including any V
 _LOOK_AGAIN = build_work(
     Kind.UNDETERMINED, Harm.CHORE, (), "", Way("check the rest of the site", build_command("cluster_status"))
 )
-#: Both the site's assessment and the health checks report these problems.
-_NODES_DOWN = (Kind.OUTAGE, Kind.MEMBER_DOWN)
-#: The steps of these problems also deal with the members that are down.
-_MEMBERSHIP_CHANGES = (Kind.UNFINISHED_REPLACEMENT, Kind.EMPTIED_MEMBER, Kind.UNFINISHED_MOVE)
 
 
 def add_node_problems(of_site: t.Sequence[Problem], found: ClusterStatus) -> list[Problem]:
@@ -55,21 +52,21 @@ def add_node_problems(of_site: t.Sequence[Problem], found: ClusterStatus) -> lis
     has_outage_ended = found.is_writable and any(problem.code == Kind.OUTAGE for problem in of_site)
     if has_outage_ended:
         return [*of_nodes, _LOOK_AGAIN]
-    superseded = [*_NODES_DOWN, *(problem.code for problem in of_nodes)]
+    superseded = [*work.NODES_DOWN, *(problem.code for problem in of_nodes)]
     remaining = [problem for problem in of_site if problem.code not in superseded]
     return sort_by_harm([*remaining, *(_apply_planned_steps(problem, of_site) for problem in of_nodes)])
 
 
 def _apply_planned_steps(problem: Problem, of_site: t.Sequence[Problem]) -> Problem:
     """Return a problem with the site's steps instead of its own, if the site has a plan for its nodes."""
-    if problem.code not in _NODES_DOWN:
+    if problem.code not in work.NODES_DOWN:
         return problem
     if planned := next((other for other in of_site if other.code == problem.code), None):
         cautions = dict.fromkeys(list_cautions([planned, problem]))
         harm = planned.harm or Harm.NO_SERVICE
         forbids_start = is_start_forbidden([planned])
         return build_work(problem.code, harm, [problem.subject], problem.message, planned.ways, cautions, forbids_start)
-    if is_start_forbidden(of_site) or any(other.code in _MEMBERSHIP_CHANGES for other in of_site):
+    if is_start_forbidden(of_site) or any(other.code in work.MEMBERSHIP_CHANGES for other in of_site):
         return Problem(problem.code, problem.message, subject=problem.subject, harm=problem.harm)
     return problem
 

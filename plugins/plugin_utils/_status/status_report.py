@@ -88,9 +88,7 @@ def _format_silent_nodes(nodes: t.Sequence[NodeStatus]) -> list[str]:
 
     The reasons are too long for a table.
     """
-    alike: dict[tuple[str, str], list[NodeStatus]] = {}
-    for node in nodes:
-        alike.setdefault((node.works, node.why), []).append(node)
+    alike = group_by_key(((node.works, node.why), node) for node in nodes)
     lines = []
     for (works, why), group in alike.items():
         by_datacenter = group_by_key((node.datacenter, node.name) for node in group)

@@ -14,6 +14,7 @@ FEW = 3
 #: The number of hosts that a message lists in full
 MOST_HOSTS = 8
 Key = TypeVar("Key")
+Item = TypeVar("Item")
 
 
 class BackupTableRow(NamedTuple):
@@ -25,11 +26,11 @@ class BackupTableRow(NamedTuple):
     alone: bool = False
 
 
-def group_by_key(pairs: Iterable[tuple[Key, str]]) -> dict[Key, list[str]]:
-    """Group strings by key, for example host names by the message that applies to them."""
-    found: dict[Key, list[str]] = {}
-    for key, text in pairs:
-        found.setdefault(key, []).append(text)
+def group_by_key(pairs: Iterable[tuple[Key, Item]]) -> dict[Key, list[Item]]:
+    """Group items by key, for example host names by the message that applies to them."""
+    found: dict[Key, list[Item]] = {}
+    for key, item in pairs:
+        found.setdefault(key, []).append(item)
     return found
 
 

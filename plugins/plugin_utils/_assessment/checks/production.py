@@ -11,15 +11,12 @@ from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.parsers.entered_times import check_rotation_time, parse_zoned_time
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
-from ..._plan.next_steps.work import Kind
+from ..._plan.next_steps.work import MEMBERSHIP_CHANGES, NODES_DOWN, Kind
 from ..findings import BAD, UNKNOWN, Assurance, Evidence, Facts, Finding, adopt_problem
 from ..readiness_input import ReadinessInput, Result
 
 #: The maximum age of a recovery kit in days, unless another one is set
 KIT_DAYS = 31
-#: The site's problems that say which members are down, and those that decide what happens to such members
-_OUTAGES = (Kind.OUTAGE, Kind.MEMBER_DOWN)
-_MEMBERSHIP_CHANGES = (Kind.UNFINISHED_REPLACEMENT, Kind.EMPTIED_MEMBER, Kind.UNFINISHED_MOVE)
 
 
 def is_alive(member: Result) -> bool:
@@ -45,7 +42,7 @@ def check_members(known: ReadinessInput) -> Facts:
         Way("check production's status", build_command("cluster_status")),
         evidence=evidence,
         same_as=known.find_site_problem(Kind.MEMBER_DOWN) if down else None,
-        resolved_by=known.find_site_problem(*_OUTAGES, *_MEMBERSHIP_CHANGES),
+        resolved_by=known.find_site_problem(*NODES_DOWN, *MEMBERSHIP_CHANGES),
     )
 
 

@@ -16,9 +16,8 @@ from ....module_utils._base.problems import Problem, Way
 from ....module_utils._store.ad_hoc_commands import build_store_command
 from ....module_utils._store.retention.retention_notes import explain_hold
 from ....module_utils._store.retention.space_forecast import FORECAST_DAYS
-from ..._plan.facts.backup_choice import list_backups_newest_first
+from ..._plan.facts.backup_choice import find_newest_good_time
 from ..._plan.next_steps.work import Kind
-from ..._plan.site import Site
 from ..findings import AT_RISK, BAD, OBSERVED, UNKNOWN, Assurance, Evidence, Facts, Finding, adopt_problem
 from ..readiness_input import ReadinessInput, SecondStore
 
@@ -91,14 +90,6 @@ def check_history(known: ReadinessInput) -> Facts:
         yield Assurance("HISTORY_REACH", known.history)
 
 
-def _find_newest_time(site: Site) -> float | None:
-    """Return when a store's newest good backup was taken, in seconds, or None if it has none."""
-    for backup in list_backups_newest_first(site):
-        if not backup.is_damaged and not backup.suspect and backup.taken:
-            return backup.taken.earliest
-    return None
-
-
 def _meets_target(store: SecondStore, known: ReadinessInput) -> bool:
     return store.newest is not None and known.now - store.newest <= known.allowed_loss
 
@@ -106,7 +97,7 @@ def _meets_target(store: SecondStore, known: ReadinessInput) -> bool:
 def check_second_stores(known: ReadinessInput) -> Facts:
     """Report each second store that misses the RPO target."""
     for store in known.second_stores if known.is_queried else ():
-        newest = _find_newest_time(known.site_with_backups)
+        newest = find_newest_good_time(known.site_with_backups)
         # If the first store has nothing newer, replication cannot help, and the first store's finding gives the cause.
         is_behind = newest is not None and (store.newest is None or store.newest < newest)
         if _meets_target(store, known) or not is_behind:

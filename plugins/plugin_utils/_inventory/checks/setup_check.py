@@ -412,9 +412,7 @@ class ForeseenRefusal(t.NamedTuple):
 
 def merge_refusals(refusals: t.Iterable[ForeseenRefusal]) -> list[dict[str, t.Any]]:
     """Return each reason once, with the playbooks and hosts that it would stop."""
-    found: dict[tuple[str, str], list[ForeseenRefusal]] = {}
-    for refusal in refusals:
-        found.setdefault((refusal.reason["code"], refusal.reason["message"]), []).append(refusal)
+    found = group_by_key(((refusal.reason["code"], refusal.reason["message"]), refusal) for refusal in refusals)
     reasons = []
     for (_code, message), alike in found.items():
         playbooks = " and ".join(dict.fromkeys(refusal.playbook for refusal in alike))

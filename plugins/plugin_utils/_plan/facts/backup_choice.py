@@ -364,3 +364,12 @@ def predict_stored_backups(
         number = max((other.number for other in known), default=0) + 1
         known.append(backup._replace(number=number, may_open_on=backup.sealed_for.union(*earlier)))
     return known[len(stored) :]
+
+
+def find_newest_good_time(site: Site, excluded: t.Container[str] = ()) -> float | None:
+    """Return when a store's newest good backup was taken, in seconds, or None if it has none."""
+    for backup in list_backups_newest_first(site):
+        is_good = not backup.is_damaged and not backup.suspect and backup.name not in excluded
+        if is_good and backup.taken:
+            return backup.taken.earliest
+    return None

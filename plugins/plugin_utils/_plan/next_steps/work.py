@@ -56,6 +56,12 @@ class Kind(str, enum.Enum):
     UNDETERMINED = enum.auto()  # this run cannot list the site's work
 
 
+#: The work items that say which members are down
+NODES_DOWN = (Kind.OUTAGE, Kind.MEMBER_DOWN)
+#: The work items whose steps also deal with the members that are down
+MEMBERSHIP_CHANGES = (Kind.UNFINISHED_REPLACEMENT, Kind.EMPTIED_MEMBER, Kind.UNFINISHED_MOVE)
+
+
 @dataclasses.dataclass(frozen=True)
 class Work(Problem):
     """A problem in the site's assessment that also restricts what the operator may do."""
