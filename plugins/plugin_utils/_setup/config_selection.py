@@ -46,7 +46,7 @@ def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: 
     alike = group_by_key(((result["error_code"], result.get("msg")), host) for host, result in refused.items())
     for same in alike.values():
         refusals += read_failure_reasons(
-            refused[same[0]], ", ".join(same), "BACKUP_UNREADABLE", "check the file on that host"
+            refused[same[0]], "BACKUP_UNREADABLE", "check the file on that host", prefix=f"{', '.join(same)}: "
         )
     reasons = Problems(refusals + _check_configs_agree(read, path))
     some_host_has_it = bool(read or refused)

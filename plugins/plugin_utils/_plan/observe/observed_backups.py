@@ -76,9 +76,8 @@ def read_delivery_problems(result: Result) -> tuple[Problem, ...]:
     """
     if not result.get("failed"):
         return ()
-    reasons = read_failure_reasons(
-        result, "the store says", "STORE_NOT_READY", Way("ship the backups", build_command("ship_backups"))
-    )
+    ship = Way("ship the backups", build_command("ship_backups"))
+    reasons = read_failure_reasons(result, "STORE_NOT_READY", ship, prefix="the store says: ")
     return tuple(reason for reason in reasons if reason.code not in _NO_PROBLEM)
 
 

@@ -323,9 +323,9 @@ class _SiteBuilder:
             if not result.get("failed") or self._known.name(address) in with_other_keys:
                 continue
             if result["checked"] or result["wrote"]:
-                found += read_failure_reasons(result, "it cannot be written", "CANARY_NOT_WRITTEN", remedy)
+                found += read_failure_reasons(result, "CANARY_NOT_WRITTEN", remedy)
             elif self._known.knows(address):
-                found += read_failure_reasons(result, "it cannot be checked", "CANARY_NOT_PROVED", remedy)
+                found += read_failure_reasons(result, "CANARY_NOT_PROVED", remedy)
         return tuple(found)
 
 

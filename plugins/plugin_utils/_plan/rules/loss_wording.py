@@ -134,5 +134,5 @@ def _format_target(restored: Backup, site: Site) -> str:
     if "dsm_target_data_loss" in dict(site.unreadable):
         return "(target: unknown)"
     allowed = read_allowed_loss(restored, site)
-    source = ", set by -e dsm_target_data_loss in an earlier command" if allowed < site.literal_target else ""
+    source = ", set by dsm_target_data_loss in an earlier command" if allowed < site.literal_target else ""
     return f"(target: {format_age(allowed)}{source})"

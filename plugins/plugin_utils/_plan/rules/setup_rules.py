@@ -68,13 +68,13 @@ def check_command_hosts(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusa
         access = site.inaccessible.get(runner.host)
         absence = "could not be queried" if access else "is not responding"
         why = f"{runner.host} {absence}, but is configured to {work} ({runner.variable})"
-        repair = access.remedy if access else f"start {runner.host}"
+        repair = access.ways if access else [Way(f"start {runner.host}")]
         other = Way(
             "or use another host that has the same commands and is allowed through the isolation to port 443 on the "
             "nodes",
             build_rerun(**{runner.variable: runner.substitute or "OTHER-HOST"}),
         )
-        yield Refusal("HOST_UNREACHABLE", runner.variable, why, [repair, other])
+        yield Refusal("HOST_UNREACHABLE", runner.variable, why, [*repair, other])
 
 
 def _check_closed_vault(name: str, site: Site) -> Refusal | None:
@@ -178,7 +178,8 @@ def canary_can_be_written(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     if goal.kind != "test_node" and (closed := _check_closed_vault(CANARY, site)):
         yield closed
     if step.purpose != RECOVERY:
-        yield from build_module_refusals("the canary", site.canary_problems)
+        failures = (replace(one, message=f"it cannot be used: {one.message}") for one in site.canary_problems)
+        yield from build_module_refusals("the canary", failures)
 
 
 def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -223,15 +224,11 @@ def refuse_unproved_keys(goal: Goal, host: str, site: Site) -> Refusal:
         risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
         remedy = _advise_on_missing_variable(CANARY, site)
         return Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, risk, seen=("unset",))
-    failures = [f"{reason.code}: {_strip_subject(reason.message)}" for reason in site.canary_problems]
+    failures = [f"{reason.code}: {reason.message}" for reason in site.canary_problems]
     why = f"the canary check could not confirm that keys decrypt on {host}. {'; '.join(failures)}"
     advice = next((reason.ways for reason in site.canary_problems), ())
     remedy = [*advice, remedies.vouch_for_keys(host)]
     return Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, OLDER_DATA, seen=(site.nodes[host].cluster,))
-
-
-def _strip_subject(message: str) -> str:
-    return message.partition(": ")[2] or message
 
 
 # -- the appliance -----------------------------------------------------------------------------------------------------

@@ -37,7 +37,7 @@ def check_cluster_was_asked(code: str, name: str, site: Site) -> Refusal | None:
     if name == site.production().cluster and is_production_inaccessible(site):
         member = min(site.production().members.intersection(site.inaccessible))
         access = site.inaccessible[member]
-        return Refusal(code, name, access.describe(member), access.remedy)
+        return Refusal(code, name, access.describe(member), access.ways)
     return None
 
 
