@@ -19,6 +19,7 @@ from ...module_utils._base.problems import Problem, Way
 from ...module_utils._cluster.event_log import EventLog, list_node_aliases
 from ...module_utils._cluster.log_records import GenerationRecord
 from .._common import host_access
+from .._plan.facts.membership import is_group_outdated
 from .._plan.observe.host_reports import Result, read_first_address
 from .._plan.observe.observed_site import build_site_from_store
 
@@ -65,9 +66,10 @@ class _InventoryComparison:
         self._removals = {name: entry for name, entry in log.removals.items() if entry.get("out")}
 
     def is_outdated(self) -> bool:
-        """Return whether production has been replaced or moved, and none of its members is in the inventory group."""
-        inventory_has_all = bool(self._endpoints and self._listed) and len(self._in_inventory) == len(self._endpoints)
-        return (self._is_successor or inventory_has_all) and set(self._in_inventory).isdisjoint(self._listed)
+        """Apply the planner's rule to the recorded members, if the records show that production has changed."""
+        members = [endpoint["name"] for endpoint in self._endpoints]
+        inventory_has_all = bool(self._listed) and members == self._in_inventory
+        return (self._is_successor or inventory_has_all) and is_group_outdated(self._listed, members)
 
     def has_failed_back(self) -> bool:
         """Return whether production is a restored cluster that has finished moving to the home site."""

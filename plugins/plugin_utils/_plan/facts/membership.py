@@ -40,6 +40,11 @@ def classify_host(host: str, known: NodeIdentities, site: Site) -> Membership:
     return Membership.REMOVED if cluster and node.cluster == cluster.name else Membership.ELSEWHERE
 
 
+def is_group_outdated(listed: t.Iterable[str], members: t.Collection[str]) -> bool:
+    """Return whether production's members are known, and the inventory's production group lists none of them."""
+    return bool(members) and set(members).isdisjoint(listed)
+
+
 class ProductionHosts:
     """The hosts that a run has queried, classified by their relationship to production.
 
@@ -68,8 +73,7 @@ class ProductionHosts:
 
     @property
     def is_unlisted(self) -> bool:
-        """Whether production's members are known but the inventory lists none of them as production."""
-        return bool(self.select(Membership.MEMBER)) and not self.select_listed(Membership.MEMBER)
+        return is_group_outdated(self._listed, self.select(Membership.MEMBER))
 
     def list_members(self) -> list[str]:
         """Return the members. Without a quorum or a record, unreachable hosts are classified by the inventory."""
