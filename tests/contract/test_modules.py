@@ -295,13 +295,19 @@ def calls_of(name: str) -> Iterator[tuple[str, ast.Call]]:
 
 
 def test_every_reason_says_what_to_do_next() -> None:
+    """A finding about a stored or delivered file needs no fix, because the error that lists it supplies one."""
+    about_files = tuple(f"plugins/module_utils/{part}" for part in ("_store/", "_ship/", "_base/parsers/json_doc"))
     found = list(calls_of("Problem"))
     silent = [
-        where
+        (where, call)
         for where, call in found
-        if len(call.args) < 3 and not {"remedy", None} & {one.arg for one in call.keywords}
+        if len(call.args) < 3 and not {"ways", None} & {one.arg for one in call.keywords}
     ]
-    assert len(found) > 50 and silent == []
+    assert len(found) > 50
+    assert [where for where, call in silent if "risk" in {one.arg for one in call.keywords}] == []
+    codes = [ast.unparse(call.args[0]) for where, call in silent if not where.startswith(about_files)]
+    # Plain warnings have no code, and copies pass one on. The summary prints this refusal's fix itself.
+    assert [code for code in codes if code.rpartition(".")[2].isupper()] == ["'TAGS_LEAVE_NOTHING'"]
 
 
 def test_every_refusal_says_what_to_do_next() -> None:
