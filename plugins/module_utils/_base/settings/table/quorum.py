@@ -31,7 +31,7 @@ VARIABLES = (
         SameAs("dsm_store_group"),
         OPEN,
         "The inventory group of hosts on which `quorum_watch` runs.",
-        used_by={UsedBy.HOST_SELECTION},
+        used_by={UsedBy.HOST_SELECTION, UsedBy.READINESS},
         if_unreadable=USE_DEFAULT,
         checks=[Check.SAME_ON_ALL_HOSTS],
     ),
