@@ -11,10 +11,12 @@ import pytest
 from module_run import run
 from plan_sites import backup, site
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.action.plan import run_planner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_rules, probe_objects
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary import CanaryKeys
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import ApiError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_choice import list_skipped_backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import BackupChoice
@@ -37,7 +39,9 @@ def test_a_restore_skips_backups_that_are_too_late_or_have_another_master_key():
 
 
 def test_nothing_is_planned_without_an_observation():
-    assert run("plan", {"goal": "fail_over", "host": "dr1"}).result["error_code"] == "NOT_OBSERVED"
+    with pytest.raises(DsmError) as refused:
+        run_planner(ModuleContext({"goal": "fail_over", "host": "dr1"}, False), mock.Mock(hosts=()))
+    assert refused.value.code == "NOT_OBSERVED"
 
 
 def test_no_file_is_hashed_by_a_relative_path():
