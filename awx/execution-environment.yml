@@ -13,6 +13,7 @@ dependencies:
     package_system: python3.11
     python_path: /usr/bin/python3.11
   # 2.19 is the last release that can manage appliances with Python 3.8. It supports Python 3.11 to 3.13 on the controller.
+  # If the backup store has Python 3.15, use ansible-core 2.22 instead, on a base image with Python 3.13 or newer.
   ansible_core:
     package_pip: ansible-core==2.19.15
   ansible_runner:

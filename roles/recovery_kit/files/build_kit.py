@@ -4,7 +4,7 @@
 
 Prints JSON: the ``archive`` path with its ``name`` and ``sha256``, ``lines`` and ``contents`` for the operator, and the
 ``reasons`` if no kit was built. With ``check``, it collects everything but writes nothing. Identical content always
-produces an identical archive, regardless of the date or the controller.
+produces an identical archive, regardless of the date.
 """
 
 from __future__ import annotations
@@ -29,9 +29,11 @@ import kit_pages
 import kit_site
 import kit_task_files
 import kit_wheels
+from ansible.release import __version__ as ANSIBLE_VERSION
 from kit_contents import AS_IT_IS, ENCRYPTED, LEFT_OUT, Kit
 from kit_files import Refusal, files_below
 from kit_passwords import Passwords, password_of
+from packaging.version import Version
 
 HERE = Path(__file__).resolve().parent
 COLLECTION = "collections/ansible_collections/kmsops/fortanix_dsm"
@@ -207,6 +209,7 @@ def add_instructions(kit: Kit, facts: Mapping[str, Any]) -> None:
     kit.files["START-HERE.html"] = kit_pages.first_page(facts).encode()
     described = {**facts, "help": [list(pair) for pair in kit_pages.commands(facts["node"])]}
     described["if_lost"] = kit_pages.if_lost(facts["runs_on"])
+    described["interpreters"] = " ".join(rank_interpreters(facts["ansible"], ANSIBLE_VERSION))
     described["fits"] = kit_pages.fits(described)
     kit.files["kit.json"] = json.dumps(described, indent=1, sort_keys=True, ensure_ascii=False).encode() + b"\n"
     for name in ("ansible.cfg", "opening.py", "recover.py", "recover.sh"):
@@ -214,6 +217,23 @@ def add_instructions(kit: Kit, facts: Mapping[str, Any]) -> None:
     # Hosts that do not respond are waited for together.
     kit.files["ansible.cfg"] += f"forks = {max(len(facts['hosts']), FORKS_OF_ANSIBLE)}\n".encode()
     kit.programs.add("recover.sh")
+
+
+def rank_interpreters(ansible: Mapping[str, str], of_controller: str) -> list[str]:
+    """Return the commands that ``recover.sh`` tries, given the ansible-core version of each Python version.
+
+    No release can manage both Python 3.8 and Python 3.15, so those that resemble the controller's release come first.
+    """
+
+    def manages_python_3_8(version: str) -> bool:
+        return Version(version).release < (2, 20)
+
+    is_similar = {
+        f"python{python}": manages_python_3_8(version) == manages_python_3_8(of_controller)
+        for python, version in ansible.items()
+    }
+    preferred = [command for command in is_similar if is_similar[command]]
+    return [*preferred, "python3", *(command for command in is_similar if command not in preferred)]
 
 
 def refuse_unusable_paths(paths: Collection[str]) -> None:

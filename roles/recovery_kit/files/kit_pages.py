@@ -186,7 +186,8 @@ def first_page(kit: Mapping[str, Any]) -> str:
 
 This kit lets you follow the [disaster runbook](runbook/disaster-runbook.html) without AWX, Git or DNS.
 It requires {fits(kit)}, and an SSH client.
-If the DSM nodes have Python 3.8, run the kit with Python 3.13 or older.
+If the DSM nodes have Python 3.8, run the kit with Python 3.13 or older. If the backup store has Python 3.15,
+run the kit with Python 3.14 or newer.
 
 Run these commands from this directory as a normal user:
 

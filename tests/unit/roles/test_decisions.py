@@ -71,6 +71,22 @@ def test_preflight_knows_which_python_the_controller_needs_on_the_nodes(decide):
     }
 
 
+def test_preflight_refuses_a_python_on_which_the_modules_would_crash(decide_all):
+    codes = {
+        ("2.18.20", "3.15"): [],
+        ("2.19.15", "3.14"): [],
+        ("2.19.15", "3.15"): ["PYTHON_TOO_NEW"],
+        ("2.21.7", "3.15"): ["PYTHON_TOO_NEW"],
+        ("2.22.0", "3.15"): [],
+    }
+    cases = [
+        {**GOOD, "preflight_ansible_version": ansible, "__preflight_python": {"rc": 0, "stdout": python}}
+        for ansible, python in codes
+    ]
+    decided = decide_all("preflight", cases, "__preflight_reasons")
+    assert [[reason["code"] for reason in one["__preflight_reasons"]] for one in decided] == list(codes.values())
+
+
 def test_preflight_suggests_an_older_ansible_only_where_that_helps(decide_all):
     remedies = {
         ("2.20.1", "3.8", "3.8"): "Python 3.9 or newer, or use an ansible-core version older than 2.20",

@@ -507,12 +507,20 @@ def test_a_path_that_is_a_part_of_a_template_stays(text: str) -> None:
     assert kit_site.moved(text, {"/opt/fw": "/opt/fw"}, {"/opt/fw": "KIT/opt/fw"}) == text
 
 
+@pytest.mark.parametrize(
+    ("controller", "commands"),
+    [("2.16.3", "python3.11 python3 python3.15"), ("2.22.0rc1", "python3.15 python3 python3.11")],
+)
+def test_a_kit_prefers_an_ansible_that_manages_the_same_hosts_as_the_controller(controller: str, commands: str) -> None:
+    assert build_kit.rank_interpreters({"3.11": "2.19.15", "3.15": "2.22.1"}, controller) == commands.split()
+
+
 def unpacked_in(directory: Path) -> Path:
     """Unpack a kit without Ansible and playbooks, and return the path of its ``recover.sh``."""
     kit = Kit(Passwords(b"one", [], []))
     facts: dict[str, Any] = {"name": "a site", "node": "dr1", "login": "", "machines": [platform.machine()]}
     facts["pythons"] = [f"{sys.version_info.major}.{sys.version_info.minor}"]
-    empty = ("hosts", "steps", "programs", "gaps", "runs_on", "files", "vaults", "holders")
+    empty = ("hosts", "steps", "programs", "gaps", "runs_on", "files", "vaults", "holders", "ansible")
     build_kit.add_instructions(kit, {**facts, **{key: {} for key in empty}})
     directory.mkdir()
     subprocess.run(["tar", "xz"], input=build_kit.packed(kit), cwd=directory, check=True)

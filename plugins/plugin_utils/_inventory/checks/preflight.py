@@ -69,6 +69,17 @@ def _check_software(given: Result, host: str, python: Result) -> t.Iterator[Prob
         if only_ansible_needs_it:
             remedy += ", or use an ansible-core version older than 2.20"
         yield Problem("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
+    elif _fails_on_new_python(ansible) and not is_older(version, "3.15"):
+        remedy = (
+            "use ansible-core 2.22 or newer, or set ansible_python_interpreter to Python 3.14 or older (on a backup "
+            "store, also set backup_store_system_python)"
+        )
+        yield Problem("PYTHON_TOO_NEW", f"ansible-core {ansible} cannot run modules on Python {version}", remedy)
+
+
+def _fails_on_new_python(ansible: str) -> bool:
+    """Whether every module of this ansible-core crashes on Python 3.15, which lacks a function that it patches."""
+    return not is_older(ansible, "2.19") and is_older(ansible, "2.22")
 
 
 def _is_refused_by_caller(given: Result, host: str) -> bool:

@@ -216,6 +216,8 @@ def environment_of(library: Path, private: Path) -> dict[str, str]:
         "LC_ALL": "C.UTF-8",
         "PYTHONDONTWRITEBYTECODE": "1",
         "PYTHONPATH": str(library),
+        # ansible-core imports this algorithm from cryptography, which would warn at the start of every run.
+        "PYTHONWARNINGS": "ignore:DSA is deprecated",
     }
 
 

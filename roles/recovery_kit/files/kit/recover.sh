@@ -15,8 +15,8 @@ if ! changed=$(sha256sum --check --quiet SHA256SUMS 2>&1); then
   exit 1
 fi
 cd "$here"
-# Python 3.11 to 3.13 come first, because only their ansible-core can manage appliances with Python 3.8.
-for python in python3.13 python3.12 python3.11 python3 python3.15 python3.14; do
+interpreters=$(sed -n 's/^ "interpreters": "\(.*\)",$/\1/p' "$kit/kit.json")
+for python in $interpreters; do
   if command -v "$python" >/dev/null 2>&1 && "$python" -BE "$kit/recover.py" --fits >/dev/null 2>&1; then
     exec "$python" -BE "$kit/recover.py" "$@"
   fi
