@@ -1,10 +1,9 @@
 module labkube
 
-go 1.23.0
+go 1.27.0
 
+// Kubernetes 1.32 was released with the runtime defaults of Go 1.23.
 godebug default=go1.23
-
-godebug winsymlink=0
 
 require (
 	go.etcd.io/etcd/server/v3 v3.5.16

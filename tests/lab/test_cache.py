@@ -121,6 +121,7 @@ def test_jars_must_be_exactly_the_pinned_ones() -> None:
 @pytest.mark.parametrize(
     ("words", "version"),
     [
+        ("go version go1.27.5 linux/amd64", (1, 27)),
         ("go version go1.26.8 linux/amd64", (1, 26)),
         ("go version go1.9 linux/amd64", (1, 9)),
         ("go version devel go1.24-abcdef linux/amd64", (1, 24)),
@@ -130,7 +131,13 @@ def test_jars_must_be_exactly_the_pinned_ones() -> None:
 )
 def test_the_version_of_go(words: str, version: tuple[int, ...]) -> None:
     assert kube.go_version(words) == version
-    assert (version >= kube.OLDEST_GO) == (version[0] == 1 and len(version) > 1 and version[1] >= 23)
+    assert (version >= kube.OLDEST_GO) == (version == (1, 27))
+
+
+def test_the_go_modules_require_the_go_that_the_lab_looks_for() -> None:
+    line = "go {}.{}.0".format(*kube.OLDEST_GO)
+    for module in kube.SOURCES.rglob("go.mod"):
+        assert line in module.read_text(encoding="ascii").splitlines(), module
 
 
 def test_kubernetes_is_the_version_of_the_module() -> None:
