@@ -54,7 +54,8 @@ def test_without_room_the_printed_command_wipes_without_a_copy(cut_off: Site) ->
     refused = clean_up(site, dsm_accept="NO_SPACE")
     assert "NO_SPACE" in refused.codes, refused.output
     assert site.cluster_on("dr1")
-    (command,) = [line for line in refused.summary_lines if "ansible-playbook" in line]
+    assert "NO_SPACE:" not in " ".join(refused.data.commands("next")), "the first command must keep a copy"
+    (command,) = refused.data.commands("override")
     played = site.paste(command)
     assert played.code == 0, played.output
     assert (site.cluster_on("dr1"), site.kept("dr1")) == ("", {})
