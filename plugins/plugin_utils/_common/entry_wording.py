@@ -99,8 +99,10 @@ def _list_clauses(way: Way) -> list[Clause]:
     """Return the instructions for ``way``, in order."""
     clauses = [_word_step(step) for step in way.first if not way.preview or step.action not in _AFTER_PREVIEW]
     for blocker in way.blocked:
-        cause = f"resolve {blocker.code}, which blocks the next command: {blocker.message.rstrip('.')}."
-        clauses += [Clause(cause), *(clause for fix in blocker.ways for clause in _list_clauses(fix))]
+        cause = f"resolve {blocker.code}: {blocker.message.rstrip('.')}."
+        # The fix shares a step with its cause, because it is how the operator resolves it.
+        first, *others = [clause for fix in blocker.ways for clause in _list_clauses(fix)] or [Clause("")]
+        clauses += [first._replace(text=f"{cause} {capitalise(first.text)}".rstrip()), *others]
     if way.preview:
         clauses.append(Clause(_PREVIEWS[way.preview.playbook], way.preview))
     elif way.text or way.command or way.shell:
