@@ -34,6 +34,7 @@ OPTIONAL = {
     "dsm_isolation_allow",
     "dsm_keep_history",
     "dsm_recovery_backup",
+    "dsm_store_path",
     "dsm_target_data_loss",
     "dsm_version_argv",
 }
