@@ -94,7 +94,7 @@ def rehearsed(rehearsal: tuple[Site, Run], tmp_path: Path) -> Site:
 @pytest.mark.core
 def test_a_rehearsal_passes_all_checks_of_the_page(rehearsal: tuple[Site, Run]) -> None:
     site, run = rehearsal
-    assert run.code == 0 and "Passed on dr1" in run.output, run.output
+    assert run.code == 0 and re.search(r"(?m)^Result: +Passed on dr1", run.output), run.output
     assert site.events("proved") == [("proved", "dr1")]
     not_passed = {name: outcome for name, outcome in run.checks.items() if outcome != "passed"}
     assert not_passed == dict.fromkeys(OF_THE_WIDER_REHEARSAL, "skipped")

@@ -23,5 +23,8 @@ release=$(NO_COLOR=1 PY_COLORS=0 molecule --version | sed -n 's/^molecule \([0-9
 older=$(printf '%s\n' "$oldest" "$release" | sort -t . -k 1,1n -k 2,2n | head -n 1)
 [ "$older" = "$oldest" ] || refuse "this is $release"
 
+# With borders, molecule wraps long lines, so the commands in the summary could not be pasted.
+export MOLECULE_COMMAND_BORDERS="${MOLECULE_COMMAND_BORDERS:-false}"
+
 [ $# -gt 0 ] || set -- test
 exec molecule "$@"
