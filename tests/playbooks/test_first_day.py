@@ -25,7 +25,7 @@ def test_a_failover_is_refused_with_a_store_that_was_never_set_up(site: Site) ->
     site.lose_production()
     played = site.play("fail_over", dsm_confirm="dr1")
     assert "STORE_UNREADABLE" in played.codes, played.output
-    assert "mount its disk" in played.field("Error").lower()
+    assert "mount its disk" in played.field("Next").lower()
     assert not played.ran("cluster_create")
 
 
