@@ -8,6 +8,8 @@ There are no host groups: the inventory lists the hosts to query, and each host 
 means "unknown", which is never the same as "no".
 """
 
+# pylint: disable=useless-import-alias  # mypy requires this form for the types that the planner imports from here
+
 from __future__ import annotations
 
 import enum

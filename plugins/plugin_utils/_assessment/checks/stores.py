@@ -121,7 +121,7 @@ def check_store_location(known: ReadinessInput) -> Facts:
     stores = known.inventory.stores
     if not stores or not known.members:
         return
-    first = next(iter(stores))
+    first, *_others = stores
     current = {store.name for store in known.second_stores if _meets_target(store, known)}
     elsewhere = [name for name, place in stores.items() if not known.is_in_production_datacenter(place)]
     if first in elsewhere or current.intersection(elsewhere):
