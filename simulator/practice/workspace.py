@@ -128,6 +128,8 @@ class Workspace:
             "PATH": os.pathsep.join(search),
             "PWD": str(self.top),
             "PYTHONDONTWRITEBYTECODE": "1",
+            # ansible-core imports this algorithm from cryptography, which would warn at the start of every run.
+            "PYTHONWARNINGS": "ignore:DSA is deprecated",
             "TMPDIR": str(self.top / "tmp"),
         }
 
