@@ -342,8 +342,11 @@ def test_the_vault_identities_of_the_user_are_kept(fresh: Shell) -> None:
         f"trap 'rm -r team {ours}' EXIT",
         f"ansible-vault encrypt --encrypt-vault-id team {ours}",
         "ansible-inventory --host oor-store",
+        # ansible-core 2.22 masks the value itself.
+        "ansible oor-store -m debug -a 'msg={{ ours | upper }}'",
     ]
-    assert '"ours": "decrypted"' in fresh.type("\n".join(lines))
+    output = fresh.type("\n".join(lines))
+    assert '"ours": ' in output and "DECRYPTED" in output
 
 
 def test_a_repair_keeps_the_edits_of_the_user_and_a_reset_keeps_their_files(fresh: Shell) -> None:
