@@ -32,8 +32,9 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { RING = 1 << 17, LARGEST = 70000, BATCH = 32, ETHERNET = 38, COUNTED = 14 };
-static const int VNET = sizeof(struct virtio_net_hdr);
+enum { RING = 1 << 17, LARGEST = 70'000, BATCH = 32, ETHERNET = 38, COUNTED = 14 };
+constexpr int64_t SECOND = 1'000'000'000;
+constexpr int VNET = sizeof(struct virtio_net_hdr);
 
 struct packet {
     int64_t due;
@@ -52,15 +53,15 @@ struct direction {
 static int64_t rate, delay, queue;
 static uint64_t loss_below;
 
-static void fail(const char *what) {
+[[noreturn]] static void fail(const char *what) {
     fprintf(stderr, "wan: %s: %s\n", what, strerror(errno));
     exit(1);
 }
 
-static int64_t now(void) {
+static int64_t now() {
     struct timespec time;
     clock_gettime(CLOCK_MONOTONIC, &time);
-    return time.tv_sec * 1000000000LL + time.tv_nsec;
+    return time.tv_sec * SECOND + time.tv_nsec;
 }
 
 // xorshift64*: each direction has its own state, so that a seed means the same losses whatever the threads do.
@@ -97,7 +98,7 @@ static void put16(uint8_t *at, uint16_t value) {
 }
 
 // The TCP payload [offset, offset + length) of a packet that had TSO, as a packet of its own.
-static uint8_t *cut(const uint8_t *from, int headers, int offset, int length, int mss, int last) {
+static uint8_t *cut(const uint8_t *from, int headers, int offset, int length, int mss, bool last) {
     uint8_t *made = malloc(VNET + headers + length);
     if (!made) fail("malloc");
     memcpy(made, from, VNET + headers);
@@ -153,12 +154,12 @@ static void *carry(void *argument) {
     prctl(PR_SET_TIMERSLACK, 1000UL);
     for (;;) {
         int64_t time = now();
-        int full = 0;
+        bool full = false;
         while (head != tail && ring[head % RING].due <= time) {
             struct packet *packet = &ring[head % RING];
             if (write(self->out, packet->bytes, packet->length) < 0 && errno == EAGAIN) {
                 self->blocked++;
-                full = 1;
+                full = true;
                 break;
             }
             deliver(self, packet);
@@ -180,7 +181,7 @@ static void *carry(void *argument) {
             if (wire_free < time) wire_free = time;
             // Runs of segments that survive become packets; what was lost or found the queue full separates them.
             for (int first = 0, i = 0; i <= segments; i++) {
-                int kept = 0;
+                bool kept = false;
                 if (i < segments) {
                     int length = i + 1 < segments ? mss : payload - i * mss;
                     self->offered_segments++;
@@ -188,14 +189,14 @@ static void *carry(void *argument) {
                     if (queue && wire_free - time > queue) {
                         self->overflowed++;
                     } else {
-                        if (rate) wire_free += (length + headers + ETHERNET) * 8000000000LL / rate;
+                        if (rate) wire_free += (length + headers + ETHERNET) * 8 * SECOND / rate;
                         kept = !loss_below || draw(&self->random) >= loss_below;
                         self->lost += !kept;
                     }
                 }
                 if (kept) continue;
                 if (i > first) {
-                    int whole = first == 0 && i == segments;
+                    bool whole = first == 0 && i == segments;
                     int offset = first * mss, length = (i < segments ? i * mss : payload) - offset;
                     struct packet *packet = &ring[tail % RING];
                     packet->length = whole ? size : VNET + headers + length;
@@ -214,17 +215,17 @@ static void *carry(void *argument) {
         }
         if (taken == BATCH) continue;
         struct pollfd readable = {self->in, POLLIN, 0};
-        struct timespec wait = {0, 200000000};
+        struct timespec wait = {0, SECOND / 5};
         if (head != tail) {
             int64_t left = ring[head % RING].due - now();
             if (left <= 0 && !full) continue;
             if (left < 20000) left = 20000;
-            wait.tv_sec = left / 1000000000;
-            wait.tv_nsec = left % 1000000000;
+            wait.tv_sec = left / SECOND;
+            wait.tv_nsec = left % SECOND;
         }
-        ppoll(&readable, 1, &wait, NULL);
+        ppoll(&readable, 1, &wait, nullptr);
     }
-    return NULL;
+    return nullptr;
 }
 
 static void show(const struct direction *self, const char *end) {
@@ -245,7 +246,7 @@ int main(int count, char **argument) {
     delay = atoll(argument[5]) * 1000;
     loss_below = (uint64_t)((double)UINT64_MAX / 1e6 * atof(argument[6]));
     queue = atoll(argument[7]) * 1000;
-    uint64_t seed = strtoull(argument[8], NULL, 10);
+    uint64_t seed = strtoull(argument[8], nullptr, 10);
     int own = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
     int a = tun(argument[1], argument[3]), b = tun(argument[2], argument[3]);
     // Who looks for the processes at an end must not find this one.
@@ -256,7 +257,7 @@ int main(int count, char **argument) {
     there.random = seed * 2 + 1;
     back.random = ~(seed * 2 + 1);
     pthread_t threads[2];
-    if (pthread_create(&threads[0], NULL, carry, &there) || pthread_create(&threads[1], NULL, carry, &back))
+    if (pthread_create(&threads[0], nullptr, carry, &there) || pthread_create(&threads[1], nullptr, carry, &back))
         fail("pthread_create");
     printf("ready\n");
     fflush(stdout);

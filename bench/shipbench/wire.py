@@ -39,9 +39,9 @@ def compile_emulator(source: Path, directory: Path) -> Path:
         for old in directory.glob("kmsops-wan-*"):
             old.unlink()
         unfinished = directory / f"kmsops-wan-{os.getpid()}.new"
-        command = ["gcc", "-O2", "-Wall", "-Wextra", "-pthread", "-o", str(unfinished), str(source)]
-        missing = ("There is no gcc for the link emulator.", "apt-get install gcc libc6-dev")
-        system.output(command, 120, missing=missing, failed="The link emulator does not compile")
+        command = ["gcc", "-std=c23", "-O2", "-Wall", "-Wextra", "-pthread", "-o", str(unfinished), str(source)]
+        missing = ("There is no gcc for the link emulator.", "Install GCC 16 and the C library's headers.")
+        system.output(command, 120, missing=missing, failed="The link emulator, which needs GCC 16, does not compile")
         unfinished.replace(made)
     return made
 
