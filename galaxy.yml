@@ -33,6 +33,7 @@ build_ignore:
   - .hypothesis
   - .mypy_cache
   - .pytest_cache
+  - .python-version
   - .ruff_cache
   - .venv
   # Its targets need lab, requirements and tests.
