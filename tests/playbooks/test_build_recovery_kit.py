@@ -22,12 +22,13 @@ SIMULATOR = Path(__file__).resolve().parents[2] / "simulator"
 PASSWORD = "correct horse battery staple"
 CANARY = "canary-0f7a2b"
 KEY = f"-----BEGIN OPENSSH PRIVATE KEY-----\n{CANARY}\n-----END OPENSSH PRIVATE KEY-----\n"
-SHOW_CONTROL_HOST = """
+#: Compares instead of printing, because ansible-core 2.22 masks the values of an encrypted file.
+CHECK_CONTROL_HOST = """
 - hosts: dr1
   gather_facts: false
   tasks:
-    - ansible.builtin.debug:
-        msg: runs on {{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}
+    - ansible.builtin.assert:
+        that: ('dsm_isolate_host' | kmsops.fortanix_dsm._setting) == expected
 """
 
 
@@ -225,9 +226,10 @@ def test_a_kit_has_the_control_host_of_its_job_and_another_one_wins(prepared: Si
     path = site.top / "recovery-kit"
     assert "-e dsm_control_host=localhost" in (path / "START-HERE.html").read_text()
     assert not any(CANARY.encode() in data for data in plain(path).values())
-    (site.top / "show.yml").write_text(SHOW_CONTROL_HOST)
+    (site.top / "check.yml").write_text(CHECK_CONTROL_HOST)
     for given, host in (({}, "store1"), ({"dsm_control_host": "localhost"}, "localhost")):
-        assert f"runs on {host}" in site.play("show.yml", f"--inventory={path}/site", **given).output
+        checked = site.play("check.yml", f"--inventory={path}/site", expected=host, **given)
+        assert checked.code == 0 and "All assertions passed" in checked.output, checked.output
 
 
 ISOLATE = """
