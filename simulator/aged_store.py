@@ -90,7 +90,7 @@ class AgedStore:
         periods = retention_history.choose_history_backups(reversed(candidates), HISTORY, self.now)
         staying = self.kept | {names[0] for names in periods.values()}
         # The age of a backup counts from when the next one has replaced it.
-        for name, successor in zip(times, list(times)[1:]):
+        for name, successor in zip(times, list(times)[1:], strict=False):
             if times[successor] < times[self.newest.id] - MAX_AGE and name not in staying:
                 manifest = self.manifests.pop(name)
                 facts = {"digest": manifest.digest, "bytes": manifest.bytes, "key": manifest.source["key"]}

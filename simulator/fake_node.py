@@ -117,7 +117,7 @@ class Tokens:
         self.tokens: list[dict[str, Any]] = []
 
     def add(self, **changes: Any) -> None:
-        soon = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=5)
+        soon = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=5)
         found = {"kind": "BootstrapToken", "token": self.token, "usages": ["authentication", "signing"]}
         self.tokens.append({**found, "expires": soon.strftime("%Y-%m-%dT%H:%M:%SZ"), **changes})
 

@@ -20,7 +20,7 @@ OUT_OF_REGION = {
 NAMING = "SITE_NAMES"
 HAS_MANUAL_NAMES = os.environ.get(NAMING) == "manual"
 if HAS_MANUAL_NAMES:
-    NODES = dict(zip(("fra-dsm1", "ams-dsm1", "par-dsm1"), NODES.values()))
+    NODES = dict(zip(("fra-dsm1", "ams-dsm1", "par-dsm1"), NODES.values(), strict=False))
     OUT_OF_REGION = {
         "oor-dsm1": "203.0.113.11",
         "oor-dsm4": "203.0.113.14",

@@ -8,7 +8,7 @@ import json
 import os
 import shlex
 from collections.abc import Sequence
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -68,4 +68,4 @@ def take_over() -> None:
     """Keep ``schedule_jobs`` away from the crontab, the mail agent and the time zone of this machine."""
     account.find_program = lambda name: str(FOLDER / name)
     account.run_program = run_program
-    account.read_cron_clock = lambda: datetime.now(timezone.utc)
+    account.read_cron_clock = lambda: datetime.now(UTC)

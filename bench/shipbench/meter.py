@@ -83,7 +83,7 @@ class Meter:
         code, client = self._reap(pid, ended)
         server.settle()
         after = (server.processor_time(), wire.processor_time(), system.machine_busy(), time.process_time())
-        used = [late - early for late, early in zip(after, before)]
+        used = [late - early for late, early in zip(after, before, strict=False)]
         whole = time.monotonic() - started
         processors = os.cpu_count() or 1
         others = used[2] - used[0] - used[1] - used[3] - client

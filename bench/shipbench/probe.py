@@ -114,7 +114,7 @@ def _round_trip(datagrams: socket.socket) -> float:
         try:
             while datagrams.recv(2048) != message:
                 pass
-        except socket.timeout:
+        except TimeoutError:
             continue
         times.append(time.monotonic() - started)
     if len(times) < ECHOES // 2:
@@ -131,14 +131,14 @@ def _receive(datagrams: socket.socket, size: int, count: int, rate: int, segment
         datagrams.send(struct.pack(">IIII", size, count, rate, segments))
         try:
             datagrams.recv_into(buffer)
-        except socket.timeout:
+        except TimeoutError:
             continue
         received, first = 1, time.monotonic()
         break
     while received < count:
         try:
             datagrams.recv_into(buffer)
-        except socket.timeout:
+        except TimeoutError:
             break
         last = time.monotonic()
         received += 1

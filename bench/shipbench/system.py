@@ -165,7 +165,7 @@ def retransmitted(pid: int) -> int:
 def parse_retransmitted(text: str) -> int:
     """Return RetransSegs from the text of /proc/net/snmp."""
     names, values = (line.split() for line in text.splitlines() if line.startswith("Tcp:"))
-    return int(dict(zip(names, values))["RetransSegs"])
+    return int(dict(zip(names, values, strict=False))["RetransSegs"])
 
 
 def available_memory() -> int:

@@ -15,13 +15,11 @@ import socket
 import threading
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from labctl import paths
 from labctl.process import await_condition, run
 from labctl.topology import CONTROLLER_NAMESPACE, OUTSIDE_NAMESPACE
 
-Result = TypeVar("Result")
 _CLONE_NEWNET = 0x40000000
 _libc = ctypes.CDLL(None, use_errno=True)
 
@@ -58,7 +56,7 @@ def exists(name: str) -> bool:
     return paths.namespace(name).exists()
 
 
-def inside(name: str, action: Callable[[], Result]) -> Result:
+def inside[Result](name: str, action: Callable[[], Result]) -> Result:
     """Run ``action`` in a new thread in namespace ``name``. Each thread can have its own network namespace."""
     result: list[Result] = []
     failure: list[BaseException] = []

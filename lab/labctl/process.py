@@ -11,12 +11,9 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, TypeVar
+from typing import Any
 
 from labctl.errors import LabError, MissingPrerequisite
-
-Item = TypeVar("Item")
-Result = TypeVar("Result")
 
 
 def patience(seconds: float) -> float:
@@ -68,7 +65,7 @@ def run(
     return done
 
 
-def each(items: Iterable[Item], action: Callable[[Item], Result], *, workers: int = 8) -> list[Result]:
+def each[Item, Result](items: Iterable[Item], action: Callable[[Item], Result], *, workers: int = 8) -> list[Result]:
     """Run ``action`` for all items in parallel. Return the results in order, or raise the first error."""
     todo = list(items)
     if not todo:

@@ -123,7 +123,7 @@ def health_at(address: str, question: str, *, timeout: float = 3.0, port: int = 
         try:
             connection.request("GET", f"/sys/v1/health{query}")
             return connection.getresponse().status
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return None
         finally:
             connection.close()

@@ -87,7 +87,7 @@ def as_table(current: State, topology: Topology) -> str:
             )
         )
     widths = [max(len(row[column]) for row in rows) for column in range(len(rows[0]))]
-    lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
+    lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=False)).rstrip() for row in rows]
     cuts = ", ".join(f"{one} | {other}" for one, other in found["cuts"]) or "none"
     head = (
         f"Lab {found['profile']} is {found['phase']} since {found['began']} ({found['purpose']}), "

@@ -102,7 +102,7 @@ def read() -> State | None:
         if data.get("schema") != SCHEMA:
             return None
         return State(**data)
-    except (FileNotFoundError, ValueError, TypeError, AttributeError):
+    except FileNotFoundError, ValueError, TypeError, AttributeError:
         return None
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import os
 import pathlib
@@ -69,7 +70,7 @@ def slowest(entries: t.Iterable[dict[str, t.Any]], count: int = 20) -> list[dict
     begun = [one for one in entries if one["kind"] in ("task", "stats")]
     spans = [
         {"task": one["task"], "seconds": round(after["at"] - one["at"], 1)}
-        for one, after in zip(begun, begun[1:])
+        for one, after in itertools.pairwise(begun)
         if one["kind"] == "task"
     ]
     return sorted(spans, key=lambda one: -one["seconds"])[:count]

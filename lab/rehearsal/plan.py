@@ -323,7 +323,7 @@ class Plan:
         """The state file of the lab, or None if it is missing or invalid."""
         try:
             state = json.loads((self.commands.secrets.parent / "state.json").read_text(encoding="utf-8"))
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return None
         return state if isinstance(state, dict) else None
 

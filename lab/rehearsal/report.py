@@ -18,7 +18,7 @@ PASSED, FAILED, ABORTED = "passed", "failed", "aborted"
 
 def utc(moment: float) -> str:
     """Convert seconds since the epoch to an ISO time in UTC."""
-    return datetime.datetime.fromtimestamp(moment, tz=datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+    return datetime.datetime.fromtimestamp(moment, tz=datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def human(seconds: float | None) -> str:

@@ -9,6 +9,7 @@ no sandbox for plugins that were written to get around it.
 from __future__ import annotations
 
 import fcntl
+import itertools
 import os
 import socket
 import sys
@@ -134,7 +135,7 @@ class Confinement:
         if program == "ssh-keygen" and any(options[: len(start)] == start for start in READING_KEYS):
             return
         if program == "openssl" and options[:2] == ["cms", "-encrypt"]:
-            for option, value in zip(options, options[1:]):
+            for option, value in itertools.pairwise(options):
                 if option.endswith("out"):
                     self._check_file(value, None, follows_link=True)
             return

@@ -153,7 +153,7 @@ def test_a_launch_has_all_answers_of_the_survey(playbook: str) -> None:
     answers = {
         "dsm_accepted_by": "Ada L.",
         "dsm_backup_id": "before:2030-01-01T03:00:00Z",
-        "dsm_disaster_at": datetime.datetime(2030, 1, 1, 4, tzinfo=datetime.timezone.utc),
+        "dsm_disaster_at": datetime.datetime(2030, 1, 1, 4, tzinfo=datetime.UTC),
         "dsm_accept": "A:dr1",
         "dsm_control_host": "store1",
         "dsm_store_group": "dsm_second_store",

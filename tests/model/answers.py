@@ -8,7 +8,7 @@ Results only have the values that the planner reads. One that it begins to read 
 from __future__ import annotations
 
 import json
-from functools import lru_cache
+from functools import cache, lru_cache
 from typing import Any, NamedTuple
 
 from model.world import (
@@ -286,13 +286,13 @@ def _replies(world: World, name: str) -> Replies:
     return 204, 204, 204 if world.running(cluster) == one.members else 503
 
 
-@lru_cache(maxsize=None)
+@cache
 def _checked(replies: Replies) -> Result:
     answers = {
         check: health.HealthAnswer(one)
         if isinstance(one, int)
         else health.HealthAnswer(None, one, connected=one == "tls")
-        for check, one in zip(health.QUESTIONS, replies)
+        for check, one in zip(health.QUESTIONS, replies, strict=False)
     }
     verdict = health.classify_endpoint(answers)
     reports = {check: one.as_dict() for check, one in answers.items()}

@@ -17,7 +17,9 @@ CHANGES = ("cluster_join", "backup_run", "cluster_remove", "cluster_reset")
 def test_a_node_joins_is_backed_up_for_and_leaves(preparation: tuple[Site, Played]) -> None:
     site, played = preparation
     assert played.code == 0, played.output
-    assert list(dict.fromkeys(played.ran(*CHANGES))) == list(zip(CHANGES, ("dr1", "dc1-n1", "dc1-n1", "dr1")))
+    assert list(dict.fromkeys(played.ran(*CHANGES))) == list(
+        zip(CHANGES, ("dr1", "dc1-n1", "dc1-n1", "dr1"), strict=False)
+    )
     assert site.cluster_on("dr1") == "" and site.cluster_on("dc1-n1") == site.production
     kinds = ("joined", "removed", "set_aside")
     # The first event marks the start of the preparation.

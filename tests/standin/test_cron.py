@@ -9,7 +9,7 @@ import datetime as dt
 import pytest
 from standin import backup, cron
 
-UTC = dt.timezone.utc
+UTC = dt.UTC
 
 
 @pytest.mark.parametrize(

@@ -16,7 +16,7 @@ from cryptography.x509.oid import NameOID
 from standin import cassandra, kube, node
 from standin_pki import CFG
 
-UTC = dt.timezone.utc
+UTC = dt.UTC
 
 
 def test_kubeadm_gets_two_documents_and_no_loopback() -> None:

@@ -309,7 +309,7 @@ def test_a_minute_fires_once_in_the_cluster() -> None:
     import datetime as dt
 
     objects = CronObjects()
-    minute = dt.datetime(2026, 1, 2, 3, 10, tzinfo=dt.timezone.utc)
+    minute = dt.datetime(2026, 1, 2, 3, 10, tzinfo=dt.UTC)
     first = agent.claim(objects, "backup", "10 * * * *", minute)  # type: ignore[arg-type]
     second = agent.claim(objects, "backup", "10 * * * *", minute)  # type: ignore[arg-type]
     assert (first, second) == (True, False)

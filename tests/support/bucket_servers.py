@@ -97,7 +97,7 @@ def s3_server(directory: Path) -> Iterator[S3]:
     """Run SeaweedFS with its data in a directory."""
     services = ("master", "volume", "filer", "s3")
     names = [*(f"{one}.port{kind}" for one in services for kind in ("", ".grpc")), "s3.port.https"]
-    ports = dict(zip(names, free_ports(len(names))))
+    ports = dict(zip(names, free_ports(len(names)), strict=False))
     users = [_identity("owner", OWNER, "Admin", "Read", "Write", "List"), _identity("reader", READER, "Read", "List")]
     users.append(_identity("writer", WRITER, "Read", "Write", "List"))
     (directory / "s3.json").write_text(

@@ -30,7 +30,7 @@ def as_yaml(markdown: str) -> str:
     _introduction, *parts = re.split(r"(?m)^## (\S+) \((\S+)\)$", markdown)
     releases = {
         version: {"release_date": date, "changes": _changes(text)}
-        for version, date, text in zip(parts[::3], parts[1::3], parts[2::3])
+        for version, date, text in zip(parts[::3], parts[1::3], parts[2::3], strict=False)
     }
     document = yaml.dump({"ancestor": None, "releases": releases}, Dumper=_Indented, explicit_start=True, width=120)
     return _HEAD.format(licence="SPDX-License-Identifier") + str(document)
@@ -39,7 +39,7 @@ def as_yaml(markdown: str) -> str:
 def _changes(release: str) -> dict[str, Any]:
     summary, *parts = re.split(r"(?m)^### (.+)$", release)
     changes: dict[str, Any] = {"release_summary": _as_rst(summary)}
-    for heading, text in zip(parts[::2], parts[1::2]):
+    for heading, text in zip(parts[::2], parts[1::2], strict=False):
         items = re.split(r"(?m)^- ", text)[1:]
         changes.setdefault(SECTIONS[heading], []).extend(_as_rst(item) for item in items)
     return changes

@@ -133,7 +133,7 @@ def make_certificates(
 ) -> None:
     """Create a CA and a server certificate for ``host``: ca.crt, api.crt, api.key. Validity is in days from today.
     ``critical``: mark the CA's basic constraints as critical, as the standard requires. Older scripts do not."""
-    now = datetime.datetime.now(datetime.timezone.utc)
+    now = datetime.datetime.now(datetime.UTC)
     start, end, ca_start, ca_end = (now + datetime.timedelta(days=day) for day in (*days, *ca_days))
     ca_key, key = ec.generate_private_key(ec.SECP256R1()), ec.generate_private_key(ec.SECP256R1())
     ca_name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "Test CA")])

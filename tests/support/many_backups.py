@@ -9,8 +9,9 @@ import itertools
 import json
 import os
 import time
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Any, Sequence
+from typing import Any
 
 import pytest
 from whole_log import parse_event_log

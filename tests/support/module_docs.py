@@ -27,7 +27,7 @@ BASE_RETURNS = {"changed", "actions", "before", "after", "diff", "invocation", "
 _STRINGS = ("DOCUMENTATION", "EXAMPLES", "RETURN")
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def documents() -> dict[str, dict[str, Any]]:
     """Module -> ``{doc, examples, return}``, fragments merged."""
     with tempfile.TemporaryDirectory() as directory:
@@ -77,7 +77,7 @@ def lines_of_code(name: str) -> int:
     )
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def action_groups() -> dict[str, list[str]]:
     """``meta/runtime.yml``: group -> modules, short names."""
     groups = yaml.safe_load((ROOT / "meta" / "runtime.yml").read_text())["action_groups"]

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any, NamedTuple
 
 Data = dict[str, Any]
@@ -569,7 +569,7 @@ def check_chosen_backup_opens(run: Run, name: str) -> Objections:
 
 def _parse_time(text: str) -> float:
     form = "%d %b %Y, %H:%M UTC" if text.endswith("UTC") else "%Y-%m-%dT%H:%M:%SZ"
-    return datetime.strptime(text, form).replace(tzinfo=timezone.utc).timestamp()
+    return datetime.strptime(text, form).replace(tzinfo=UTC).timestamp()
 
 
 def _parse_duration(text: str) -> int:

@@ -198,7 +198,7 @@ def unchanged_site(**state: bool) -> Lines:
 def shipment(*kinds: str) -> Lines:
     """Return the report of one new backup for each kind of its relation to dr1."""
     backups = []
-    for backup_id, kind in zip((ID, SECOND_ID), kinds):
+    for backup_id, kind in zip((ID, SECOND_ID), kinds, strict=False):
         pairs = [{"node": "dr1", "kind": kind}]
         backups.append({"id": backup_id, "bytes": 9, "already": False, "published": True, "pairs": pairs})
     return _render(**build_shipment_report({"backups": backups})["_summary"])

@@ -5,10 +5,9 @@
 from __future__ import annotations
 
 import ast
+import graphlib
 from collections.abc import Iterator
 from pathlib import Path
-
-import graphlib
 
 SIMULATOR = Path(__file__).resolve().parents[2] / "simulator"
 FILES = {

@@ -45,7 +45,7 @@ DROPPED = [
 def passing(site: Any) -> list[tuple[str, str, int, int]]:
     ways = in_both_versions(PASSING + DROPPED)
     with ThreadPoolExecutor(len(ways)) as pool:
-        return [way for way, passes in zip(ways, pool.map(lambda way: site.passes(*way), ways)) if passes]
+        return [way for way, passes in zip(ways, pool.map(lambda way: site.passes(*way), ways), strict=False) if passes]
 
 
 def in_both_versions(ways: list[tuple[str, str, int]]) -> list[tuple[str, str, int, int]]:

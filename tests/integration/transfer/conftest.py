@@ -11,8 +11,9 @@ import random
 import socket
 import subprocess
 import syslog
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, Callable, Iterator
+from typing import Any
 
 import pytest
 

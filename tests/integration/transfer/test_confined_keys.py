@@ -9,8 +9,9 @@ import getpass
 import os
 import pwd
 import subprocess
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, Callable, Iterator
+from typing import Any
 
 import module_run
 import paramiko

@@ -12,9 +12,10 @@ import shutil
 import socket
 import subprocess
 import threading
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 import pytest
 from many_backups import failing

@@ -73,7 +73,7 @@ def full_for_a_month(site: Site, monkeypatch: pytest.MonkeyPatch) -> list[str]:
     assert not site.ship().failed and set(site.verdicts()) == {"ok"}
     disk(monkeypatch, int(3.5 * max(manifest.bytes for manifest in site.published().values())))
     days = [f"day_{day:02}.tar.gz" for day in range(30, 0, -1)]
-    for day, name in zip(range(30, 0, -1), days):
+    for day, name in zip(range(30, 0, -1), days, strict=False):
         site.deliver(name, 20_000, day * DAY)
     return days
 

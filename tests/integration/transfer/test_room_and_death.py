@@ -8,7 +8,7 @@ import errno
 import hashlib
 import os
 import random
-from typing import Callable
+from collections.abc import Callable
 
 import pytest
 from many_backups import failing

@@ -10,8 +10,9 @@ import json
 import os
 import shutil
 import time
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 import pytest
 from many_backups import CLUSTER, FINGERPRINT, SEALED, Filler, disk, failing, fill, golden, resealed

@@ -9,7 +9,8 @@ import contextlib
 import socket
 import struct
 import threading
-from typing import Any, Callable, Iterator
+from collections.abc import Callable, Iterator
+from typing import Any
 
 import paramiko
 import pytest

@@ -7,8 +7,9 @@ Each store has one good backup that could be lost. test_refusals.py and test_fau
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 import pytest
 

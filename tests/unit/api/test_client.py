@@ -11,7 +11,7 @@ import ssl
 import subprocess
 import threading
 from collections.abc import Callable, Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -276,7 +276,7 @@ def test_what_is_wrong_with_the_file_of_the_authority_is_told(server: Scripted) 
 def test_everything_that_is_wrong_with_a_certificate_is_told(
     tmp_path: Path, certificate: dict[str, Any], host: str, words: list[str]
 ) -> None:
-    today = datetime.now(timezone.utc)
+    today = datetime.now(UTC)
     server = Scripted(tmp_path, **certificate)
     try:
         with pytest.raises(ApiError) as caught:
@@ -285,7 +285,7 @@ def test_everything_that_is_wrong_with_a_certificate_is_told(
         server.close()
     told = caught.value.as_result()
     assert len(told["reasons"]) == len(words)
-    for reason, expected in zip(told["reasons"], words):
+    for reason, expected in zip(told["reasons"], words, strict=False):
         dates = re.sub(r"{(-?\d+)}", lambda day: f"{today + timedelta(days=int(day[1])):%Y-%m-%d}", expected)
         assert reason["code"] == "API_CERTIFICATE" and reason["remedy"]
         assert dates in re.sub(r" \d\d:\d\d UTC", "", reason["message"])

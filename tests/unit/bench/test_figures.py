@@ -47,7 +47,9 @@ def test_the_harsher_ratio_is_never_kinder(rounds) -> None:
     peers = ["a", "b", "c"]
     complete = {number: times for number, times in rounds.items() if {"ours", *peers} <= set(times)}
     for peer in peers:
-        for harsh, kind in zip(ratios_to_fastest(complete, "ours", peers), ratios(complete, "ours", peer)):
+        for harsh, kind in zip(
+            ratios_to_fastest(complete, "ours", peers), ratios(complete, "ours", peer), strict=False
+        ):
             assert harsh <= kind
 
 

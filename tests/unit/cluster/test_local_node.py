@@ -24,7 +24,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parse
 def pem():
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "kubernetes")])
-    start = datetime.datetime(2026, 1, 1, tzinfo=datetime.timezone.utc)
+    start = datetime.datetime(2026, 1, 1, tzinfo=datetime.UTC)
     builder = x509.CertificateBuilder().subject_name(name).issuer_name(name).public_key(key.public_key())
     builder = builder.serial_number(1).not_valid_before(start).not_valid_after(start + datetime.timedelta(days=1))
     return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
@@ -99,7 +99,7 @@ def test_the_fingerprint_is_that_of_the_cluster_that_kubectl_takes(tmp_path, pem
 def test_until_when_kubectl_can_log_in(tmp_path, pem):
     conf, data = tmp_path / "conf", base64.b64encode(pem.encode()).decode()
     conf.write_text(f"users:\n- name: admin\n  user:\n    client-certificate-data: {data}\n")
-    assert local_node.read_kubeconfig_expiry(str(conf)) == datetime.datetime(2026, 1, 2, tzinfo=datetime.timezone.utc)
+    assert local_node.read_kubeconfig_expiry(str(conf)) == datetime.datetime(2026, 1, 2, tzinfo=datetime.UTC)
     for strange in ("AAAA", "=", base64.b64encode(b"no certificate").decode()):
         conf.write_text(f"client-certificate-data: {strange}\n")
         assert local_node.read_kubeconfig_expiry(str(conf)) is None

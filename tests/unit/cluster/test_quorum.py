@@ -83,8 +83,8 @@ def test_losing_more_never_makes_it_better(sizes, data):
     up = data.draw(st.lists(st.booleans(), min_size=len(nodes), max_size=len(nodes)))
     index = data.draw(st.integers(0, len(nodes) - 1))
     worse = [value and position != index for position, value in enumerate(up)]
-    before, serving = quorum.build_cluster_quorum(zip(nodes, up)).state()
-    after, still = quorum.build_cluster_quorum(zip(nodes, worse)).state()
+    before, serving = quorum.build_cluster_quorum(zip(nodes, up, strict=False)).state()
+    after, still = quorum.build_cluster_quorum(zip(nodes, worse, strict=False)).state()
     assert rank[after] <= rank[before]
     if before == after == quorum.READ_ONLY:
         assert set(still) <= set(serving)

@@ -19,8 +19,8 @@ PROD, STAGING = ["dr.prod", "node.prod", "store.prod"], ["dr.staging", "node.sta
 KINDS = ("dr_nodes", "nodes", "store")
 GROUPS = {
     "all": [*PROD, *STAGING, "web"],
-    **{f"dsm_{kind}": [host] for kind, host in zip(KINDS, PROD)},
-    **{f"staging_{kind}": [host] for kind, host in zip(KINDS, STAGING)},
+    **{f"dsm_{kind}": [host] for kind, host in zip(KINDS, PROD, strict=False)},
+    **{f"staging_{kind}": [host] for kind, host in zip(KINDS, STAGING, strict=False)},
 }
 RENAMED = {f"dsm_{kind}_group": f"staging_{kind}" for kind in KINDS}
 OF_STAGING = {**RENAMED, "dsm_second_store_group": "staging_copies", "dsm_rehearsal_host": "dr.staging"}

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -139,7 +139,7 @@ def test_without_a_control_plane_nothing_is_started(member: BackupRun) -> None:
 def test_waits_for_the_schedule_of_the_configuration(
     member: BackupRun, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    now = datetime(2026, 11, 22, 0, 9, 58, tzinfo=timezone.utc)
+    now = datetime(2026, 11, 22, 0, 9, 58, tzinfo=UTC)
     slept: list[float] = []
 
     class Clock(datetime):
@@ -192,7 +192,7 @@ def codes(result: dict[str, Any], key: str = "reasons") -> list[tuple[str, bool]
 class Clock:
     """A clock that only advances while the module sleeps."""
 
-    begin = datetime(2026, 11, 22, 0, 0, 0, tzinfo=timezone.utc)
+    begin = datetime(2026, 11, 22, 0, 0, 0, tzinfo=UTC)
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.slept: list[float] = []

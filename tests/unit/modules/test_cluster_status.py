@@ -169,7 +169,7 @@ def test_a_node_whose_own_back_end_is_down_does_not_count_although_its_address_r
 def test_the_ring_may_have_the_addresses_of_pods(nodes: Nodes) -> None:
     three = dict(list(NODES.items())[:3])
     pods = json.loads(pods_json(three))
-    for pod, address in zip(pods["items"][::2], ("172.17.0.4", "172.17.0.5", "172.17.0.6")):
+    for pod, address in zip(pods["items"][::2], ("172.17.0.4", "172.17.0.5", "172.17.0.6"), strict=False):
         pod["status"]["podIP"] = address
     text = recordings.text("nodetool", recordings.names("nodetool", "pod_addresses")[0])
     runner = FakeRunner(
@@ -182,7 +182,9 @@ def test_the_ring_may_have_the_addresses_of_pods(nodes: Nodes) -> None:
     )
     for more in ({}, {"nodetool_argv": ["own-nodetool"]}):
         seen = ask(nodes, {}, runner, kubeconfig="/etc/kubernetes/admin.conf", **more)["cluster_seen"]
-        assert {one["address"]: one["code"] for one in seen["ring"]} == dict(zip(three.values(), ("UN", "UN", "DN")))
+        assert {one["address"]: one["code"] for one in seen["ring"]} == dict(
+            zip(three.values(), ("UN", "UN", "DN"), strict=False)
+        )
 
 
 def test_only_the_own_nodetool_responds_while_kubernetes_has_no_quorum(nodes: Nodes, tmp_path: Path) -> None:

@@ -282,7 +282,10 @@ def test_the_quorum_is_asked_for_around_each_write_and_none_is_sent_twice(
     writes = [number for number in later if sent[number][0] != "GET" and "session" not in sent[number][1]]
     assert len(writes) == tried == 22
     assert all(sent[number - 1] == question for number in writes)
-    assert all(question in sent[number + 1 : after - 1] for number, after in zip(writes, [*writes[1:], len(sent)]))
+    assert all(
+        question in sent[number + 1 : after - 1]
+        for number, after in zip(writes, [*writes[1:], len(sent)], strict=False)
+    )
     assert len({sent[number] for number in writes}) == len(writes)
 
 

@@ -112,7 +112,7 @@ def test_only_a_backend_whose_new_server_works_loses_its_old_ones(at_first, stat
     old = [haproxy.BackendServer(balancer="lb1", backend=backend, name="old") for backend in ("api", "kmip")]
     results = [
         {"__carry_out_server": {**one, "name": "new"}, "state_after": [{"status": status}]}
-        for one, status in zip(old, ("UP", at_first))
+        for one, status in zip(old, ("UP", at_first), strict=False)
     ]
     answer = balancer("# pxname,svname,status,check_status,check_desc", "api,new,UP,L4OK,", f"kmip,new,{statistics}")
     enabled, health = {"results": results}, {"results": [answer]}

@@ -173,7 +173,11 @@ def rendered(decide_all, **changes):
     tasks = yaml.safe_load((ROLE / "tasks" / "look_at_timers.yml").read_text(encoding="utf-8"))
     (text,) = (task["ansible.builtin.set_fact"] for task in tasks if task.get("register") == "__backup_store_rendered")
     answers = decide_all("backup_store", [{**inputs, **text, "__backup_store_unit": unit} for unit in units], *text)
-    return {pathlib.Path(unit["path"]).name: answer[name] for unit, answer in zip(units, answers) for name in answer}
+    return {
+        pathlib.Path(unit["path"]).name: answer[name]
+        for unit, answer in zip(units, answers, strict=False)
+        for name in answer
+    }
 
 
 def test_systemd_understands_the_units_and_they_may_do_little(decide_all, tmp_path):
@@ -338,7 +342,7 @@ def test_two_clusters_on_one_host_keep_their_own_timers(decide_all, tmp_path):
     # A cluster that no longer wants timers removes only its own, and leaves Ansible installed.
     wanted = ("__backup_store_decided", "__backup_store_lists")
     for name, one in zip(
-        installed, decide_all("backup_store", [STORE | describe(name) for name in installed], *wanted)
+        installed, decide_all("backup_store", [STORE | describe(name) for name in installed], *wanted), strict=False
     ):
         units = {file for file in installed[name] if file.startswith("kmsops-store-")}
         assert {pathlib.Path(path).name for path in one["__backup_store_decided"]["leftovers"]} == units

@@ -103,7 +103,7 @@ def test_preflight_suggests_an_older_ansible_only_where_that_helps(decide_all):
         }
         for ansible, minimum, found in remedies
     ]
-    for case, decided in zip(remedies, decide_all("preflight", cases, "__preflight_reasons")):
+    for case, decided in zip(remedies, decide_all("preflight", cases, "__preflight_reasons"), strict=False):
         (reason,) = decided["__preflight_reasons"]
         assert reason["remedy"].rstrip(".").endswith(remedies[case]), case
 

@@ -116,7 +116,9 @@ def test_nothing_goes_at_a_source_unless_it_was_allowed_and_only_below_its_direc
     inputs = [{**CLEANED, **changes} for changes, _codes in NOT_CLEANED.values()]
     answers = decide_all("source_clean", inputs, "__source_clean_checks", "__source_clean_planning")
     codes = [[one["code"] for one in answer["__source_clean_checks"] if one["refuse"]] for answer in answers]
-    assert dict(zip(NOT_CLEANED, codes)) == {name: codes for name, (_changes, codes) in NOT_CLEANED.items()}
+    assert dict(zip(NOT_CLEANED, codes, strict=False)) == {
+        name: codes for name, (_changes, codes) in NOT_CLEANED.items()
+    }
     assert answers[0]["__source_clean_planning"]["places"] == [
         {"name": "landing", "host": "192.0.2.50", "root": "/b"},
         {"name": "store", "host": "", "root": "/local"},
@@ -199,7 +201,7 @@ def test_a_bundle_is_made_when_it_must_be_and_never_in_the_clear(decide_all):
         "backup_parts", inputs, "__backup_parts_checks", "__backup_parts_current", "__backup_parts_recipient_files"
     )
     found = {}
-    for name, answer in zip(BUNDLES, answers):
+    for name, answer in zip(BUNDLES, answers, strict=False):
         codes = [one["code"] for one in answer["__backup_parts_checks"] if one["refuse"]]
         found[name] = (codes, answer["__backup_parts_current"] if BUNDLES[name][2] is not None else None)
     assert found == {name: (codes, current) for name, (_changes, codes, current) in BUNDLES.items()}
@@ -222,7 +224,9 @@ def test_each_certificate_in_a_file_is_a_recipient(decide_all):
     inputs = [{**KEPT, "__backup_parts_texts": {"team.pem": text}} for text, _certificates in FILES.values()]
     answers = decide_all("backup_parts", inputs, "__backup_parts_certificates", "__backup_parts_checks")
     found = [answer["__backup_parts_certificates"] for answer in answers]
-    assert dict(zip(FILES, found)) == {name: certificates for name, (_text, certificates) in FILES.items()}
+    assert dict(zip(FILES, found, strict=False)) == {
+        name: certificates for name, (_text, certificates) in FILES.items()
+    }
     told = [[one["message"] for one in answer["__backup_parts_checks"] if one["refuse"]] for answer in answers]
     assert told[:4] == [[]] * 4
     assert "no END line" in told[4][0] and "private key" in told[5][0] and "does not exist" in told[6][0]

@@ -47,7 +47,9 @@ SAME, OLD = read(cluster="1", ntp="1"), read(cluster="0", ntp="1")
 def test_no_file_is_changed_while_two_say_different_things(found: list[dict[str, Any]], told: dict[str, str]) -> None:
     reasons = config_selection.check_config_files(found, HOSTS, PATH)
     assert [reason["code"] for reason in reasons] == list(told)
-    assert all(text in reason["message"] and reason["remedy"] for reason, text in zip(reasons, told.values()))
+    assert all(
+        text in reason["message"] and reason["remedy"] for reason, text in zip(reasons, told.values(), strict=False)
+    )
 
 
 @pytest.mark.parametrize(

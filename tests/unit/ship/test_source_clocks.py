@@ -17,7 +17,7 @@ LANDING = {"name": "landing", "address": "192.0.2.50"}
 def measured(*printed: Any) -> dict[str, int]:
     hosts = source_clocks.list_clock_hosts([LANDING], "store1")
     return source_clocks.compute_clock_skews(
-        [{"__backup_ship_host": host, "stdout": f"{text}\n"} for host, text in zip(hosts, printed)]
+        [{"__backup_ship_host": host, "stdout": f"{text}\n"} for host, text in zip(hosts, printed, strict=False)]
     )
 
 

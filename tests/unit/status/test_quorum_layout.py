@@ -22,7 +22,7 @@ def replicas_answer(sizes: Sequence[int], labelled: bool, failed: frozenset[int]
     if answers.count("yes") > answers.count("no"):
         return "full"
     for site in range(len(sizes)):
-        here = [answer for answer, place in zip(answers, sites) if place == site]
+        here = [answer for answer, place in zip(answers, sites, strict=False) if place == site]
         if labelled and here.count("yes") > here.count("no"):
             return "read_only"
     return "down"
@@ -107,7 +107,7 @@ def test_every_failure_of_every_layout_up_to_nine_nodes_has_the_predicted_effect
         names = named(sizes)
         sites = [name for name, size in names.items() for _ in range(size)]
         predicted = {
-            counts: layouts.predict_cluster_state(names, labelled, dict(zip(names, counts)))
+            counts: layouts.predict_cluster_state(names, labelled, dict(zip(names, counts, strict=False)))
             for counts in itertools.product(*(range(size + 1) for size in sizes))
         }
         for failed, state in every_failure(sizes, labelled).items():

@@ -53,7 +53,7 @@ def place(said: str, **more: Any) -> dict[str, Any]:
         "E": "unknown failed", "W": "unknown late", "X": "down", ".": "unreachable", "m": "mute", "?": "unknown",
         "T": "distrusted",
     }  # fmt: skip
-    told = [endpoint(name, states[letter]) for name, letter in zip(SITES, said) if letter != "-"]
+    told = [endpoint(name, states[letter]) for name, letter in zip(SITES, said, strict=False) if letter != "-"]
     return {"endpoints": told, "cluster_seen": more or None}
 
 
@@ -118,7 +118,7 @@ def test_full_needs_a_verified_answer_of_every_node_and_no_other_answer() -> Non
         seen = {"here": place(f"{here[0]}--{here[1]}"), "store": place(f"{there[0]}--{there[1]}")}
         found = decide(hostvars, hostvars, seen)
         if found["state"] == "full":
-            assert all("F" in said and set(said) <= set("F.m?T-") for said in zip(here, there))
+            assert all("F" in said and set(said) <= set("F.m?T-") for said in zip(here, there, strict=False))
         table = [line for line in found["report"][1:-2] if not line.startswith(("Down: ", "Unknown: "))]
         assert found["cause"] and found["next"] and max(map(len, table)) <= 69
 

@@ -59,7 +59,7 @@ def check_health(states: str) -> dict[str, Any]:
     """Return one host's health checks. ``states`` has a letter for each node: full, degraded or unreachable."""
     names = {"F": "full", "D": "degraded", ".": "unreachable"}
     endpoints = []
-    for name, letter in zip(HOSTVARS, states):
+    for name, letter in zip(HOSTVARS, states, strict=False):
         answer = {"failure": "timeout" if letter == "." else None, "connected": letter != "."}
         endpoints.append({"name": name, "state": names[letter], "answers": {"plain": answer}})
     return {"endpoints": endpoints}

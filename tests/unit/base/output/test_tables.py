@@ -53,7 +53,7 @@ def test_nothing_is_lost(rows: list[BackupTableRow]) -> None:
     assert sum(counts) == len(rows)
     assert {cells[0] for cells in found} >= {row.id for row in rows if row.alone}
     first = 0
-    for cells, count in zip(found, counts):
+    for cells, count in zip(found, counts, strict=False):
         assert {row.said for row in rows[first : first + count]} == {cells[2:]}
         first += count
 

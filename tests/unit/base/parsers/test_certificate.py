@@ -14,7 +14,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers import certificate
 
-START = datetime.datetime(2026, 1, 2, 3, 4, 5, tzinfo=datetime.timezone.utc)
+START = datetime.datetime(2026, 1, 2, 3, 4, 5, tzinfo=datetime.UTC)
 
 
 def made(
@@ -41,7 +41,7 @@ def made(
 
 
 def test_names_issuer_and_dates() -> None:
-    far = datetime.datetime(2051, 1, 1, tzinfo=datetime.timezone.utc)  # from 2050 on, years have four digits
+    far = datetime.datetime(2051, 1, 1, tzinfo=datetime.UTC)  # from 2050 on, years have four digits
     names = ("dsm.example.com", "*.dsm.example.com", "192.0.2.11", "2001:db8::11")
     assert certificate.parse_certificate(made(names=names, end=far)) == certificate.Certificate(
         "ACME Root", names, START, far

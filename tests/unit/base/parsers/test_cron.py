@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -15,7 +15,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
 
 
 def at(text: str) -> datetime:
-    return datetime.fromisoformat(text).replace(tzinfo=timezone.utc)
+    return datetime.fromisoformat(text).replace(tzinfo=UTC)
 
 
 @pytest.mark.parametrize(
@@ -101,5 +101,5 @@ def test_of_a_distance_only_the_cluster_knows_the_next_firing(text: str, hours: 
 
 def test_the_hour_that_comes_twice_fires_twice() -> None:
     schedule = parse_cron_schedule("CRON_TZ=Europe/Berlin 10 * * * *")
-    start, end = (datetime(2026, 10, 25, hour, 0, tzinfo=timezone.utc) for hour in (0, 3))
+    start, end = (datetime(2026, 10, 25, hour, 0, tzinfo=UTC) for hour in (0, 3))
     assert schedule.count_firings(start, end, enough=10) == 3

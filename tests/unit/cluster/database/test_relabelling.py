@@ -57,7 +57,10 @@ def test_a_label_that_differs_from_the_ring_is_a_move_also_the_first_one(
 
 def test_databases_that_their_label_stopped_move_first_and_without_waiting_for_them() -> None:
     """The cluster does not become healthy before they have moved."""
-    nodes = [{"name": name, "ring": code, "ring_datacenter": "dc1"} for name, code in zip("abc", ("UN", "DN", "DN"))]
+    nodes = [
+        {"name": name, "ring": code, "ring_datacenter": "dc1"}
+        for name, code in zip("abc", ("UN", "DN", "DN"), strict=False)
+    ]
     found = relabelling.plan_relabelling({"a": None, "b": "madrid", "c": "madrid"}, WANTED, nodes, STEPS)
     waits = [(one["node"], one["wait_before"], one["wait_after"]) for one in found["move"]]
     assert waits == [("b", False, False), ("c", False, True), ("a", True, True)]

@@ -17,7 +17,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.parse
     parse_token_list,
 )
 
-NOW = datetime.datetime(2026, 11, 22, 2, 0, tzinfo=datetime.timezone.utc)
+NOW = datetime.datetime(2026, 11, 22, 2, 0, tzinfo=datetime.UTC)
 HEADER = (
     "TOKEN                     TTL         EXPIRES                USAGES                   DESCRIPTION   EXTRA GROUPS\n"
 )

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import base64
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 import pytest
@@ -14,7 +14,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import ca
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import command_checks, setup_check
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import backup_size
 
-NOW = datetime(2030, 1, 1, tzinfo=timezone.utc)
+NOW = datetime(2030, 1, 1, tzinfo=UTC)
 
 
 def found(**variables: Any) -> list[tuple[str, str]]:

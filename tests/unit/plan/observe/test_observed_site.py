@@ -126,7 +126,7 @@ def test_without_the_store_hosts_tell_what_they_know() -> None:
 
 def test_marks_on_nodes_count_more_than_the_event_log() -> None:
     nodes = info("n1", OLD, "n1", "n2", "dr1", generation=4, release="5.5.2")
-    for node, guest in zip(nodes["cluster"]["nodes"], (None, False, True)):
+    for node, guest in zip(nodes["cluster"]["nodes"], (None, False, True), strict=False):
         node["guest"] = guest
     site = observe(nodes, store={"ledger": ledger(OLD, guests=["n1", "n2"])})
     assert site.clusters[OLD].guests == {"n1", "dr1"} and site.nodes["n1"].release == "5.5.2"

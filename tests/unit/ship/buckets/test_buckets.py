@@ -579,8 +579,9 @@ def test_a_busy_metadata_service_is_asked_again_for_70_seconds(
 @pytest.mark.parametrize("is_listing", [True, False])
 def test_a_managed_identity_is_told_its_role(is_listing: bool) -> None:
     bucket = {"type": "azure", "name": NAME, "endpoint": "https://blob.test", "use_instance_role": True}
-    with pytest.raises(Refused) as caught, bucket_failures.explain_bucket_errors(
-        BucketAccess(bucket, {}, 5, 5), "/", is_listing
+    with (
+        pytest.raises(Refused) as caught,
+        bucket_failures.explain_bucket_errors(BucketAccess(bucket, {}, 5, 5), "/", is_listing),
     ):
         raise bucket_failures.RequestRejectedError(403, "AuthorizationPermissionMismatch")
     assert "Storage Blob Data Reader" in caught.value.remedy

@@ -15,8 +15,8 @@ import tarfile
 import tracemalloc
 import zipfile
 import zlib
+from collections.abc import Callable
 from pathlib import Path
-from typing import Callable
 
 import pytest
 
@@ -319,7 +319,10 @@ def test_the_parts_of_a_split_archive_are_read_as_one(name: str, endings: list[s
 
 
 def encrypted(names: str, sizes: tuple[int, ...]) -> dict[str, bytes]:
-    return {name: b"%d\0" % number + bytes(size) for number, (name, size) in enumerate(zip(names.split(), sizes))}
+    return {
+        name: b"%d\0" % number + bytes(size)
+        for number, (name, size) in enumerate(zip(names.split(), sizes, strict=False))
+    }
 
 
 @pytest.mark.parametrize(

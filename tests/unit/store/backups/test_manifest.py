@@ -7,8 +7,9 @@ from __future__ import annotations
 import dataclasses
 import functools
 import subprocess
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 import pytest
 from hypothesis import given, settings

@@ -13,8 +13,9 @@ import random
 import shutil
 import tarfile
 import time
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, Callable, Iterator
+from typing import Any
 
 import pytest
 from many_backups import FINGERPRINT, Filler, failing, fill, forge, golden, resealed, store_of

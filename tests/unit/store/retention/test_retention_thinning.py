@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import json
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -30,7 +30,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 
 HOUR, DAY = 3600.0, 86400.0
 #: A Monday at midnight
-T0 = datetime(2025, 12, 29, tzinfo=timezone.utc).timestamp()
+T0 = datetime(2025, 12, 29, tzinfo=UTC).timestamp()
 
 
 def backups(*hours: float) -> list[RetentionItem]:
@@ -82,7 +82,7 @@ def test_a_late_delivery_replaces_nothing() -> None:
 
 
 def test_each_cluster_has_its_own_backup_of_a_period() -> None:
-    items = [one._replace(cluster=name) for one, name in zip(backups(0, 24, 25, 30, 31, 48), "aaabbb")]
+    items = [one._replace(cluster=name) for one, name in zip(backups(0, 24, 25, 30, 31, 48), "aaabbb", strict=False)]
     assert kept(decide(items, daily=2)) == [24, 30]
 
 
@@ -154,9 +154,7 @@ def test_daily_runs_keep_what_one_late_run_would_and_what_check_setup_expects(sc
     at_once = plan_retention(everything, policy, everything[-1].times[0], DiskSpace()).going
     assert stored == [one for one in everything if one.id not in at_once]
     known = {"dsm_max_copies": 8, "dsm_keep_history": counts, "schedule": schedule}
-    assert (
-        most <= (backup_size.count_retained_backups(known, datetime.fromtimestamp(T0, timezone.utc)) or 0) <= most + 3
-    )
+    assert most <= (backup_size.count_retained_backups(known, datetime.fromtimestamp(T0, UTC)) or 0) <= most + 3
 
 
 @pytest.mark.parametrize("counts", [{"dayly": 7}, {"daily": -1}, {"daily": "7d"}, {"weekly": True}, {"monthly": 1.5}])
