@@ -460,6 +460,8 @@ class Site:
             NAMING: os.environ.get(NAMING, ""),
             "PATH": os.environ["PATH"],
             "PYTHONDONTWRITEBYTECODE": "1",
+            # ansible-core imports this algorithm from cryptography, which would warn at the start of every run.
+            "PYTHONWARNINGS": "ignore:DSA is deprecated",
             "TMPDIR": str(self.top),
             SUMMARY_VARIABLE: str(self.top / SUMMARY_FILE),
             site_shortcuts.SWITCH: os.environ.get(site_shortcuts.SWITCH, ""),

@@ -286,7 +286,7 @@ class NodeJoin:
         ways = [Way(_START_AGAIN)]
         if not self._is_joining_trial():
             rerun = build_rerun(dsm_accept=f"JOIN_HALF_DONE:{member.name}")
-            ways.append(Way("To let the playbook perform these steps", rerun))
+            ways.append(Way("To let the playbook perform these steps", rerun, is_override=True))
         raise vendor_command.build_command_error(
             self._context,
             OPERATION,

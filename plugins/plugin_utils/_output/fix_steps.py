@@ -49,8 +49,8 @@ def move_fixes_to_steps(fields: SummaryFields, overridden: t.Sequence[str] = ())
         confirming = [way.command for way in confirmations]
         ways = [way._replace(command=None) if way.command in confirming else way for way in ways]
         ways.append(Way("to confirm all of the above", combined, is_override=is_override))
-    steps: list[Entry] = [*(way for way in ways if not way.is_override), *fields.next]
-    overrides = [*(way for way in ways if way.is_override), *_build_override(problems, confirmations, overridden)]
+    steps: list[Entry] = [step for step in (*ways, *fields.next) if not _is_override(step)]
+    overrides = [*filter(_is_override, (*ways, *fields.next)), *_build_override(problems, confirmations, overridden)]
     if overrides and not any(command.playbook for command in list_commands(steps)):
         # Operators paste the first command that they see, which must not be an override.
         steps.append(_RERUN)
@@ -62,6 +62,10 @@ def move_fixes_to_steps(fields: SummaryFields, overridden: t.Sequence[str] = ())
         next=list(dict.fromkeys(steps)),
         override=[*fields.override, *overrides],
     )
+
+
+def _is_override(entry: Entry) -> bool:
+    return isinstance(entry, Way) and entry.is_override
 
 
 def _select_problems(entries: t.Iterable[Entry]) -> list[Problem]:

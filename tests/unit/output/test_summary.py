@@ -161,6 +161,12 @@ def test_an_override_is_never_the_first_command() -> None:
         assert len(fields["override"]) == 1
 
 
+def test_an_override_in_the_fix_for_a_whole_failure_is_not_a_next_step() -> None:
+    wipe = Way("to wipe it", build_rerun(dsm_accept="HALF_DONE"), is_override=True)
+    fields = summarise(fail(RunNotes("x"), Refused("No.", remedy=[wipe], reasons=[HARD]).as_result()), "dr1")
+    assert ([way.command for way in fields["next"]], fields["override"]) == ([None, RERUN], [wipe])
+
+
 def test_a_shared_fix_is_printed_once() -> None:
     assert summarise(refuse(HARD, Problem("NOT_KNOWN", "why", HARD.ways)), "dr1")["next"] == list(HARD.ways)
 
