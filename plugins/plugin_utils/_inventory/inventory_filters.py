@@ -14,6 +14,7 @@ import typing as t
 from collections import Counter
 
 from ...module_utils._base import names as base_names
+from ...module_utils._base.filesystem.text_encoding import decode_text, split_lines
 from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import appliance
 from ...module_utils._base.settings.variables import BY_NAME
@@ -190,13 +191,16 @@ def _choose_inventory_directory(known: t.Mapping[str, t.Any], directory: str, wr
 
 
 def _read_existing_files(slurped: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[dict[str, str], dict[str, str]]:
-    """Return the contents and modes of the files that ``slurp`` read, keyed by path."""
+    """Return the contents and modes of the files that ``slurp`` read, keyed by path.
+
+    A byte-order mark and Windows line endings are removed, because an editor may have added them to our own files.
+    """
     texts = {}
     modes = {}
     for result in slurped:
         if result.get("content") is not None:
             path = str(result["source"])
-            texts[path] = base64.b64decode(result["content"]).decode("utf-8", "replace")
+            texts[path] = "\n".join(split_lines(decode_text(base64.b64decode(result["content"]))))
             modes[path] = result["__discover_there"]["stat"]["mode"]
     return texts, modes
 

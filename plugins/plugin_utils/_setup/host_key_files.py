@@ -13,6 +13,7 @@ import os
 import typing as t
 
 from ...module_utils._base import names, reasons
+from ...module_utils._base.filesystem.text_encoding import decode_text
 from ...module_utils._base.parsers import host_keys
 from .._common.summary_fields import Entry, serialise_entries
 from .._settings import host_variables
@@ -74,9 +75,11 @@ def build_known_hosts_file(
         port = ports.get(host) if host in hostvars else usual_port
         keys = host_keys.parse_public_keys(str(answer.get("stdout") or ""))
         shown.append(host_keys.ReportedHostKeys(host, _read_ssh_route(host, hostvars, port).pattern, keys))
-    text = base64.b64decode(existing.get("content") or "").decode("utf-8", "replace")
-    found = team_host_keys.update_known_hosts(text, shown, reasons.parse_accepted_codes(accept), path)
-    result = {"text": found.text, "told": serialise_entries(found.warnings), "differs": found.text != text}
+    data = base64.b64decode(existing.get("content") or "")
+    found = team_host_keys.update_known_hosts(decode_text(data), shown, reasons.parse_accepted_codes(accept), path)
+    # A byte-order mark counts as a difference, because it hides the first line from ssh.
+    differs = found.text != data.decode("utf-8", "replace")
+    result = {"text": found.text, "told": serialise_entries(found.warnings), "differs": differs}
     return dict(host_variables.protect_from_templating(result))
 
 

@@ -4,12 +4,17 @@
 
 from __future__ import annotations
 
+import base64
 from typing import Any
 
 import pytest
 import yaml
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import discovery, inventory_file
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import (
+    discovery,
+    inventory_file,
+    inventory_filters,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.discovery import (
     DiscoveredHost,
     NewProduction,
@@ -225,3 +230,17 @@ def test_a_destination_that_another_file_overrides_does_not_become_that_of_produ
             discovery.build_inventory_files(found, "i", "new\n"), there, found, successor
         )[1]
     ) == [VARIABLES]
+
+
+@pytest.mark.parametrize(("mark", "ending"), [("\ufeff", "\n"), ("", "\r\n"), ("\ufeff", "\r\n")])
+def test_files_that_were_saved_on_windows_are_still_ours(mark: str, ending: str) -> None:
+    def read_back(texts: dict[str, str]) -> dict[str, str]:
+        saved = {path: base64.b64encode((mark + text.replace("\n", ending)).encode()) for path, text in texts.items()}
+        stat = {"__discover_there": {"stat": {"mode": "0600"}}}
+        return inventory_filters._read_existing_files(
+            {"source": path, "content": saved[path], **stat} for path in saved
+        )[0]
+
+    edited = {HOSTS: COMPLETED, VARIABLES: GIVEN}
+    assert followed(read_back(edited)) == followed(edited)
+    assert discovery.is_unedited(read_back(discovery.build_inventory_files(recovered(), "i", "new\n"))[HOSTS])
