@@ -57,13 +57,16 @@ class RepairedLog(NamedTuple):
 
 
 def repair_event_log(store: ClusterStore, run_id: str, write: bool) -> tuple[RepairedLog, str | None]:
-    """Repair the event log atomically. Also return the path of the damaged file's copy, or None if undamaged."""
+    """Repair the event log atomically. Also return the path of the damaged file's copy, or None if undamaged.
+
+    A log also counts as damaged if it lacks an event that a stored backup refers to.
+    """
     log = store.ledger
     log.distrust_checkpoint()
-    damaged = bool(log.chain().problems)
+    damaged = bool(_find_damage(store))
     with log.locked() if write and damaged else contextlib.nullcontext():
         # Another run may have repaired it while this one waited for the lock.
-        problems = log.chain().problems
+        problems = _find_damage(store)
         if not (damaged and problems):
             return RepairedLog(log.chain().count, (), (), ()), None
         entries = store.entries()
@@ -71,7 +74,7 @@ def repair_event_log(store: ClusterStore, run_id: str, write: bool) -> tuple[Rep
             store.identity, [entry.manifest for entry in entries if entry.manifest], {entry.id for entry in entries}
         )
         try:
-            found, aside = _replace_damaged_file(log.path, known, run_id, write)
+            found, aside = _replace_damaged_file(log.path, known, run_id, write, not log.chain().problems)
         except InvalidDocumentError as error:
             reasons = attach_fix(error.problems, "A newer release has written to this store. Update the collection.")
             raise Unreadable(f"The event log {log.path} was not repaired.", reasons[0].code, reasons=reasons) from None
@@ -80,10 +83,20 @@ def repair_event_log(store: ClusterStore, run_id: str, write: bool) -> tuple[Rep
     return found._replace(problems=problems), aside
 
 
-def _replace_damaged_file(path: str, known: StoreFacts, run_id: str, write: bool) -> tuple[RepairedLog, str]:
+def _find_damage(store: ClusterStore) -> Sequence[Problem]:
+    return store.ledger.chain().problems or store.lost_history(store.entries())
+
+
+def _replace_damaged_file(
+    path: str, known: StoreFacts, run_id: str, write: bool, is_rolled_back: bool
+) -> tuple[RepairedLog, str]:
     with open_log(path) as old:
         damaged = DamagedLog(old)
-        aside = build_side_copy_path(path, "damaged")
+        if is_rolled_back:
+            # The number and position of the lost events are unknown. A loss at the end puts every event in doubt.
+            damaged.lost.append(LostEvent(damaged.kept + 1))
+        # A log can be missing only in check mode, because the lock creates it.
+        aside = build_side_copy_path(path, "damaged") if os.path.exists(path) else f"{path}.damaged"
         now = format_utc_time(time.time())
         with replace_in_store(path) if write else open(os.devnull, "wb") as new:
             found = rebuild_event_log(damaged, new, known, aside=os.path.basename(aside), time=now, run_id=run_id)

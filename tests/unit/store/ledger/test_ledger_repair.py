@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import fcntl
 import os
+import shutil
 import time
 from pathlib import Path
 from typing import Any
@@ -130,6 +131,33 @@ def test_a_ledger_of_a_newer_release_is_not_repaired(store: Path, unknown: dict[
 
 
 def test_a_store_that_was_never_written_to_has_nothing_to_repair(store: Path) -> None:
+    shutil.rmtree(store / CLUSTER / "backups")
     (store / CLUSTER / "ledger.jsonl").unlink()
     before = files(store)
     assert not module(store, state="repaired")["changed"] and files(store) == before
+
+
+@pytest.mark.parametrize("loss", ["deleted", "started again", "rolled back"])
+def test_the_repair_ends_a_rollback_for_which_there_is_no_copy(store: Path, loss: str) -> None:
+    path = store / CLUSTER / "ledger.jsonl"
+    first_lines = path.read_bytes().splitlines(keepends=True)[:3]
+    path.unlink()
+    if loss == "rolled back":
+        path.write_bytes(b"".join(first_lines))
+    elif loss == "started again":
+        assert module(store, state="appended", kind="removed", subject="n9")["changed"]
+    left = module(store)["events"]
+    cluster = ClusterStore.require(str(store))
+    (problem,) = cluster.lost_history(cluster.entries())
+    assert problem.remedy.index("Restore") < problem.remedy.index(f"state=repaired store={store}")
+
+    before = files(store)
+    assert module(store, check=True, state="repaired")["changed"] and files(store) == before
+    done = module(store, state="repaired")
+    assert done["lost"] and len(done["unverified"]) == 4 and done["events"][: len(left)] == left
+    assert not module(store, state="repaired")["changed"]
+
+    found = run("backup_verify", {"store": str(store)}).result
+    assert found["reasons"] == [] and [one["verdict"] for one in found["verdicts"]] == ["ok"] * 4
+    pruned = run("backup_prune", {"store": str(store), "keep": 1, "max_copies": 1}).result
+    assert not pruned.get("failed") and done["unverified"][-1] not in pruned["removed"]
