@@ -53,6 +53,7 @@ def build_run_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
     :param failed: the hosts on which the run has failed
     """
     run = replace(failure_fields.explain_closed_vault(run, failed), has_failed=bool(failed))
+    run = _drop_disproved_alarm(run, failed)
     is_summarised = failure_fields.is_summarised(run, failed)
     reported = merge_reported_fields(run, is_summarised)
     fields = _state_outcome(run, failed, reported, is_summarised)
@@ -121,6 +122,15 @@ def format_late_start(run: RunNotes) -> list[str]:
         next=["Rerun without that option. The run will resume where the last one stopped."],
     )
     return list_lines(lay_out_fields(run, fields))
+
+
+def _drop_disproved_alarm(run: RunNotes, failed: t.Collection[str]) -> RunNotes:
+    """Remove the last plan's alarm if it applies to none of the run's problems."""
+    codes = {problem.code for problem in failure_fields.merge_host_failures(run, failed).problems}
+    if not codes or not codes.issubset(run.last_plan.alarm_exceptions):
+        return run
+    *earlier, (host, last) = run.plans
+    return replace(run, plans=[*earlier, (host, last._replace(alarm=""))])
 
 
 def _state_outcome(

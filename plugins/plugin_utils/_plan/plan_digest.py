@@ -21,6 +21,8 @@ class PlanDigest(t.NamedTuple):
     standing_meanwhile: t.Sequence[Entry] = ()
     #: What the operator must do immediately if the run ends during that step
     alarm: Entry = ""
+    #: The codes of failures that come too late in that step for the alarm to apply
+    alarm_exceptions: t.Sequence[str] = ()
     #: Warnings about the current state of the site, and about failover choices that come from the inventory
     warning: t.Sequence[Entry] = ()
     steps: t.Sequence[str] = ()

@@ -398,3 +398,12 @@ def test_a_host_that_cannot_be_queried_is_named_and_its_cause_is_stated_once() -
     run = refuse(Problem("HOST_UNREACHABLE", "SSH login denied", denied.remedy))
     run.note_unasked("dr1", denied)
     assert summarise(run, "dr1")["error"] == ["HOST_UNREACHABLE: dr1: SSH login denied"]
+
+
+@pytest.mark.parametrize(
+    ("codes", "has_alarm"), [(["LATE"], False), (["LATE", "EARLY"], True), (["EARLY"], True), ([], True)]
+)
+def test_an_alarm_is_left_out_only_if_every_problem_is_an_exception(codes: list[str], has_alarm: bool) -> None:
+    run = refuse(*(Problem(code, "it failed") for code in codes)) if codes else broken()
+    plan(run, alarm="NO BACKUP", alarm_exceptions=["LATE"], goes_on=True)
+    assert ("NO BACKUP" in summarise(run, "dr1")["error"]) == has_alarm

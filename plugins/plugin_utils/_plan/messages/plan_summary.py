@@ -52,11 +52,12 @@ def build_plan_summary(run: ObservedRun, planned: Plan, answer: list[str]) -> Pl
     omitted_notes = (*silence, *planned.restore_notes, *finished_joins, *loss.list_covered_notes())
     # A move has too many steps for the summary, so they are printed before it.
     omits_steps = goal.kind == "move" or goal.asks_gate
+    backup_alarm = plan_notes.warn_before_first_backup(goal, planned)
     digest = PlanDigest(
         fields=outcome.extended(state)._replace(data_loss=loss.list_entries()),
         standing_meanwhile=_format_state_during_step(goal, planned, site),
-        alarm=move_wording.warn_of_equal_sites(goal, site, planned)
-        or plan_notes.warn_before_first_backup(goal, planned),
+        alarm=move_wording.warn_of_equal_sites(goal, site, planned) or backup_alarm,
+        alarm_exceptions=plan_notes.AFTER_FIRST_BACKUP if backup_alarm else (),
         warning=[*loss.warn_of_redirection(), *planned.warning],
         data_loss=loss.describe_in_full(),
         unneeded=_list_unneeded_acceptances(goal, planned, site),

@@ -130,6 +130,10 @@ def announce_refusal(refusal: Refusal) -> str:
     return f"THIS RUN WILL RESTORE, THEN STOP WITH {refusal.code}: {refusal.message}."
 
 
+#: The failures that are reported only after the first backup has been stored and read
+AFTER_FIRST_BACKUP = ("LEDGER_ROLLED_BACK",)
+
+
 def warn_before_first_backup(goal: Goal, planned: Plan) -> Entry:
     """Return the error to show if the run fails while enabling backups on a cluster that is serving clients."""
     is_next = bool(planned.steps) and planned.steps[0].kind is ENABLE_BACKUPS
