@@ -267,6 +267,7 @@ def test_a_blocked_command_says_what_it_needs_and_does_not_hide_the_next_item() 
     assert [blocker.code for blocker in growth.ways[0].blocked] == ["WRONG_HOST", "NODE_UNREADABLE"]
     assert following.code == Kind.NO_DR_NODE
     assert growth.ways[0].blocked[0].ways == (Way("fix the address"),)
+    assert growth.ways[0].blocked[0].subject == "spare", "readiness needs it to print the fix only once"
 
 
 @pytest.mark.parametrize(("release", "steps"), [("5.6", ""), ("5.4", "INSTALL dr1; ")])

@@ -63,11 +63,17 @@ class StepPosition(t.NamedTuple):
 
     number: int = 0
     total: int = 0
+    #: The step that was planned to come next, from :func:`_identify_first_step`
+    expected: str = ""
 
-    def following(self, steps_left: int) -> StepPosition:
-        """Return the next step's position. Numbers are skipped if a step has made later steps unnecessary."""
+    def following(self, steps_left: int, step: str = "") -> StepPosition:
+        """Return the next step's position. The numbers of steps that have become unnecessary are skipped.
+
+        :param step: the next step. If it is the expected step, any unnecessary steps come later.
+        """
         total = max(self.total, self.number + steps_left)
-        return StepPosition(total - steps_left + 1, total)
+        is_expected = bool(step) and step == self.expected
+        return StepPosition(self.number + 1 if is_expected else total - steps_left + 1, total)
 
     def last_of(self, count: int) -> StepPosition:
         """Return the position of the last of ``count`` steps that start at this position."""
@@ -118,11 +124,13 @@ def _plan_step_round(
     ]
     copied = after.chores.get("copied", "")
     copy = _find_pending_copy(run, planned, copied)
-    position = last.following(len(planned.steps) + bool(copy))
     if not copy or copy.before:
+        position = last.following(len(planned.steps) + bool(copy), _identify_first_step(planned.steps))
         summaries = [joint.summary(run.site) for joint in list_joint_steps(planned.steps, run.site)]
-        after_step = {**after.step, "position": list(position.last_of(len(summaries))), "copied": copied}
+        end = position.last_of(len(summaries))._replace(expected=_identify_first_step(planned.steps[len(summaries) :]))
+        after_step = {**after.step, "position": list(end), "copied": copied}
         return TaskRound(title=position.title(*summaries), files=[*first, *files], then=_NOTHING, after=after_step)
+    position = last.following(len(planned.steps) + 1)
     second = position.following(len(planned.steps))
     return TaskRound(
         title=position.title(copy.summary),
@@ -130,6 +138,10 @@ def _plan_step_round(
         then=TaskFiles(title=second.title(step.summary(run.site)), files=files),
         after={**after.step, "position": list(second), "copied": _read_backup_id(run, copy)},
     )
+
+
+def _identify_first_step(steps: t.Sequence[Step]) -> str:
+    return f"{steps[0].kind.name} {steps[0].host}" if steps else ""
 
 
 def list_joint_steps(steps: t.Sequence[Step], site: Site) -> list[Step]:

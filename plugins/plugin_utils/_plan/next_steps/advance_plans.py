@@ -168,7 +168,7 @@ def _apply_goal_settings(goal: Goal, site: Site) -> Site:
 
 def _build_blocker(refusal: Refusal) -> Problem:
     is_printable = not any(map(_is_only_for_the_run, refusal.ways))
-    return Problem(refusal.code, refusal.message, refusal.ways if is_printable else ())
+    return Problem(refusal.code, refusal.message, refusal.ways if is_printable else (), subject=refusal.subject)
 
 
 def _is_only_for_the_run(way: Way) -> bool:

@@ -19,6 +19,7 @@ from ....module_utils._cluster.quorum import ENOUGH
 from ..facts.missing_backups import BackupCause, BackupObstacle, find_backup_obstacle
 from ..facts.site_facts import find_current_recovery
 from ..messages.backup_wording import explain_backup_obstacle
+from ..rules.shared_refusals import REPAIR_STORE_DISK
 from ..site import Cluster, Site
 from .advance_plans import list_inventory_steps
 from .common_ways import NEW_HOST, build_fixing_way, build_going_back_way, build_replace_command
@@ -40,8 +41,7 @@ def find_unusable_store(situation: Situation) -> Work | None:
             ways = [build_fixing_way((store,), site.store_access.ways)]
     elif site.store.problem:
         finding = f"The backup store ({store}) cannot be written: {site.store.problem}."
-        repair = f"repair the disk of {store}, or free space on it"
-        ways = [Way(first=(ManualStep(Action.REPAIR, (store,), repair),))]
+        ways = [build_fixing_way((store,), [REPAIR_STORE_DISK])]
         if site.store.problem == DISK_IS_FULL:
             ways.append(Way("delete expired backups, and see how to make more room", build_command("prune_backups")))
     else:

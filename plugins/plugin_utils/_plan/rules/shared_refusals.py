@@ -15,6 +15,8 @@ from ..plan_types import Refusal, join_names
 from ..site import Cluster, Site
 from . import remedies
 
+REPAIR_STORE_DISK = Way("repair the backup store's disk, or free space on it")
+
 
 def build_module_refusals(subject: str, reasons: t.Iterable[Problem]) -> t.Iterator[Refusal]:
     """Convert the problems that a module reported about a host, or another subject, into refusals."""
@@ -81,7 +83,7 @@ def advise_enabling_last_backup(site: Site) -> Fix:
     if site.store is None:
         return advise_on_unusable_store(site)
     if site.store.problem:
-        return remedies.free_space("store")
+        return REPAIR_STORE_DISK
     if "dsm_backup_now_argv" in site.unset:
         return remedies.set_variable("dsm_backup_now_argv")
     return "check that the store can read dsm_former_sources, where that cluster delivers its backups"

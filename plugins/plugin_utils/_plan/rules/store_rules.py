@@ -19,6 +19,7 @@ from ..site import Site
 from . import remedies
 from .join_rules import cluster_has_quorum
 from .shared_refusals import (
+    REPAIR_STORE_DISK,
     advise_enabling_last_backup,
     advise_on_unusable_store,
     advise_starting_former_production,
@@ -39,7 +40,7 @@ def store_is_writable(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
     """The store must be writable. Otherwise, a failure to store backups would look like a lack of new backups."""
     if site.store and site.store.problem:
         why = f"the store is not writable because {site.store.problem}"
-        yield Refusal("STORE_NOT_WRITABLE", "store", why, remedies.free_space("store"))
+        yield Refusal("STORE_NOT_WRITABLE", "store", why, REPAIR_STORE_DISK)
 
 
 def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

@@ -29,6 +29,7 @@ from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Backup, Cluster, Node, Site, Stage
 from . import remedies
 from .shared_refusals import (
+    REPAIR_STORE_DISK,
     advise_enabling_last_backup,
     advise_on_unusable_store,
     advise_regaining_quorum,
@@ -366,7 +367,7 @@ def _explain_missing_last_backup(goal: Goal, host: str, recovery: Cluster, site:
     if not recovery.has_quorum:
         return f"cannot be taken, because {recovery.why}", advise_regaining_quorum(recovery, site)
     if not site.can_record:
-        remedy = remedies.free_space("store") if site.store and site.store.problem else None
+        remedy = REPAIR_STORE_DISK if site.store and site.store.problem else None
         return "cannot be stored", remedy or advise_on_unusable_store(site)
     return "cannot be taken", remedies.set_variable("dsm_backup_now_argv")
 

@@ -48,3 +48,8 @@ def test_their_title_leaves_no_number_out() -> None:
     assert position.title("take", "copy", "verify") == "Steps 3 to 5 of 7: take, copy, verify"
     assert position.last_of(3).following(2).title("remove") == "Step 6 of 7: remove"
     assert StepPosition().following(1).title("join") == "Step: join"
+
+
+def test_a_step_keeps_its_number_when_a_later_step_becomes_unnecessary() -> None:
+    assert StepPosition(14, 18, "reset dr1").following(3, "reset dr1") == StepPosition(15, 18)
+    assert StepPosition(16, 18, "record_members ").following(1, "record_move ") == StepPosition(18, 18)
