@@ -95,8 +95,8 @@ Refusals that you can override:
     `KEY_DID_NOT_OPEN` option that the summary shows. With this option, the playbook wipes the restored cluster and tries the next backup.
     In a move or replacement, you can [continue without DSM on that node](moves.md#if-dsm-does-not-start-on-a-new-node).
   NO_BACKUP: >-
-    Run `ship_backups`. Alternatively, if production is operational, run `prepare_dr_node`. If you override the refusal, the playbook will try a backup that
-    the node may be unable to decrypt.
+    Run `ship_backups`. Alternatively, if production is operational, run `prepare_dr_node`. If the backups are damaged, repair them and run `verify_backups`.
+    If you override the refusal, the playbook will try a backup that the node may be unable to decrypt.
   NO_RCLONE: Run `ship_backups` from a controller to install the packages.
   NO_SPACE: >-
     Free some space on the node. If the copy that is made before a wipe does not fit, set `kept_path` to a directory on the same mount as

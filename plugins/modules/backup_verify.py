@@ -18,6 +18,8 @@ description:
     failed.
   - The module fails closed. A backup counts as failed if it is unreadable, empty or invalid, belongs to another
     cluster, or was written by a newer release. The module also fails if the store contains no backups.
+  - If a backup's directory contains a file that is not in the manifest, the module fails with V(EXTRA_FILE), which can
+    be overridden. The file does not affect the backup's verdict, because it is never restored or replicated.
   - If the newest backup is suspect (see M(kmsops.fortanix_dsm.backup_ship)) and O(ids) is not set, the module fails
     with V(SUSPECT), which can be overridden. Suspect backups do not satisfy O(max_age) or O(cron_schedule).
   - A backup's first result, a changed result and a failure are each recorded in the event log immediately. All other

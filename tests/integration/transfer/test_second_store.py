@@ -185,6 +185,15 @@ def test_over_a_read_only_login_a_store_is_followed_and_repaired_and_the_second_
     assert not second.do("backup_verify").failed
 
 
+def test_an_extra_file_is_not_replicated_and_does_not_hold_its_backup_back(stores: Stores) -> None:
+    (name,) = stores.fill("ok")
+    listed = tree(Path(stores.store("first").data_path(name)))
+    Path(stores.store("first").data_path(name), ".DS_Store").write_bytes(b"x")
+    assert stores.do("backup_verify", "first").error_code == "EXTRA_FILE"
+    stores.run()
+    assert tree(Path(stores.store().data_path(name))) == listed
+
+
 def test_it_follows_the_first_but_not_into_removal(stores: Stores) -> None:
     ids = stores.fill("ok", "ok", "ok")
     stores.run()

@@ -14,6 +14,7 @@ import stat
 import time
 import typing as t
 from dataclasses import dataclass, field
+from pathlib import PurePosixPath
 
 from ..._base.errors import DsmError, Refused, Unreadable
 from ..._base.filesystem.disk import read_in_chunks
@@ -56,6 +57,10 @@ _REMEDIES: dict[str, Fix] = {
     "SHRUNK": "Check whether this much data was really deleted in DSM. If so, override SHRUNK once.",
     "PROVENANCE": "Set identify_argv for the transfer, or restore the backup in a rehearsal.",
     "INCOMPLETE": "Recreate the bundle and store it with the backup_part module.",
+    "EXTRA_FILE": (
+        "Remove everything that the manifest does not list, and find out what is writing to the store. Extra files do "
+        "not prevent a restore."
+    ),
     "UNRECORDED": (
         "If ship_backups was killed, its next run will record the backup. Otherwise, find out where the backup "
         "came from."
@@ -121,18 +126,22 @@ class BackupVerdict:
 
 
 def check_files_against_manifest(data: str, manifest: Manifest) -> list[Problem]:
-    """Compare a new copy with its manifest, and return any differences in file names, sizes or SHA-256 hashes."""
-    return list(_list_differences(data, manifest, BackupVerdict(manifest.id)))
+    """Return any damage to the files that a manifest lists: missing files, wrong sizes or wrong SHA-256 hashes."""
+    return list(_list_damage(data, manifest, BackupVerdict(manifest.id), extra=[]))
 
 
-def _list_differences(data: str, manifest: Manifest, verdict: BackupVerdict) -> t.Iterator[Problem]:
-    """Yield the differences between a directory and a manifest. For a partial verdict, the files are not read."""
+def _list_damage(data: str, manifest: Manifest, verdict: BackupVerdict, extra: list[str]) -> t.Iterator[Problem]:
+    """Yield any damage to the files that a manifest lists. For a partial verdict, the files are not read.
+
+    :param extra: receives the paths of all other files. They are not damage, because only listed files are ever copied.
+    """
     wanted = {item.path: item for item in manifest.files}
+    needed = {*wanted, *(str(above) for path in wanted for above in PurePosixPath(path).parents)}
     try:
-        for name, status in _walk_files(data):
+        for name, status in _walk_files(data, needed):
             item = wanted.pop(name, None)
-            if item is None:
-                yield Problem("EXTRA_FILE", f"{name!r} is not in the manifest")
+            if item is None or status is None:
+                extra.append(name)
             elif not stat.S_ISREG(status.st_mode):
                 yield Problem("NOT_A_FILE", f"{name} is not a regular file")
             else:
@@ -145,11 +154,35 @@ def _list_differences(data: str, manifest: Manifest, verdict: BackupVerdict) -> 
         yield Problem("UNREADABLE", f"{error.filename or data}: {error.strerror or error}")
 
 
-def _walk_files(root: str, below: str = "") -> t.Iterator[tuple[str, os.stat_result]]:
-    """Yield everything in a tree except its directories. Links are not followed."""
+def _walk_files(root: str, needed: t.Container[str], below: str = "") -> t.Iterator[tuple[str, os.stat_result | None]]:
+    """Yield everything in a tree except its directories. Links are not followed.
+
+    An unreadable path raises an error if it is ``needed``. Otherwise, it is yielded without a status.
+    """
     for name in sorted(os.listdir(os.path.join(root, below))):
-        status = os.lstat(os.path.join(root, below, name))
-        yield from _walk_files(root, f"{below}{name}/") if stat.S_ISDIR(status.st_mode) else [(below + name, status)]
+        path = below + name
+        try:
+            status = os.lstat(os.path.join(root, path))
+            yield from _walk_files(root, needed, f"{path}/") if stat.S_ISDIR(status.st_mode) else [(path, status)]
+        except OSError:
+            if path in needed:
+                raise
+            yield path, None
+
+
+def _find_intact_copies(entries: t.Sequence[BackupEntry]) -> t.Iterator[tuple[str, str]]:
+    """Yield the ID of each damaged backup that was shipped again, with the ID of its intact copy."""
+    intact = [entry for entry in entries if entry.verdict == "ok"]
+    by_content = {entry.content: entry.id for entry in intact if entry.content}
+    by_digest = {entry.manifest.digest: entry.id for entry in intact if entry.manifest}
+    for entry in entries:
+        copy = by_content.get(entry.content)
+        was_reported = entry.record.get("verdict") == "failed"
+        if entry.state == "failed" and not entry.foreign and was_reported:
+            # The manifest is unusable, so only the event log shows what the backup contained.
+            copy = by_digest.get(entry.record.get("digest") or "")
+        if copy and not entry.usable:
+            yield entry.id, copy
 
 
 def _hash_from_disk(path: str, verdict: BackupVerdict) -> str:
@@ -256,10 +289,7 @@ class Verification:
             return [entry.id for entry in reversed(entries) if entry.manifest]
         if self.request.ids:
             return self.request.ids
-        intact = {entry.content: entry.id for entry in entries if entry.content and entry.verdict == "ok"}
-        replaced = {
-            entry.id: intact[entry.content] for entry in entries if not entry.usable and entry.content in intact
-        }
+        replaced = dict(_find_intact_copies(entries))
         self.notes += [f"{name} is damaged and was shipped again as {copy}." for name, copy in replaced.items()]
         return [entry.id for entry in entries if entry.state != "incomplete" and entry.id not in replaced]
 
@@ -412,7 +442,11 @@ class Verification:
         verdict.published_at = manifest.published_at
         verdict.provenance = self._provenance(manifest)
         verdict.partial = not due and self.request.turns > 1
-        verdict.reasons += _list_differences(data, manifest, verdict)
+        extra: list[str] = []
+        verdict.reasons += _list_damage(data, manifest, verdict, extra)
+        if extra:
+            names = _format_first_names([repr(name) for name in extra])
+            self._doubt("EXTRA_FILE", f"{data} contains {names}, which the manifest does not list")
         if verdict.reasons:
             return
         if verdict.partial:

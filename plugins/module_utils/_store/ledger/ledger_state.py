@@ -451,6 +451,9 @@ class EventLogState:
 
         Releases up to 0.2 verified a backup's files in slices. A full set of slices without an intervening failure
         counts as one verification.
+
+        Releases up to 0.7 failed a backup for an extra file alone, and then skipped the check of its structure. Such an
+        event shows neither that the backup is damaged nor that it is intact.
         """
         for unchanged in list_unchanged_backups(event, self.backups):
             if self.backups[unchanged]["verdict"] == "ok":
@@ -458,6 +461,10 @@ class EventLogState:
         name = event.subject
         data = event.data
         good = data.get("verdict") == "ok"
+        if not good and data.get("codes") == ["EXTRA_FILE"]:
+            if self.backups.get(name, {}).get("verdict") == "ok":
+                self.backups[name]["verdict"] = "unverified"
+            return
         slices = self._slices.setdefault(name, [])
         if good and data.get("partial"):
             if slices is None or data.get("slice") is None:

@@ -211,6 +211,8 @@ def _choose_loss_remedy(goal: Goal, host: str, recovery: Cluster, loss: Unapprov
         remedy = f"correct {' and '.join(unreadable)} in the inventory, or specify the value on the command line"
     else:
         remedy = _advise_looking_elsewhere(loss)
+    if loss.newer and loss.newer.newest.is_damaged:
+        remedy = [remedies.VERIFY_AGAIN, *list_ways(remedy)]
     if omits_noted_choice(goal, recovery):
         return offer_both_ways(recovery.chosen, remedy)
     return remedy

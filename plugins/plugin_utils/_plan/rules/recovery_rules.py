@@ -10,13 +10,13 @@ import shlex
 import typing as t
 
 from ....module_utils._base.output.playbook_commands import build_rerun
-from ....module_utils._base.problems import DATA_LOSS, DELAY, OLDER_DATA, Fix, Risk, Way
+from ....module_utils._base.problems import DATA_LOSS, DELAY, OLDER_DATA, Fix, Risk, Way, list_ways
 from ....module_utils._cluster.parsers import versions
-from ..facts.backup_choice import choose_best_backup, find_restore_obstacle, may_try_backup
+from ..facts.backup_choice import choose_best_backup, find_restore_obstacle, may_try_backup, should_decrypt
 from ..facts.client_facts import find_sign_of_use
 from ..facts.site_facts import serves_clients
 from ..plan_types import Goal, Refusal, Step, join_names
-from ..site import NO_MAJORITY, Node, Site, Stage
+from ..site import NO_MAJORITY, Backup, Node, Site, Stage
 from . import remedies
 from .loss_wording import describe_choice
 from .newer_data import check_restart_from_own_backup, offer_both_ways
@@ -144,6 +144,42 @@ def backup_should_decrypt(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
 
 def _explain_no_usable_backup(goal: Goal, step: Step, site: Site) -> tuple[str, Fix]:
+    """Return the reason why none of the allowed backups can be restored on the host, together with the fix."""
+    allowed = [backup for backup in site.backups if goal.choice.allows(backup)]
+    if not allowed or not all(backup.is_damaged for backup in allowed):
+        return _add_damage(*_explain_no_decryption(goal, step, site), goal, step, site)
+    named = site.find_backup_with(goal.choice.content)
+    if named:
+        earlier = build_rerun(dsm_backup_id=f"before:{named.taken_text}")
+        otherwise = Way("if it is still damaged, choose an earlier backup", earlier)
+    else:
+        otherwise = Way(
+            "if no backup is intact, run ship_backups to fetch the backups again from the delivery host, or use the "
+            "second store"
+        )
+    return _describe_damage(allowed), [remedies.VERIFY_AGAIN, remedies.RERUN, otherwise]
+
+
+def _add_damage(why: str, remedy: Fix, goal: Goal, step: Step, site: Site) -> tuple[str, Fix]:
+    """Begin a reason and its fix with any damaged backups that would otherwise decrypt on the host."""
+    node = site.nodes[step.host]
+    damaged = [backup for backup in site.backups if backup.is_damaged and goal.choice.allows(backup)]
+    skipped = [backup for backup in damaged if should_decrypt(backup._replace(verified=True), node)]
+    if not skipped:
+        return why, remedy
+    return f"{_describe_damage(skipped)}. Apart from that, {why}", [remedies.VERIFY_AGAIN, *list_ways(remedy)]
+
+
+def _describe_damage(damaged: t.Sequence[Backup]) -> str:
+    if len(damaged) == 1:
+        return f"backup {damaged[0].name} cannot be restored, because the store reports that it is damaged"
+    return (
+        f"{len(damaged)} backups ({damaged[0].name} to {damaged[-1].name}) cannot be restored, because the store "
+        "reports that they are damaged"
+    )
+
+
+def _explain_no_decryption(goal: Goal, step: Step, site: Site) -> tuple[str, Fix]:
     """Return the reason why none of the allowed backups is expected to decrypt on the host, together with the fix."""
     host = step.host
     node = site.nodes[host]
@@ -248,11 +284,13 @@ def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     backup = site.find_numbered_backup(step.backup)
     others_tried = len(goal.choice.tried - {step.backup})
     if backup and not may_try_backup(backup, site.nodes[step.host], others_tried, goal.max_tries):
+        tried = [other for other in site.backups if other.number in goal.choice.tried]
+        verb = "restored" if any(other.is_damaged for other in tried) else "decrypted"
         why = (
-            f"none of the backups that were tried could be decrypted on {step.host}, and dsm_tries allows no more "
-            "attempts"
+            f"none of the backups that were tried could be {verb} on {step.host}, and dsm_tries allows no more attempts"
         )
-        yield Refusal("TOO_MANY_TRIES", step.host, why, "to try older backups, increase that limit")
+        why, remedy = _add_damage(why, "to try older backups, increase that limit", goal, step, site)
+        yield Refusal("TOO_MANY_TRIES", step.host, why, remedy)
 
 
 def host_can_restore(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

@@ -40,6 +40,11 @@ REPAIR_EVENT_LOG = (
     Way("repair the store's event log with the command that this playbook prints", build_command("verify_backups")),
     RERUN,
 )
+#: The command reads every backup, because the inventory's slice might skip the damaged ones.
+VERIFY_AGAIN = Way(
+    "verify the backups again. This reports any damage, and makes repaired backups usable again",
+    build_command("verify_backups", dsm_verify_slice="1/1"),
+)
 CHANGE_COPIES = Way(
     "replicate every keyspace to every node, as described in the vendor's FAQ \"How to perform Cassandra "
     'replication". When production moves to another site, dsm_replication_steps does this'

@@ -238,6 +238,31 @@ def test_an_id_means_that_backup() -> None:
     assert "it is damaged" in told(FAIL_OVER._replace(choice=BackupChoice(content="b2")), damaged)
 
 
+@pytest.mark.parametrize(
+    ("choice", "first", "blames_decryption"),
+    [
+        (BackupChoice(), backup(1, verified=False), False),
+        (BackupChoice(content="b2"), backup(1), False),
+        (BackupChoice(tried=frozenset({1, 2})), backup(1, verified=False), False),
+        (BackupChoice(), backup(1, failed_on=SEALED), True),
+    ],
+)
+def test_a_refusal_reports_damaged_backups_and_first_offers_to_verify_them(
+    choice: BackupChoice, first: Backup, blames_decryption: bool
+) -> None:
+    site = lost(first, backup(2, verified=False))
+    (refusal,) = build_plan(FAIL_OVER._replace(choice=choice), site).refusals
+    assert refusal.code == "NO_BACKUP" and "id2" in refusal.message and "damaged" in refusal.message
+    assert ("decrypt" in refusal.message) == blames_decryption
+    command = refusal.ways[0].command
+    assert command and (command.playbook, command.variables) == ("verify_backups", {"dsm_verify_slice": "1/1"})
+
+
+def test_damage_is_not_blamed_if_the_host_could_not_decrypt_the_backup_anyway() -> None:
+    (refusal,) = build_plan(Goal("fail_over", "s"), lost(backup(1), backup(2, verified=False))).refusals
+    assert refusal.code == "NO_BACKUP" and "damaged" not in refusal.message
+
+
 # -- unknown is neither yes nor no -------------------------------------------------------------------------------------
 
 
@@ -404,6 +429,13 @@ def test_a_node_that_was_never_prepared_is_told_so_and_promised_no_restore() -> 
 
 
 # -- the gate ----------------------------------------------------------------------------------------------------------
+
+
+def test_the_gate_first_offers_to_verify_a_newer_backup_that_is_damaged() -> None:
+    site = lost(backup(1), backup(9, verified=False), on_dr=RECOVERED, target_data_loss=7200)
+    (refusal,) = build_plan(OPEN, site).refusals
+    command = refusal.ways[0].command
+    assert "damaged" in refusal.message and command and command.playbook == "verify_backups"
 
 
 def test_a_run_restores_before_it_stops_at_the_gate_and_a_check_predicts_that() -> None:

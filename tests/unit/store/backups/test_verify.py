@@ -162,7 +162,66 @@ def test_files_that_are_missing_added_or_no_files(filler: Filler) -> None:
     (data[2] / "more.db").unlink()
     (data[2] / "more.db").symlink_to("data.db")
     shutil.rmtree(data[3])
-    assert codes(verify(filler)) == [["MISSING_FILE"], ["EXTRA_FILE"], ["NOT_A_FILE"], ["UNREADABLE"]]
+    result = verify(filler)
+    assert codes(result) == [["MISSING_FILE"], [], ["NOT_A_FILE"], ["UNREADABLE"]]
+    assert doubts(result) == ["EXTRA_FILE"]
+
+
+@pytest.mark.parametrize("stray", [".DS_Store", "@eaDir/backup.bin/thumbnail", "unreadable/file"])
+def test_an_extra_file_fails_the_run_but_not_the_backup(
+    filler: Filler, monkeypatch: pytest.MonkeyPatch, stray: str
+) -> None:
+    for name in fill(filler, "ok", "", "ok"):
+        path = filler.backups / name / "data" / stray
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(b"x")
+    failing(monkeypatch, os, "listdir", "/data/unreadable", errno.EACCES)
+    error = verify(filler, fails=True)
+    assert error.error_code == "EXTRA_FILE" and stray.split("/", maxsplit=1)[0] in error.msg and "Remove" in error.msg
+    assert [verdict_of(filler, index) for index in range(3)] == ["ok"] * 3
+    assert staging.find_newest_usable_backup(store_of(filler)) == filler.ids[-1]
+    prune(filler, keep=1, max_copies=2)
+    assert [entry.id for entry in store_of(filler).entries()] == filler.ids[1:], "pruning relies on them as before"
+
+
+def test_an_extra_file_hides_no_damage(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
+    fill(filler, "ok", files=(("backup.tar.gz", archive()[:9000]),))
+    fill(filler, "ok", files=(("tables/data.db", b"1"),))
+    for name in filler.ids:
+        (filler.backups / name / "data" / "Thumbs.db").write_bytes(b"x")
+    failing(monkeypatch, os, "listdir", "/data/tables", errno.EIO)
+    assert codes(verify(filler)) == [["TRUNCATED"], ["UNREADABLE"]]
+
+
+@pytest.mark.parametrize(
+    ("before", "found", "after"),
+    [
+        ("ok", ["EXTRA_FILE"], "unverified"),
+        ("", ["EXTRA_FILE"], "unverified"),
+        ("failed", ["EXTRA_FILE"], "failed"),
+        ("ok", ["CORRUPT", "EXTRA_FILE"], "failed"),
+    ],
+)
+def test_an_earlier_release_failed_a_backup_for_an_extra_file(
+    filler: Filler, before: str, found: list[str], after: str
+) -> None:
+    (name,) = fill(filler, before)
+    store_of(filler).ledger.append_all("old", [("verified", name, {"verdict": "failed", "codes": found})])
+    assert verdict_of(filler) == after
+    verify(filler, slice="1/1")
+    assert verdict_of(filler) == "ok"
+
+
+def test_a_backup_with_a_broken_manifest_stops_failing_once_it_was_shipped_again(filler: Filler) -> None:
+    same = (("backup.bin", b"same"),)
+    (broken,) = fill(filler, "ok", files=same)
+    other, copy = *fill(filler, "ok"), *fill(filler, "ok", files=same)
+    for name in (broken, other):
+        (filler.backups / name / "manifest.json").write_bytes(b"")
+    assert codes(verify(filler)) == [["EMPTY"], ["EMPTY"], []], "the damage is reported once"
+    result = verify(filler)
+    assert [verdict.id for verdict in result.verdicts] == [other, copy]
+    assert f"{broken} is damaged and was shipped again as {copy}." in result.notes
 
 
 # -- manifests and the event log ---------------------------------------------------------------------------------------
