@@ -187,7 +187,7 @@ def test_the_default_target_follows_the_schedule_and_no_outage_is_assumed(prepar
     prepared.wait(5 * HOUR)
     stopped = prepared.play("fail_over", dsm_disaster_at=" ", **OPENING)
     assert stopped.codes == {"NEWER_BACKUP"} and not prepared.served_by(), stopped.output
-    assert "(target: 2 h)" in stopped.field("Error") and "dsm_disaster_at" in stopped.field("Error")
+    assert "(target: 2 h)" in stopped.field("Error") and "dsm_disaster_at" in stopped.field("Next")
 
     played = prepared.play("fail_over", dsm_disaster_at=lost_at, **OPENING)
     assert played.code == 0 and prepared.served_by(), played.output
