@@ -189,7 +189,8 @@ def test_an_extra_file_is_not_replicated_and_does_not_hold_its_backup_back(store
     (name,) = stores.fill("ok")
     listed = tree(Path(stores.store("first").data_path(name)))
     Path(stores.store("first").data_path(name), ".DS_Store").write_bytes(b"x")
-    assert stores.do("backup_verify", "first").error_code == "EXTRA_FILE"
+    verified = stores.do("backup_verify", "first", report_only=True)
+    assert [reason["code"] for reason in verified.reasons] == ["EXTRA_FILE"]
     stores.run()
     assert tree(Path(stores.store().data_path(name))) == listed
 
