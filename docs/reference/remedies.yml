@@ -71,7 +71,7 @@ Refusals that you can override:
   LEDGER_MISSING: Run the `ledger` module on the store in the same play. If you have no store, override the refusal.
   LEDGER_ROLLED_BACK: >-
     Save the current `ledger.jsonl`, then replace it with the newest copy that you have. Do not use the file from the second store, because each store keeps
-    its own log.
+    its own log. If no copy contains the missing events, repair [the event log](../troubleshooting.md#the-event-log-is-damaged).
   MEMBERSHIP_CHANGING: Wait for the other run to finish. If that run was interrupted, rerun its command.
   MEMBERSHIP_UNKNOWN: Find out why the host's control plane is neither responding nor refusing connections.
   MEMBER_SILENT: Start the node. If you override the refusal instead, rerun `abort_recovery` when the node is reachable again.
@@ -223,7 +223,7 @@ Other refusals and errors:
   LEFTOVER: Check that this is the right host, then wipe it with the `cluster_reset` module. Never reset it manually.
   LISTED_TWICE: Delete or rename one of the two objects.
   LOCKED: Wait for the other run to finish.
-  LOST: Find out what deleted the backup. Then run the printed command, which records the loss.
+  LOST: If you have a copy of the missing files, put them back. Otherwise, find out what deleted them, and run the printed command to record the loss.
   MASTER_KEY: >-
     Run `ship_backups` after a scheduled backup, then run `rehearse`. Alternatively, use
     [`dsm_attested`](readiness.md#where-each-fact-comes-from) to declare that the node can decrypt these backups.

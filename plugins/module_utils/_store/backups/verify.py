@@ -373,10 +373,12 @@ class Verification:
         if lost := [entry.id for entry in absent if entry.state == "incomplete"]:
             whose = {"store": store.root, "cluster_id": store.identity.cluster_id}
             record = build_store_command("ledger", state="appended", kind="pruned", subject=lost[0], **whose)
-            remedy = Way(f"Find out what deleted it. Then record that {lost[0]} is gone", record)
-            self._doubt(
-                "LOST", f"{_format_first_names(lost)} was stored and never pruned, but no longer exists", remedy
-            )
+            ways = [
+                Way("If you have a copy of the store, put the missing files back"),
+                Way(f"Otherwise, find out what deleted them. Then record that {lost[0]} is gone", record),
+            ]
+            missing = "its manifest or its whole directory is missing"
+            self._doubt("LOST", f"{_format_first_names(lost)} was stored and never pruned, but {missing}", ways)
         if unknown := [
             entry.id for entry in entries if entry.manifest and not entry.record and store.has_manifest(entry.id)
         ]:

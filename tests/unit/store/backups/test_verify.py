@@ -347,7 +347,8 @@ def test_many_names_are_cut_short(filler: Filler, count: int, said: str) -> None
         shutil.rmtree(filler.backups / name)
     (lost,) = verify(filler, check=True).reasons
     names = ", ".join(filler.ids[: min(count, 5)])
-    assert lost.message == f"{names}{said} was stored and never pruned, but no longer exists."
+    missing = "its manifest or its whole directory is missing"
+    assert lost.message == f"{names}{said} was stored and never pruned, but {missing}."
 
 
 def test_what_is_wrong_stands_out_of_the_table(filler: Filler) -> None:
