@@ -38,6 +38,7 @@ Refusals that you can override:
   DATACENTER_MISSING: Set `dsm_datacenter` for the host.
   DROP_USER_TAKEN: Give each cluster [its own account](backups.md#one-account-per-cluster). Override the refusal only if no other cluster uses the account.
   EMPTY_PART: If the directory is meant to be empty, override the refusal.
+  EXTRA_FILE: Remove the file, and find out what is writing to the store. The backup can still be restored.
   FOREIGN_BACKUP: Choose a backup that was taken from this cluster.
   HALF_DONE: >-
     Fix the cause and rerun the command to repeat the restore. If DSM is running on the node, the run prints two commands: one keeps a cluster whose restore
