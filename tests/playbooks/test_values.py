@@ -36,7 +36,7 @@ def test_what_was_typed_is_checked_before_any_host_is_asked(site: Site) -> None:
     played = site.play("fail_over", **typed)
     assert played.code != 0 and played.calls == []
     assert {"HOST_UNKNOWN", "BACKUP_ID_INVALID", "TIME_INVALID"} <= played.codes
-    assert "you meant dr1" in played.field("Error")
+    assert "you meant dr1" in played.field("Next")
 
 
 def test_a_malformed_disaster_time_does_not_stop_cluster_status(site: Site) -> None:

@@ -34,7 +34,8 @@ def check_spare_count(known: ReadinessInput) -> Facts:
 def _find_obstacle(known: ReadinessInput, spare: StandbyHost) -> Problem | None:
     """Return the reason why a spare node could not join the cluster that a recovery would restore."""
     if spare.remedy:
-        return Problem("HOST_UNREACHABLE", f"{spare.name} could not be queried: {spare.silence}", spare.remedy)
+        # The summary states the cause in its list of such hosts.
+        return Problem("HOST_UNREACHABLE", f"{spare.name} could not be queried", spare.remedy)
     if not spare.state:
         return Problem("HOST_UNREACHABLE", f"{spare.name} is not responding", "start the host")
     refusals = known.chosen.host.list_join_refusals(spare) if known.chosen else []
