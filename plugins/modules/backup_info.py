@@ -149,6 +149,11 @@ packed:
   returned: brief is true
   type: str
   version_added: 0.2.0
+lost:
+  description: Private. The backups that were stored and never pruned, but have no usable manifest.
+  returned: brief is true
+  type: list
+  elements: dict
 incoming:
   description: IDs of unfinished transfers. They do not count as backups.
   returned: success

@@ -71,11 +71,24 @@ def plan_again(store: Path, params: dict[str, Any], seen: Any) -> dict[str, Any]
         reports["ledger"] = {"store1": log}
     if "catalogue" in log:
         reports["backup_info"] = {"store1": unpack_backups(log["catalogue"])}
-    return build_plan_result(params, seen._replace(reports=reports))
+    # Only in check mode does the first plan include the refusals that follow the restore.
+    return build_plan_result(params, seen._replace(reports=reports, given=seen.given._replace(check_mode=True)))
 
 
 def list_steps(planned: dict[str, Any]) -> list[str]:
     return [step["name"] for step in planned["steps"]]
+
+
+def check_older_data_is_reported(store: Path, path: Path, planned: dict[str, Any]) -> None:
+    """Check that a plan skips the newest backup only if it says so, and asks first if the data may be intact."""
+    newest = max(store.glob("*/backups/*"))
+    selects_newest = any(note.startswith(f"Selected backup {newest.name}") for note in planned["news"])
+    if selects_newest or "restore" not in list_steps(planned):
+        return
+    if path.parent.name == "data":
+        assert any(newest.name in note and "DAMAGED" in note for note in planned["news"]), planned["news"]
+    else:
+        assert any(f"{newest.name}/{path.name}" in refusal["message"] for refusal in planned["refusals"]), path
 
 
 def check_way_forward(store: Path, path: Path, params: dict[str, Any], seen: Any) -> None:
@@ -86,6 +99,7 @@ def check_way_forward(store: Path, path: Path, params: dict[str, Any], seen: Any
     planned = plan_again(store, params, seen)
     refusals = planned["refusals"]
     assert all(path.name in refusal["message"] for refusal in refusals), refusals
+    check_older_data_is_reported(store, path, planned)
     if REPAIR_EVENT_LOG[0] in (way for refusal in refusals for way in read_ways(refusal)):
         succeed("ledger", store, state="repaired")
     else:
@@ -132,6 +146,44 @@ def test_no_damaged_file_is_a_dead_end(prepared: GuideSite) -> None:
         shutil.copytree(intact, store)
         DAMAGE[damage](path)
         check_way_forward(store, path, params, seen)
+
+    shutil.rmtree(store)
+    shutil.copytree(intact, store)
+    newest = max(store.glob("*/backups/*"))
+    shutil.rmtree(newest)
+    (refusal,) = plan_again(store, params, seen)["refusals"]
+    assert f"{newest.name} on store1 is missing" in refusal["message"]
+
+
+@pytest.mark.slow(reason="test_no_damaged_file_is_a_dead_end has the refusal; this follows its advice")
+@pytest.mark.parametrize("way", ["put back", "ship again", "override"])
+def test_a_backup_without_its_manifest_is_not_skipped_in_silence(prepared: GuideSite, way: str) -> None:
+    prepared.wait(600)
+    prepared.deliver_scheduled("newest")
+    assert prepared.play("ship_backups").code == 0
+    manifest = max(prepared.file("store1", STORE).glob("*/backups/*/manifest.json"))
+    intact = manifest.read_bytes()
+    manifest.unlink()
+    manifest.write_bytes(b"")
+    assert prepared.play("verify_backups").code != 0
+    assert f"{manifest.parent.name}/manifest.json" in prepared.play("report_readiness").summary
+    prepared.lose_production()
+    prepared.world.hosts["landing"].alive = way == "ship again"
+    stopped = prepared.play("fail_over", **OPENING)
+    assert stopped.codes == {"NEWER_BACKUP"} and not prepared.served_by(), stopped.output
+    assert f"{manifest.parent.name}/manifest.json" in stopped.summary
+
+    if way == "override":
+        assert prepared.paste(stopped.command_with("dsm_accept=")).code == 0 and prepared.served_by()
+        return
+    if way == "put back":
+        manifest.write_bytes(intact)
+    assert prepared.paste(stopped.command_with("verify_backups" if way == "put back" else "ship_backups")).code == 0
+    played = prepared.play("fail_over", **OPENING)
+    if way == "put back":
+        played = prepared.paste(played.command_with("dsm_start_over"))
+    assert played.code == 0, played.output
+    assert "newest" in prepared.world.clusters[prepared.served_by()].keys
 
 
 @pytest.mark.slow(reason="test_no_damaged_file_is_a_dead_end plans the same stories")

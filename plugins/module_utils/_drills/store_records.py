@@ -17,6 +17,7 @@ from .._base.parsers.json_documents import parse_utc_time, serialise_problems
 from .._cluster.event_log import EventLog
 from .._cluster.log_records import FoldedLog
 from .._store.backups import freshness
+from .._store.backups.backup_listing import LostBackup
 from .._store.backups.backup_status import BackupEntry
 from .._store.bundles import list_bundles, read_bundle_states
 from .._store.metrics import read_last_policy
@@ -27,7 +28,7 @@ from .._store.retention.retention_notes import describe_history
 from .._store.retention.retention_policy import RetentionPlan
 from .._store.retention.space_forecast import count_days_of_space
 from .._store.store import ClusterStore
-from .._store.store_info import pack_backups_with_completeness
+from .._store.store_info import list_lost_backups, pack_backups_with_completeness
 from .drill_files import read_drills
 
 #: The archive of a recovery kit only counts if it has a checksum file, which is written last.
@@ -61,6 +62,7 @@ class StoreRecords(t.TypedDict):
     log: dict[str, t.Any]
     #: The packed catalogue, oldest first
     backups: str
+    lost: list[LostBackup]
     #: When a playbook last started a backup that has arrived
     last_started_backup: str
     #: Says which scheduled backup has not arrived
@@ -108,6 +110,7 @@ def read_store_records(
         folded=shorten_event_log(folded),
         log={"events": chain.count, "head": head, "problems": serialise_problems(chain.problems)},
         backups=pack_backups_with_completeness(store, entries, request.require),
+        lost=list_lost_backups(store, entries),
         last_started_backup=max((str(backup.get("snapshot_started") or "") for backup in started), default=""),
         late=[problem.message for problem in outdated if problem.code == "LATE"],
         history=describe_history(stored, now),

@@ -16,11 +16,13 @@ from .._base.output import tables
 from .._base.parsers.json_documents import serialise_problems
 from .._base.problems import Problem
 from . import packed_catalogue
+from .backups.backup_listing import LostBackup
 from .backups.backup_result import build_backup_result
 from .backups.backup_status import BackupEntry
+from .backups.manifest import BACKUP_ID
 from .bundles import check_required_bundles, read_bundle_states
 from .site_lag import list_site_statuses
-from .store import ClusterStore, read_store_identities
+from .store import MANIFEST, ClusterStore, read_store_identities
 
 #: Keys of the manifest in a list without details.
 _LISTED = ("sequence", "bytes", "version", "published_at", "snapshot_started")
@@ -51,15 +53,44 @@ def read_packed_store_info(root: str, cluster_id: str, fingerprint: str) -> dict
 
 def pack_store_info(stores: t.Sequence[ClusterStore]) -> dict[str, t.Any]:
     """Like :func:`read_packed_store_info`, but for stores that are already open, to avoid reparsing their logs."""
-    runs = [
-        run for store in stores for run in packed_catalogue.pack_backups(store.identity.cluster_id, store.entries())
-    ]
+    runs = []
+    lost = []
+    for store in stores:
+        entries = store.entries()
+        runs += packed_catalogue.pack_backups(store.identity.cluster_id, entries)
+        lost += list_lost_backups(store, entries)
     return {
         "clusters": [dataclasses.asdict(store.identity) for store in stores],
         "incoming": [name for store in stores for name in store.incoming()],
         "packed": json.dumps(runs, separators=(",", ":")),
+        "lost": lost,
         **{name: [] for name in ("backups", "sites", "table")},
     }
+
+
+def list_lost_backups(store: ClusterStore, entries: t.Sequence[BackupEntry]) -> list[LostBackup]:
+    """Return the backups that were stored and never pruned, but whose manifest is now missing or unusable."""
+    names = {*store.ledger.state().backups, *(entry.id for entry in entries)}
+    names -= {entry.id for entry in entries if entry.manifest}
+    # They are read again, because another run may have published or pruned them since ``entries`` was listed.
+    unpublished = sorted(filter(BACKUP_ID.match, names))
+    lost = []
+    for entry in store.entries(unpublished) if unpublished else ():
+        # Without a record, a directory that has no manifest is a transfer in progress.
+        is_missing = entry.state == "incomplete" and bool(entry.record)
+        if is_missing or entry.state == "failed":
+            directory = store.path_of(entry.id)
+            backup = LostBackup(
+                id=entry.id,
+                cluster_id=store.identity.cluster_id,
+                digest=entry.record.get("digest") or "",
+                fingerprint=entry.record.get("fingerprint") or "",
+                taken=list(entry.taken),
+                path=store.path_of(entry.id, MANIFEST) if os.path.isdir(directory) else directory,
+                is_missing=is_missing,
+            )
+            lost.append(backup)
+    return lost
 
 
 def pack_backups_with_completeness(

@@ -54,6 +54,7 @@ class ReadinessInput:
     folded: FoldedLog = field(default_factory=FoldedLog)
     log: Result = field(default_factory=dict)
     backups: t.Sequence[Result] = ()
+    lost: t.Sequence[Result] = ()
     last_started_backup: str = ""
     late: t.Sequence[str] = ()
     history: str = ""
@@ -147,7 +148,7 @@ class ReadinessInput:
         if self.site and self.log_head_of_site == self.log.get("head", ""):
             return self.site
         times = TimeSettings(self.rotated_at, format_utc_time(self.now), self.allowed_loss)
-        return build_site_from_store(self.folded, self.backups, times)
+        return build_site_from_store(self.folded, self.backups, times, self.lost)
 
     @functools.cached_property
     def dr_nodes(self) -> list[DrNodeCandidate]:
@@ -167,6 +168,20 @@ class ReadinessInput:
     def prepared(self) -> DrNodeCandidate | None:
         """The best DR node that can decrypt a backup, even if a refusal rules it out."""
         return self.chosen or next((dr_node for dr_node in self.dr_nodes if dr_node.backup), None)
+
+    @property
+    def unusable_backup(self) -> Backup | None:
+        """The newest of production's backups that a recovery would skip because it is damaged or lost."""
+        site = self.site_with_backups
+        chosen = self.chosen_backup
+        if not self.chosen or not chosen:
+            return None
+        damaged = [skipped.backup for skipped in self.chosen.skipped if skipped.backup.is_damaged]
+        # A copy that only the other store has lost does not affect a recovery from this store.
+        own = {entry["id"] for entry in self.lost}
+        lost = [backup for backup in site.lost_backups if backup.name in own and backup.number > chosen.number]
+        of_production = [backup for backup in (*damaged, *lost) if backup.cluster == site.production().cluster]
+        return max(of_production, key=lambda backup: backup.number, default=None)
 
     @property
     def data_loss(self) -> int | None:

@@ -156,7 +156,9 @@ def list_newer_backups(recovery: Cluster, site: Site) -> list[Backup]:
     origin = site.find_origin_backup(recovery)
     positions = {backup.content: index for index, backup in enumerate(site.backups)}
     generations = {accepted.cluster: accepted.generation for accepted in site.accepted()}
-    known = (*site.backups, *site.in_other_store, *(site.unshipped or ()), *recovery.passed_over)
+    # The restored backup itself may have been lost since the restore.
+    lost = [backup for backup in site.lost_backups if backup.name != origin.name]
+    known = (*lost, *site.backups, *site.in_other_store, *(site.unshipped or ()), *recovery.passed_over)
     foreign = [backup for backup in known if not _is_own_backup(backup, recovery)]
     return [backup for backup in foreign if _may_be_newer(backup, origin, positions, generations)]
 
@@ -195,6 +197,11 @@ def _may_be_newer(backup: Backup, origin: Backup, positions: dict[str, int], gen
         # The store's order is chronological, and stays correct after a clock has jumped.
         return positions[backup.content] > positions[origin.content]
 
+    # A lost backup has no position, and its time may come from a clock that was set back.
+    was_stored_later = backup.cluster == origin.cluster and backup.name > origin.name
+    if backup.lost_file and was_stored_later:
+        return True
+
     if not backup.taken or not origin.taken:
         return True
     return backup.taken.latest > origin.taken.latest
@@ -211,7 +218,10 @@ def measure_backup_gap(older: Backup, newer: Backup) -> float:
 
 
 def _is_left_to_try(backup: Backup, node: Node, site: Site) -> bool:
-    """Return whether a backup can still be fetched, or may decrypt on this node or on an empty node."""
+    """Return whether a backup can still be fetched or put back, or may decrypt on this node or on an empty node."""
+    if backup.lost_file:
+        # Its data may be intact, and only the operator knows whether there is a copy of the file.
+        return True
     is_unshipped = backup in (site.unshipped or ())
     if is_unshipped:
         return backup.can_be_fetched

@@ -331,6 +331,7 @@ class Site(t.NamedTuple):
     unshipped: tuple[Backup, ...] | None = ()  # deliveries missing from the store; None if their host is unreachable
     in_other_store: tuple[Backup, ...] = ()  # backups of which only the other store has a good copy
     other_store_group: str = ""
+    lost_backups: tuple[Backup, ...] = ()  # stored in any store and never pruned, but now without a usable manifest
     unread: tuple[str, ...] = ()  # descriptions of the stores and delivery hosts whose backups could not be listed
     staged: tuple[Backup, ...] = ()  # copies on hosts that have yet to restore them
     silent: frozenset[str] = NONE  # inventory hosts that have not reported

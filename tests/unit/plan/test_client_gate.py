@@ -231,6 +231,26 @@ def test_the_other_store_counts():
     assert client_gate.list_newer_backups(recovery(), site) == [backup(2)]
 
 
+@cases(
+    "lost is_asked",
+    {
+        "newer, although within the target": (backup(3), True),
+        "older": (backup(1), False),
+        "stored later, after the clock went back": (backup(3, hour=1), True),
+        "stored earlier, with newer data": (backup(1, hour=3), True),
+        "of an unknown cluster": (backup(3, of=""), True),
+        "the restored backup itself": (backup(2, hour=2.5)._replace(content="other"), False),
+    },
+)
+def test_a_lost_backup_may_be_intact(lost, is_asked):
+    lost = lost._replace(lost_file="manifest.json is missing")
+    cluster = recovery(restored="b2")
+    site = plan_sites.site(cluster, backups=[backup(2)], lost_backups=(lost,), target_data_loss=2 * HOUR)
+    loss = client_gate.find_unapproved_loss(cluster, site.nodes["d1"], None, site)
+    assert (loss and loss.newer.left_to_try) == ((lost,) if is_asked else OPEN)
+    assert client_gate.find_unapproved_loss(cluster, site.nodes["d1"], client_gate.ALL_TIME, site) is OPEN
+
+
 def test_what_was_seen_once_stays_known():
     assert ask(passed_over=(delivery(4),)) is OPEN
     assert ask(passed_over=(delivery(5),)) == (3, [])

@@ -64,6 +64,11 @@ def backup(number: int, taken: str, made_by: str = OLD, member: bool = False, **
     }
 
 
+def lost(number: int, **more: Any) -> dict[str, Any]:
+    place = {"cluster_id": "c1", "path": "/store/manifest.json", "is_missing": True}
+    return {"id": f"{number:08}-id", "digest": "", "fingerprint": "f" * 64, "taken": [0, 0], **place, **more}
+
+
 GOLDEN, SCHEDULED = backup(1, "2026-11-03T10:00:00Z", member=True), backup(2, "2026-12-22T01:13:00Z")
 DRILL = {
     "id": "drill-1",
@@ -143,6 +148,14 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
     "all is well": ({}, "ready", set()),
     "no backup": ({"backups": ()}, "not_ready", {"NO_BACKUP", "STALE"}),
     "only damaged ones": ({"backups": (backup(1, JOINED, verdict="failed"),)}, "not_ready", {"NO_BACKUP", "STALE"}),
+    "the newest is damaged": (
+        {"backups": (GOLDEN, SCHEDULED, backup(3, "2026-12-22T01:33:00Z", verdict="failed"))},
+        "at_risk",
+        {"DAMAGED"},
+    ),
+    "the newest is lost": ({"lost": (lost(3),)}, "at_risk", {"LOST"}),
+    "an older one is lost": ({"lost": (lost(0),)}, "ready", set()),
+    "the lost one was shipped again": ({"lost": (lost(3, digest="d2"),)}, "ready", set()),
     "the newest is suspect": (
         {"backups": (GOLDEN, SCHEDULED, backup(3, "2026-12-22T01:33:00Z", suspect=[{"message": "it is locked"}]))},
         "at_risk",

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Defines the records from which the controller builds the ``list_backups`` table. No side effects."""
+"""Defines the records in which the store describes its backups to the controller. No side effects."""
 
 from __future__ import annotations
 
@@ -27,6 +27,20 @@ class ListedBackup(t.TypedDict):
     verification: str
     #: Why the backup is kept. Empty if the retention variables are invalid.
     kept_because: str
+
+
+class LostBackup(t.TypedDict):
+    """A backup that was stored and never pruned, but has no usable manifest. Its data may be intact."""
+
+    id: str
+    cluster_id: str
+    #: These two are empty if the event log has no record of the backup.
+    digest: str
+    fingerprint: str
+    taken: list[float]
+    #: The manifest or, if the whole backup is gone, its directory
+    path: str
+    is_missing: bool
 
 
 class ListedCluster(t.TypedDict):

@@ -41,6 +41,7 @@ class Backup(t.NamedTuple):
     is_divergent: bool = False  # taken after its cluster was replaced, and not followed by a last backup
     staged_on: str = ""  # the host with a staged copy, if the backup is known only from that host
     given: BackupTime | None = None  # the time of its data, if its cluster never served clients
+    lost_file: str = ""  # which file is missing or unusable, if that keeps it out of its store's catalogue
 
     @property
     def taken_text(self) -> str:

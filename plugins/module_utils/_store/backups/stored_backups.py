@@ -20,6 +20,7 @@ from ..._cluster.log_records import AttemptRecord, SealRecord
 from ..._cluster.recorded_nodes import RecordedNodes, SealTarget
 from ..retention.pins import LAST_BACKUP
 from . import backup_time
+from .backup_listing import LostBackup
 from .backup_time import BackupTime
 from .known_backups import NO_TARGETS, Backup
 from .suspects import IN_DOUBT
@@ -94,6 +95,32 @@ def read_stored_backups(
             )
         found.append(backup)
     return tuple(_mark_divergent(found, log))
+
+
+def read_lost_backups(
+    by_host: t.Mapping[str, t.Iterable[LostBackup]], stored: t.Sequence[Backup], log: EventLog
+) -> tuple[Backup, ...]:
+    """Return the backups that the stores have lost, oldest first, unless ``stored`` has an undamaged copy.
+
+    :param by_host: the ``lost`` result of ``backup_info`` for each store
+    """
+    replaced = {key for backup in stored if not backup.is_damaged for key in (backup.content, backup.name)}
+    lost = [
+        Backup(
+            number=int(entry["id"][:8]),
+            cluster=entry["fingerprint"],
+            content=entry["digest"] or entry["id"],
+            taken=BackupTime(*entry["taken"]),
+            name=entry["id"],
+            lost_file=f"{entry['path']} on {host or 'the store'} is {'missing' if entry['is_missing'] else 'unusable'}",
+        )
+        for host, entries in by_host.items()
+        for entry in entries
+        if (entry["digest"] or entry["id"]) not in replaced
+    ]
+    last_backups = [backup for backup in stored if backup.is_last]
+    marked = _mark_divergent([*last_backups, *sorted(lost, key=lambda backup: backup.number)], log)
+    return tuple(backup for backup in marked if backup.lost_file)
 
 
 def _mark_divergent(backups: t.Sequence[Backup], log: EventLog) -> t.Iterator[Backup]:

@@ -18,6 +18,7 @@ from ....module_utils._store.backups.suspects import END_THE_DOUBT
 from ..._plan.facts.missing_backups import find_backup_obstacle
 from ..._plan.messages.backup_wording import explain_backup_obstacle
 from ..._plan.next_steps.work import Kind
+from ..._plan.rules.remedies import BACK_UP
 from ..findings import GOOD, UNKNOWN, Assurance, Evidence, Facts, Finding
 from ..readiness_input import ReadinessInput
 
@@ -62,6 +63,21 @@ def check_suspects(known: ReadinessInput) -> Facts:
         ways = END_THE_DOUBT
     evidence = Evidence(since=newest.taken_text or None)
     yield Finding("SUSPECT", Harm.NO_MARGIN, message, ways, subject=newest.name, evidence=evidence)
+
+
+def check_unusable_backups(known: ReadinessInput) -> Facts:
+    """Report a newer backup that a recovery would skip because it is damaged or lost."""
+    backup = known.unusable_backup
+    if not backup:
+        return
+    code = "LOST" if backup.lost_file else "DAMAGED"
+    why = backup.lost_file or "it has failed verification"
+    message = f"a recovery would skip a newer backup that is {code.lower()}: {backup.name}, because {why}"
+    ways = [
+        SHIP._replace(text="if the delivery host still has the backup, ship it again"),
+        BACK_UP._replace(text="otherwise, take a new backup"),
+    ]
+    yield Finding(code, Harm.NO_MARGIN, message, ways, subject=backup.name)
 
 
 def check_data_loss(known: ReadinessInput) -> Facts:
@@ -138,4 +154,4 @@ def check_integrity(known: ReadinessInput) -> Facts:
         yield Finding("INCOMPLETE", Harm.NO_MARGIN, f"a required part is missing: {lacks}", escrow, subject=name)
 
 
-CHECKS = (check_clock, check_suspects, check_data_loss, check_schedule, check_integrity)
+CHECKS = (check_clock, check_suspects, check_unusable_backups, check_data_loss, check_schedule, check_integrity)

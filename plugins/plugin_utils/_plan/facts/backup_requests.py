@@ -11,10 +11,11 @@ import re
 import typing as t
 
 from ....module_utils._base.errors import Refused, refuse_unless_accepted
-from ....module_utils._base.output.playbook_commands import build_rerun
+from ....module_utils._base.output.playbook_commands import build_command, build_rerun
 from ....module_utils._base.parsers.entered_times import TIME_FORM, parse_zoned_time
 from ....module_utils._base.problems import Problem, Problems, Way
 from ....module_utils._store.backups.manifest import BACKUP_ID
+from ..facts.lost_backups import PUT_BACK_LOST_FILE, describe_lost_backup
 from ..observe.host_reports import Result
 from ..observe.observed_backups import index_backup_digests
 from ..plan_types import NEWEST, BackupChoice
@@ -45,11 +46,11 @@ def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) 
     is_already_restored = any(cluster.content == name for cluster in site.clusters.values())
     if is_already_restored:
         return BackupChoice(content=name)
-    raise Refused(
-        f"Backup {name} is not in the backup store.",
-        "BACKUP_UNKNOWN",
-        "Specify 'latest', or a backup that the backup_info module lists.",
-    )
+    choose = Way("specify 'latest', or another backup. To list the stored backups", build_command("list_backups"))
+    if lost := next((backup for backup in site.lost_backups if backup.name == name), None):
+        ways = [PUT_BACK_LOST_FILE, choose._replace(text=f"otherwise, {choose.text}")]
+        raise Refused(f"{describe_lost_backup(lost)}.", "BACKUP_UNKNOWN", ways)
+    raise Refused(f"Backup {name} is not in the backup store.", "BACKUP_UNKNOWN", choose)
 
 
 def _asks_for_latest(wanted: str) -> bool:

@@ -40,6 +40,8 @@ class BackupObstacle(t.NamedTuple):
     host: str = ""
     #: The delivered backups that are missing from the store
     waiting: tuple[Backup, ...] = ()
+    #: Whether all of them were shipped before, but the stored copies are damaged or lost
+    were_shipped: bool = False
     #: Why the delivery directory cannot be read
     problem: Problem | None = None
 
@@ -52,7 +54,8 @@ def find_backup_obstacle(site: Site) -> BackupObstacle:
     waiting = _list_waiting_deliveries(site)
     shippable = tuple(backup for backup in waiting if backup.can_be_fetched)
     if shippable and not site.delivery_problems:
-        return BackupObstacle(BackupCause.NOT_SHIPPED, waiting=shippable)
+        were_shipped = all(_has_unusable_copy(delivery, site) for delivery in shippable)
+        return BackupObstacle(BackupCause.NOT_SHIPPED, waiting=shippable, were_shipped=were_shipped)
 
     production = site.production_cluster()
     was_queried = production is not None or is_production_silent(site)
@@ -77,6 +80,13 @@ def _list_waiting_deliveries(site: Site) -> tuple[Backup, ...]:
     """Return production's unshipped deliveries. Deliveries from other clusters are ignored."""
     production = site.production().cluster
     return tuple(backup for backup in site.unshipped or () if backup.cluster == production)
+
+
+def _has_unusable_copy(delivery: Backup, site: Site) -> bool:
+    """Return whether a damaged or lost backup has the same time as a delivery, whose checksum is not known yet."""
+    unusable = (*site.lost_backups, *(backup for backup in site.backups if backup.is_damaged))
+    times = [backup.taken.latest for backup in unusable if backup.taken]
+    return delivery.taken is not None and delivery.taken.latest in times
 
 
 def _awaits_backup_settings(production: Cluster, site: Site) -> bool:

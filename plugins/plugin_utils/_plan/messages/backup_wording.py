@@ -43,6 +43,9 @@ _FIXED_EXPLANATIONS = {
 
 def explain_backup_obstacle(obstacle: BackupObstacle) -> Problem:
     """Return the cause as a problem without a code. Its message is a complete sentence."""
+    if obstacle.were_shipped:
+        ship = Way("Check the store's disk. Then ship the backup again", _SHIP)
+        return Problem("", "The last delivery was shipped, but the stored copy is damaged or lost.", ship)
     if obstacle.cause is BackupCause.NOT_SHIPPED:
         count = len(obstacle.waiting)
         delivered = "1 backup that has" if count == 1 else f"{count} backups that have"

@@ -31,7 +31,11 @@ from ..site import Backup, Cluster, Node, Site
 
 def build_loss_record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict[str, t.Any]:
     """Return the event log's record of the newer backups that a restore skips."""
-    newer = list(list_skipped_backups(site, node, chosen.number, choice))
+    lost = [backup for backup in reversed(site.lost_backups) if backup.number > chosen.number]
+    newer = [SkippedBackup(backup, "LOST", backup.lost_file) for backup in lost]
+    newer += list_skipped_backups(site, node, chosen.number, choice)
+    if lost:
+        newer.sort(key=lambda other: -other.backup.number)
     return {
         "passed_over": [{"id": other.backup.name, "code": other.code, "why": other.why} for other in newer],
         "lost": _format_time_lost(chosen, newer) if newer else "",
@@ -162,7 +166,7 @@ def describe_restored_backup(goal: Goal, recovery: Cluster, site: Site) -> t.Ite
     backup = site.find_backup_with(recovery.restored)
     if backup and not goal.start_over and not goal.choice.tried:
         yield describe_existing_restore(goal.host, recovery, site)
-        newer = [other for other in list_newer_backups(recovery, site) if other.name]
+        newer = [other for other in list_newer_backups(recovery, site) if other.name and not other.lost_file]
         # A refusal by the client gate already reports this.
         if newer and recovery.backup_was_chosen and not find_data_loss(goal, goal.host, recovery, site):
             later = format_time_between(backup, newer[-1])

@@ -19,7 +19,12 @@ from ....module_utils._base.reasons import read_failure_reasons
 from ....module_utils._cluster.event_log import EventLog
 from ....module_utils._cluster.log_records import FoldedLog
 from ....module_utils._store.backups.backup_time import BackupTime
-from ....module_utils._store.backups.stored_backups import NO_TIMES, TimeSettings, read_stored_backups
+from ....module_utils._store.backups.stored_backups import (
+    NO_TIMES,
+    TimeSettings,
+    read_lost_backups,
+    read_stored_backups,
+)
 from ....module_utils._store.rehearsal_progress import RunningRehearsal
 from ..site import (
     CONFIG,
@@ -77,18 +82,21 @@ def build_observed_site(
     return _SiteBuilder(tuple(hosts), reports, store, times, this_run).site(frozenset(unset), production)
 
 
-def build_site_from_store(folded: FoldedLog, backups: t.Iterable[Result], times: TimeSettings = NO_TIMES) -> Site:
+def build_site_from_store(
+    folded: FoldedLog, backups: t.Iterable[Result], times: TimeSettings = NO_TIMES, lost: t.Iterable[Result] = ()
+) -> Site:
     """Return the site according to the store alone, without querying any host.
 
     :param folded: the state of the store's event log
     :param backups: the ``backups`` result of ``backup_info``
+    :param lost: its ``lost`` result
     """
     reports = ModuleReports(
         cluster_info={},
         backup_ship={},
         health_info={},
         ledger={"": {"folded": folded}},
-        backup_info={"": {"backups": list(backups)}},
+        backup_info={"": {"backups": list(backups), "lost": list(lost)}},
     )
     return build_observed_site((), reports, times=times)
 
@@ -143,6 +151,7 @@ class _SiteBuilder:
             clusters=clusters,
             store=self._store(clusters),
             in_other_store=tuple(self._list_other_store()),
+            lost_backups=self._list_lost_backups(),
             staged=tuple(self._staged(clusters)),
             unshipped=read_unshipped_backups(deliveries, self._log, self._known) if was_shipped_to else (),
             silent=frozenset(host.name for host in self._hosts if host.name not in self._cluster_on),
@@ -268,6 +277,14 @@ class _SiteBuilder:
                 catalogue = [entry for entry in result.get("backups") or () if entry.get("cluster_id") == cluster_id]
                 there = read_stored_backups(catalogue, self._log, self._known, self._sources.times)
                 yield from (backup for backup in there if backup.content not in good_here)
+
+    def _list_lost_backups(self) -> tuple[Backup, ...]:
+        cluster_id = self._sources.ledger.get("cluster_id")
+        by_host = {
+            host: [entry for entry in result.get("lost") or () if cluster_id in (None, entry["cluster_id"])]
+            for host, result in self._reports["backup_info"].items()
+        }
+        return read_lost_backups(by_host, self._sources.backups, self._log)
 
     def _staged(self, clusters: t.Mapping[str, Cluster]) -> t.Iterator[Backup]:
         """Yield the backups staged on hosts. A wipe deletes them, so they count only if no wipe is needed first."""

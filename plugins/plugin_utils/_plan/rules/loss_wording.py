@@ -13,6 +13,7 @@ from ....module_utils._store.backups.freshness import format_age
 from ..client_gate import SETTINGS, DataAge, NewerData, UnapprovedLoss, measure_backup_gap, read_allowed_loss
 from ..facts.backup_choice import find_restore_obstacle
 from ..facts.disaster_time import find_reported_disaster_time
+from ..facts.lost_backups import describe_lost_backup
 from ..site import Backup, Cluster, Node, Site
 
 
@@ -105,6 +106,9 @@ def _describe_newer_data(restored: Backup, newer: NewerData, node: Node, site: S
         newest = max(certain, key=lambda backup: (measure_backup_gap(restored, backup), backup.number))
         gap = format_gap(measure_backup_gap(restored, newest))
         sentences += [_describe_newest(newest, node, site), f"This loses {gap} {_format_target(restored, site)}"]
+        lost = [backup for backup in certain if backup.lost_file]
+        if lost and not newest.lost_file:
+            sentences.insert(1, describe_lost_backup(lost[-1]))
     if doubtful:
         where = f"The store has {doubtful[-1].name}," if doubtful[-1].name else "This run will take"
         sentences += [
@@ -119,6 +123,8 @@ def _describe_newest(backup: Backup, node: Node, site: Site) -> str:
     taken = backup.taken_text or "an unknown time"
     if backup in (site.unshipped or ()) and backup.can_be_fetched:
         return f"A backup from {taken} is waiting on the delivery host"
+    if backup.lost_file:
+        return describe_lost_backup(backup)
     if backup in site.in_other_store:
         return f"The other store has {backup.name}"
     if backup not in site.backups:

@@ -25,6 +25,7 @@ from ..client_gate import (
     measure_backup_gap,
 )
 from ..facts.backup_choice import choose_best_backup, decrypts_no_backup, should_decrypt
+from ..facts.lost_backups import advise_on_lost_backup
 from ..facts.site_facts import serves_clients
 from ..plan_types import Goal, Refusal, name_origin
 from ..site import Backup, Cluster, Site, Stage
@@ -174,7 +175,7 @@ def check_rehearsal_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> list
     is_within_target = loss.newer.seconds <= site.target_data_loss
     if is_within_target:
         return []
-    is_fault_of_backup = loss.newer.newest.is_damaged or loss.newer.newest.suspect
+    is_fault_of_backup = loss.newer.newest.is_damaged or loss.newer.newest.suspect or loss.newer.newest.lost_file
     if is_fault_of_backup:
         advice = Way("find out what is wrong with the newer backups", build_command("verify_backups"))
     else:
@@ -196,7 +197,8 @@ def _restrict_to_rehearsal_candidates(rehearsal: Cluster, site: Site) -> Site:
     # A rehearsal never prefers a replaced cluster's backup to a production backup.
     relevant_clusters = (site.production().cluster, site.find_origin_backup(rehearsal).cluster)
     backups = tuple(backup for backup in site.backups if backup.cluster in relevant_clusters)
-    return site._replace(store=site.store._replace(backups=backups))
+    lost = tuple(backup for backup in site.lost_backups if backup.cluster in relevant_clusters)
+    return site._replace(store=site.store._replace(backups=backups), lost_backups=lost)
 
 
 # -- advice on losing less data ----------------------------------------------------------------------------------------
@@ -253,6 +255,8 @@ def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: New
     """Return a fix that restores the best of the newer backups that have not been tried yet."""
     production = site.production().cluster
     better = max(reversed(newer.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
+    if better.lost_file:
+        return advise_on_lost_backup(site)
     if better in site.in_other_store:
         return Way("to continue with the other store", build_rerun(dsm_store_group=site.other_store_group))
     has_production_data = site.find_origin_backup(recovery).cluster == production
