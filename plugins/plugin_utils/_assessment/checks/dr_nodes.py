@@ -120,8 +120,9 @@ def check_reachability(known: ReadinessInput) -> Facts:
             problem = "was not checked: this inventory does not list it as a DR node"
             way = Way(f"use its cluster's inventory, which must list {name} as a DR node")
         elif host.remedy:
-            problem = f"could not be queried: {host.silence}"
-            way = Way(f"for {name}: {host.remedy}")
+            # The summary states the cause in its list of such hosts, and prints an identical step only once.
+            problem = "could not be queried"
+            way = Way(host.remedy)
         elif not host.state:
             problem = f"is not responding: {host.silence or 'cause unknown'}"
             ping = AnsibleCommand("", ad_hoc=f"-m ping {shlex.quote(name)}")
