@@ -41,7 +41,8 @@ def command(world: World, argv: Sequence[str]) -> str:
     if program == "id":
         return "0"
     if any("SSH_CONNECTION" in word for word in words):
-        return f"{world.hosts['localhost'].address} 50000 {world.hosts[world.here].address} 22"
+        user = "0\n" if words[-1].startswith("id -un") else ""
+        return f"{user}{world.hosts['localhost'].address} 50000 {world.hosts[world.here].address} 22"
     if program == "ssh-keyscan":
         return scan_host_key(world, words[-1], int(words[words.index("-p") + 1]))
     if any("/proc/$PPID/exe" in word for word in words):

@@ -37,7 +37,7 @@ def list_store_routes(
 ) -> list[Route]:
     """Return the possible routes to a node. Its own addresses come first, because they are valid on any host.
 
-    :param session: the result of printing ``SSH_CONNECTION`` on the node
+    :param session: the result of a command on the node whose last line of output is ``SSH_CONNECTION``
     :param remote_port: Ansible's port for hosts that do not have their own
     :param address: the operator's choice, which replaces all other addresses, or ""
     :param port: the operator's choice, which replaces all other ports, or 0
@@ -46,7 +46,7 @@ def list_store_routes(
     default_address = cluster_address or given.get("inventory_hostname")
     ansible_address = given.get("ansible_ssh_host") or given.get("ansible_host") or default_address
     ansible_port = given.get("ansible_ssh_port") or given.get("ansible_port") or remote_port or _SSH_PORT
-    sshd_address, sshd_port = _parse_session(str(session.get("stdout") or ""))
+    sshd_address, sshd_port = _parse_session(str(session.get("stdout") or "").rpartition("\n")[2])
     possible = [
         (sshd_address, sshd_port),
         (names.parse_address(cluster_address) or cluster_address, sshd_port or ansible_port),

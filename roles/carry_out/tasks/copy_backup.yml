@@ -17,24 +17,15 @@
   register: __carry_out_public_key
 
 # Run on the node, because the user may be set in the inventory, on the command line, in AWX or in an SSH configuration.
-- name: Find the user that Ansible logs in as
+# An alias, a tunnel or a port in the controller's SSH configuration is not valid on the store.
+- name: Find the user, address and port of Ansible's connection to the node
   ansible.builtin.command:
-    argv: [id, -un]
+    argv: [sh, -c, id -un && echo "$SSH_CONNECTION"]
     stdin: ''
   vars:
     ansible_become: false
   changed_when: false
   register: __carry_out_login
-
-# An alias, a tunnel or a port in the controller's SSH configuration is not valid on the store.
-- name: Find the address and port at which the node accepted Ansible's connection
-  ansible.builtin.command:
-    argv: [sh, -c, echo "$SSH_CONNECTION"]
-    stdin: ''
-  vars:
-    ansible_become: false
-  changed_when: false
-  register: __carry_out_session
 
 - name: Test the possible routes from the store to the node
   kmsops.fortanix_dsm.lenient_command:
