@@ -8,6 +8,7 @@ out the list of tasks and other usual lines.
 
 from __future__ import annotations
 
+import getpass
 import os
 import re
 import shutil
@@ -70,6 +71,7 @@ FIRST_IN_A_DISASTER = ("cluster_status", "fail_over", "report_readiness", "ship_
 ONLY_WORDING = pytest.mark.slow(reason="the run cannot change any host, so only its wording is compared")
 #: Patterns of text that differs in each run, with a fixed replacement.
 VARYING = (
+    (rf"started by {re.escape(getpass.getuser())}\b", "started by root"),
     (r"recovery-kit-[\d-]{11}[0-9a-f]{8}", "recovery-kit-2030-01-01-01234567"),
     (r"\(\d+ MiB\)", "(14 MiB)"),
     (r"\d{8}T\d{6}Z", "20300101T000000Z"),
@@ -140,7 +142,9 @@ def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:
     assert not any(line.endswith("...") for line in summary), text
     for line in summary:
         if "ansible-playbook -i" in line:
-            assert re.fullmatch(r"    ansible-playbook -i \S+ \S+( -e \S+=\S*[^\s.,;]| --check)*", line), text
+            assert re.fullmatch(
+                r"    ansible-playbook -i \S+ \S+( -e \S+=\S*[^\s.,;]| -e '\{[^']*\}'| --check)*", line
+            ), text
             assert "-i inventory " not in line and not re.search(r"(rehearse|prepare_dr_node|fail_over)$", line), text
     assert "Traceback" not in text and "Unknown error" not in text
     assert not re.search(r"(?m)^(ok|changed): .* => \{", text), f"a result is printed as JSON: {text}"

@@ -91,16 +91,26 @@ def _abbreviate(entries: t.Sequence[Entry]) -> list[Entry]:
 
 
 def _list_fixes(problems: t.Sequence[Problem]) -> list[Way]:
-    """Return each distinct fix once. If there are several, each begins with the codes that it resolves."""
-    codes = group_by_key((problem.ways, problem.code) for problem in problems if problem.ways)
-    has_several_codes = len({problem.code for problem in problems if problem.ways}) > 1 and len(codes) > 1
-    ways = []
-    for (first, *others), resolved in codes.items():
+    """Return each distinct fix once. If there are several, each begins by naming the problems that it resolves."""
+    fixes = group_by_key((problem.ways, problem) for problem in problems if problem.ways)
+    ways: list[Way] = []
+    reruns = []
+    for (first, *others), resolved in fixes.items():
         # A manual step or a condition names its hosts, which is enough to find its error.
-        needs_label = has_several_codes and all(resolved) and not first.first and not first.condition
-        label = f"{', '.join(dict.fromkeys(resolved))}: " if needs_label else ""
+        needs_label = len(fixes) > 1 and all(one.code for one in resolved) and not first.first and not first.condition
+        names = dict.fromkeys(_name_problem(one, problems) for one in resolved)
+        label = f"{', '.join(names)}: " if needs_label else ""
         ways += [first._replace(text=label + first.text), *others]
-    return ways
+        if ways[-1].command == _RERUN.command:
+            # A rerun is of no use until the other problems have been fixed too.
+            reruns.append(ways.pop())
+    return [*ways, *reruns]
+
+
+def _name_problem(problem: Problem, problems: t.Iterable[Problem]) -> str:
+    """Return a problem's code, unless that code also has another fix."""
+    is_ambiguous = any(other.code == problem.code and other.ways not in ((), problem.ways) for other in problems)
+    return (problem.subject or problem.message.rstrip(".")) if is_ambiguous else problem.code
 
 
 def _select_confirmations(problems: t.Sequence[Problem]) -> list[Way]:

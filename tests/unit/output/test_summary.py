@@ -167,6 +167,16 @@ def test_an_override_in_the_fix_for_a_whole_failure_is_not_a_next_step() -> None
     assert ([way.command for way in fields["next"]], fields["override"]) == ([None, RERUN], [wipe])
 
 
+def test_fixes_with_one_code_name_their_own_problems() -> None:
+    missing = [Problem("MISSING", "A is empty", "set it to x"), Problem("MISSING", "why", "set it to y", subject="B")]
+    assert summarise(refuse(*missing), "dr1")["next"] == [Way("A is empty: set it to x"), Way("B: set it to y")]
+
+
+def test_the_rerun_follows_the_fixes_of_all_errors() -> None:
+    down = [Problem("DOWN", host, [f"start {host}", Way("then rerun", RERUN)]) for host in ("a1", "a2")]
+    assert [way.command for way in summarise(refuse(*down), "dr1")["next"]] == [None, None, RERUN]
+
+
 def test_a_shared_fix_is_printed_once() -> None:
     assert summarise(refuse(HARD, Problem("NOT_KNOWN", "why", HARD.ways)), "dr1")["next"] == list(HARD.ways)
 
