@@ -12,13 +12,14 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from dsm_api import Site
+from dsm_api import Site, make_certificates
 
 PROGRAM = Path(__file__).resolve().parents[2] / "build" / "sdkms-cli" / "bin" / "sdkms-cli"
 
 
 @pytest.mark.skipif(not PROGRAM.exists(), reason="sdkms-cli is not installed")
 def test_the_vendors_client_reads_without_quorum_and_writes_with_it(tmp_path: Path) -> None:
+    make_certificates(tmp_path, strict=True)
     site = Site(tmp_path).open().with_app()
     environ = {**os.environ, "SDKMS_CLI_TOKEN_FILE": str(tmp_path / "token"), "FORTANIX_API_KEY": site.api_key}
     server = ["--api-endpoint", f"https://127.0.0.1:{site.port}", "--ssl-ca-cert", site.ca_path]

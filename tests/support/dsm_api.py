@@ -130,28 +130,30 @@ def make_certificates(
     ca_days: tuple[int, int] = (-30, 30),
     host: str = HOST,
     critical: bool = True,
+    strict: bool = False,
 ) -> None:
     """Create a CA and a server certificate for ``host``: ca.crt, api.crt, api.key. Validity is in days from today.
-    ``critical``: mark the CA's basic constraints as critical, as the standard requires. Older scripts do not."""
+    ``critical``: mark the CA's basic constraints as critical, as the standard requires. Older scripts do not.
+    ``strict``: add the extensions that Python 3.13 and later require by default."""
     now = datetime.datetime.now(datetime.UTC)
     start, end, ca_start, ca_end = (now + datetime.timedelta(days=day) for day in (*days, *ca_days))
     ca_key, key = ec.generate_private_key(ec.SECP256R1()), ec.generate_private_key(ec.SECP256R1())
     ca_name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "Test CA")])
-    ca = (
-        x509.CertificateBuilder(ca_name, ca_name, ca_key.public_key(), x509.random_serial_number(), ca_start, ca_end)
-        .add_extension(x509.BasicConstraints(True, None), critical=critical)
-        .sign(ca_key, hashes.SHA256())
-    )
+    ca = x509.CertificateBuilder(ca_name, ca_name, ca_key.public_key(), x509.random_serial_number(), ca_start, ca_end)
+    ca = ca.add_extension(x509.BasicConstraints(True, None), critical=critical)
     name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, host)])
     names = [x509.DNSName(host), x509.DNSName("localhost"), x509.IPAddress(ipaddress.ip_address("127.0.0.1"))]
-    leaf = (
-        x509.CertificateBuilder(ca_name, name, key.public_key(), x509.random_serial_number(), start, end)
-        .add_extension(x509.SubjectAlternativeName(names), critical=False)
-        .sign(ca_key, hashes.SHA256())
-    )
+    leaf = x509.CertificateBuilder(ca_name, name, key.public_key(), x509.random_serial_number(), start, end)
+    leaf = leaf.add_extension(x509.SubjectAlternativeName(names), critical=False)
+    if strict:
+        signs_certificates = x509.KeyUsage(*[False] * 5, True, *[False] * 3)
+        ca = ca.add_extension(signs_certificates, critical=True)
+        ca = ca.add_extension(x509.SubjectKeyIdentifier.from_public_key(ca_key.public_key()), critical=False)
+        issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(ca_key.public_key())
+        leaf = leaf.add_extension(issuer, critical=False)
     pem = serialization.Encoding.PEM
-    (directory / "ca.crt").write_bytes(ca.public_bytes(pem))
-    (directory / "api.crt").write_bytes(leaf.public_bytes(pem))
+    (directory / "ca.crt").write_bytes(ca.sign(ca_key, hashes.SHA256()).public_bytes(pem))
+    (directory / "api.crt").write_bytes(leaf.sign(ca_key, hashes.SHA256()).public_bytes(pem))
     (directory / "api.key").write_bytes(
         key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
     )
