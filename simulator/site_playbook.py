@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import gc
+import multiprocessing.connection
 import os
 import socket
 import sys
@@ -57,6 +58,9 @@ def simulate(shortcuts: bool = False, guard: Callable[[str, tuple[Any, ...]], No
     # A run is too short to need garbage collection, which would also make each worker copy all memory.
     gc.disable()
     site_clock.install()
+    if sys.platform == "linux":
+        # ansible-core 2.22 opens a socket in TMPDIR, but a site's path can be too long for a socket's address.
+        multiprocessing.connection.arbitrary_address = lambda _family: f"\0site-{os.urandom(8).hex()}"
     if shortcuts:
         site_shortcuts.install()
     from ansible.executor.playbook_executor import PlaybookExecutor
