@@ -23,7 +23,10 @@ from model.story import ATTESTED, Outcome
 from model.world import BALANCER, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import AnsibleCommand
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import (
+    YOUR_NAME,
+    AnsibleCommand,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import OLDER_DATA, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Work, select_next_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Refusal
@@ -264,13 +267,22 @@ def _amend_command(pasted: Pasted, outcome: Outcome) -> Pasted:
     if outcome.why == "SERVICE_LEADS_HERE" and outcome.remedy and _was_led_early(outcome.remedy.hosts, outcome.world):
         return pasted._replace(accept=pasted.accept | {outcome.why})
     if kept := list_manual_restores(outcome):
-        return pasted._replace(accept=pasted.accept | kept)
+        return _add_overrides(pasted, kept)
     can_start_over = any(one.code == "NOT_SERVING" and remedies.GIVE_UP in one.ways for one in outcome.refusals)
     if can_start_over and pasted.command.playbook == "fail_over":
         return pasted._replace(accept=pasted.accept | ATTESTED, start_over=True)
     if any(refusal.is_hard or _is_futile(refusal, outcome.world) for refusal in outcome.refusals):
         return pasted
-    return pasted._replace(accept=pasted.accept | {refusal.token for refusal in outcome.refusals})
+    return _add_overrides(pasted, {refusal.token for refusal in outcome.refusals})
+
+
+def _add_overrides(pasted: Pasted, tokens: set[str]) -> Pasted:
+    """Return a command with more overrides. The printed command that keeps a manual restore also redirects clients."""
+    command = pasted.command
+    if command.playbook == "fail_over" and any(token.startswith("HALF_DONE:") for token in tokens):
+        opening = {"dsm_open_service": "true", "dsm_accepted_by": YOUR_NAME}
+        command = command._replace(variables={**command.variables, **opening})
+    return pasted._replace(command=command, accept=pasted.accept | tokens)
 
 
 def _was_led_early(host: str, world: World) -> bool:

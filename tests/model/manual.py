@@ -58,6 +58,7 @@ class Operator(NamedTuple):
             When.WANTS_FAILBACK: lambda: self.wants_failback and self.lost.isdisjoint(condition.hosts),
             When.NOT_TESTED: lambda: False,
             When.RESTORED_MANUALLY: lambda: is_serving and bool(world.clusters[cluster].restored),
+            When.RESTORED_AND_STAYS_DOWN: lambda: stays_down and _has_finished_failed_restore(world),
         }
         return answers[condition.when]()
 
@@ -152,6 +153,11 @@ def lead_clients_to_production(world: World) -> World:
 def _find_hosts(world: World, names: Iterable[str]) -> list[Host]:
     machines = (world.inventory.get(name, name) for name in names)
     return [world.hosts[machine] for machine in machines if machine in world.hosts]
+
+
+def _has_finished_failed_restore(world: World) -> bool:
+    failed = (host for host in world.hosts.values() if host.journal and host.journal["state"] == "failed")
+    return any(host.up and host.cluster and world.clusters[host.cluster].restored for host in failed)
 
 
 def _was_replaced(world: World, cluster: str) -> bool:

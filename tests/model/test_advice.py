@@ -270,6 +270,18 @@ MISADVISED = {
     "a blocked failover, and another DR node that is lost": (
         "prepare d2; no command to redirect clients; follow advice without a1,a2,a3,d1"
     ),
+    "a manual restore beside a surviving member": (
+        f"prepare d1; power lost at A; {RESTORE_FAILS}; a3 returns; follow advice without a1,a2"
+    ),
+    "a manual restore beside a surviving member, and no command to redirect clients": (
+        f"prepare d1; power lost at A; {RESTORE_FAILS}; a3 returns; fail_over d1; no command to redirect clients; "
+        "follow advice without a1,a2"
+    ),
+    "a stranger on the first day, and an empty dsm_nodes": "inventory without A; somebody uses d2; follow advice",
+    "clients on a former production cluster that the inventory lacks": (
+        f"prepare d1; ship; power lost at A; {REDIRECT_FAILS}; {OPEN}; power back at A; inventory without A; "
+        "follow advice and fail back"
+    ),
 }
 
 

@@ -32,6 +32,7 @@ class When(enum.Enum):
     WANTS_FAILBACK = enum.auto()  # the operator wants production to return to the hosts now
     NOT_TESTED = enum.auto()  # ``test_dr_node`` has not passed on the host
     RESTORED_MANUALLY = enum.auto()  # a failed restore on the hosts has been finished, and clients are using it
+    RESTORED_AND_STAYS_DOWN = enum.auto()  # a failed restore has been finished, and the hosts will not return in time
 
 
 _CONDITIONS = {
@@ -51,6 +52,7 @@ _CONDITIONS = {
     When.WANTS_FAILBACK: "if you want to fail back to {hosts} now",
     When.NOT_TESTED: "if test_dr_node has not passed on {hosts} yet",
     When.RESTORED_MANUALLY: "if the restore on {hosts} was completed manually and clients are using that cluster",
+    When.RESTORED_AND_STAYS_DOWN: "if the restore was completed manually and {hosts} will not return in time",
 }
 
 

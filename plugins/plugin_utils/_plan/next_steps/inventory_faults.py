@@ -91,7 +91,11 @@ def _find_unlisted_move_hosts(situation: Situation) -> Work | None:
 def _find_unidentified_production(situation: Situation, has_other_clusters: bool) -> Work | None:
     """Return a work item if production cannot be identified from either the records or the service name."""
     site = situation.site
-    if not situation.production_hosts and not has_other_clusters:
+    running = site.production_with_quorum()
+    is_recorded = site.store is not None and site.store.knows(situation.production.name)
+    # Any cluster on a standby host would pass for production, and ``discover`` has no record to correct the groups by.
+    is_only_assumed = running is not None and not running.generation and not is_recorded and not situation.groups.nodes
+    if is_only_assumed or (not situation.production_hosts and not has_other_clusters):
         finding = "Cannot tell which hosts are production: dsm_nodes is empty, and no record lists them."
         return _build_fault((), finding, [Way(first=(ManualStep(Action.LIST_AS_PRODUCTION),))], situation)
     listed = tuple(situation.groups.nodes)

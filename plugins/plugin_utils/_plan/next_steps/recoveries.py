@@ -98,10 +98,22 @@ def _add_ways_during_outage(work: Work, begun: ClusterOverview, situation: Situa
     resume = _leave_cluster_if_needed(build_failover_way(begun, situation), begun, situation)
     # A failover wipes only its own host before it retries, so the other hosts would still list that host.
     is_still_listed = any(blocker.code == "STILL_LISTED" for blocker in plan_way(resume, situation).blocked)
-    last_ways = [resume]
+    last_ways = [*_list_ways_past_survivors(begun, situation), resume]
     if is_still_listed and len(begun.hosts) > 1:
         last_ways = [*_list_ways_to_keep_manual_restore(begun, situation), _build_clearing_way(begun, situation)]
     return replace(work, ways=(*_list_ways_to_prepared_nodes(begun, situation), *last_ways), cautions=tuple(cautions))
+
+
+def _list_ways_past_survivors(begun: ClusterOverview, situation: Situation) -> list[Way]:
+    """Return the way for a failed restore that may have been completed manually while old nodes are still running.
+
+    Only the run that redirects clients can keep such a cluster, and the old nodes must be powered off for that run.
+    """
+    cluster = situation.site.clusters.get(begun.name)
+    if not cluster or not cluster.has_failed or not begun.works or not list_read_only_survivors(situation.site):
+        return []
+    condition = _build_outage_condition(situation)._replace(when=When.RESTORED_AND_STAYS_DOWN)
+    return [_build_keeping_way(condition, begun, situation)]
 
 
 def _list_ways_to_keep_manual_restore(begun: ClusterOverview, situation: Situation) -> list[Way]:
@@ -111,13 +123,16 @@ def _list_ways_to_keep_manual_restore(begun: ClusterOverview, situation: Situati
     may_have_clients = site.service_is_assumed and site.service_answers
     if not has_failed or not begun.works or not may_have_clients:
         return []
-    keep = Way(
-        condition=build_condition(When.RESTORED_MANUALLY, begun),
+    return [_build_keeping_way(build_condition(When.RESTORED_MANUALLY, begun), begun, situation)]
+
+
+def _build_keeping_way(condition: Condition, begun: ClusterOverview, situation: Situation) -> Way:
+    return Way(
+        condition=condition,
         first=_list_fencing_steps(situation),
         command=build_open_command(begun, situation),
         text="rerun the failover, which will stop and show how to keep that cluster",
     )
-    return [keep]
 
 
 def _is_mistaken_for_production(begun: ClusterOverview, situation: Situation) -> bool:

@@ -111,7 +111,9 @@ def _build_keeping_old_way(condition: Condition, situation: Situation) -> Way:
     """Return the steps to keep the old cluster, which clients are using."""
     production = situation.production
     loss = _describe_production_loss(situation)
-    if not _is_failover_reversible(situation) or not production.works:
+    # The status also queries recorded hosts, but ``abort_recovery`` only sees the old cluster through the inventory.
+    is_listed = any(map(situation.is_listed, condition.hosts)) or not situation.has_node_groups
+    if not _is_failover_reversible(situation) or not production.works or not is_listed:
         return build_going_back_way(condition, situation, loss)
     command = build_abort_command(production, situation)
     return Way(condition=condition, command=command, text=f"cancel the failover and wipe {production.names}", loss=loss)
