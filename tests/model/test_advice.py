@@ -282,6 +282,9 @@ MISADVISED = {
         f"prepare d1; ship; power lost at A; {REDIRECT_FAILS}; {OPEN}; power back at A; inventory without A; "
         "follow advice and fail back"
     ),
+    "a return to a cluster whose delivery host the store no longer reads": (
+        f"{FAILED_OVER}; power back at A; backups configured for B; clients led to a1; follow advice"
+    ),
 }
 
 

@@ -110,7 +110,7 @@ def find_missing_backups(situation: Situation) -> Work | None:
     stored = [backup for backup in site.backups if backup.cluster == production.name and not backup.is_damaged]
     is_any_verified = any(backup.verified for backup in stored)
     if is_any_verified and any(not backup.is_old for backup in stored):
-        return _find_unreadable_deliveries(situation)
+        return _find_unreadable_deliveries(situation) or _find_return_without_backup(situation)
     finding = "The backup store has no verified backup of production."
     if is_any_verified:
         finding = f"The newest stored backup was taken at {stored[-1].taken_text} and is overdue."
@@ -133,6 +133,23 @@ def _find_unreadable_deliveries(situation: Situation) -> Work | None:
     finding = explain_backup_obstacle(BackupObstacle(BackupCause.SOURCE_UNREADABLE, problem=problem)).message
     repair = build_fixing_way((), problem.ways or [Way("repair the delivery host")])
     return build_work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, situation.production_hosts, finding, repair)
+
+
+def _find_return_without_backup(situation: Situation) -> Work | None:
+    """Return a work item if a former cluster is production again, and none of its backups has been shipped since.
+
+    The store's sources may have been changed in the meantime, so earlier backups do not prove that shipping works.
+    """
+    name = situation.production.name
+    record = situation.log.generation(name)
+    has_returned = bool(record.get("since")) and len(situation.site.accepted()) > 1
+    own = (backup for backup in situation.log.backups.values() if backup.get("fingerprint") == name)
+    if not has_returned or any(backup["recorded_at"] >= record.get("accepted_at", "") for backup in own):
+        return None
+    check = ManualStep(Action.REPAIR, detail="make sure that dsm_backup specifies this cluster's backup destination")
+    way = Way("take and ship a backup", build_command("ship_backups", dsm_backup_now="true"), first=(check,))
+    finding = "No backup has reached the store since this cluster became production again."
+    return build_work(Kind.BACKUPS_MISSING, Harm.NO_BACKUPS, situation.production_hosts, finding, way)
 
 
 def find_too_few_nodes(situation: Situation) -> Work | None:
