@@ -285,6 +285,10 @@ MISADVISED = {
     "a return to a cluster whose delivery host the store no longer reads": (
         f"{FAILED_OVER}; power back at A; backups configured for B; clients led to a1; follow advice"
     ),
+    "a lost recovery, and a standby host that holds the former production cluster": (
+        f"{FAILED_OVER}; expand s1 with d1; power back at A; join at a1,a2,a3 accepting RETIRED_MEMBER; follow advice; "
+        "move to a1,a2,d2; fail_over d1 after 2: d1 burns; follow advice and fail back without a1,a2,a3,d1"
+    ),
 }
 
 

@@ -40,9 +40,10 @@ def plan_way(way: Way, situation: Situation) -> Way:
     playbook = way.command.playbook
     if playbook in NEED_CURRENT_INVENTORY and situation.is_inventory_outdated:
         way = _add_first_steps(way, list_inventory_steps(situation))
-    if playbook in _JOINING_PLAYBOOKS and _starts_open_recovery(way, situation):
-        # That recovery would block the join. The next status will list the ways to resolve it.
-        return Way(condition=way.condition, first=tuple(step for step in way.first if step.action is Action.START))
+    if playbook in _JOINING_PLAYBOOKS and (holders := _list_started_recovery_hosts(way, situation)):
+        # That recovery would block the join. The next status will list the ways to resolve it. Other hosts stay off,
+        # because without the join, that status may tell the operator to power them off again.
+        return Way(condition=way.condition, first=(ManualStep(Action.START, holders),))
     if any(step.action in _UNPREDICTABLE for step in way.first):
         return _add_expected_installations(way, situation)
     refusals = _list_hard_refusals(way, situation)
@@ -52,13 +53,13 @@ def plan_way(way: Way, situation: Situation) -> Way:
     return way._replace(blocked=tuple(dict.fromkeys(map(_build_blocker, refusals))))
 
 
-def _starts_open_recovery(way: Way, situation: Situation) -> bool:
-    """Return whether ``way`` starts a host that holds an unapproved recovery, according to the event log."""
+def _list_started_recovery_hosts(way: Way, situation: Situation) -> tuple[str, ...]:
+    """Return the hosts that ``way`` starts and that hold an unapproved recovery, according to the event log."""
     recovery = situation.site.store.recovery if situation.site.store else None
     started = [host for step in way.first if step.action is Action.START for host in step.hosts]
     holders = {*(recovery.members if recovery else ()), *situation.log.list_nodes_awaiting_restore()}
     # A host may be unreachable because the inventory gives it another node's address, so its own name counts too.
-    return not holders.isdisjoint([*started, *map(situation.name_node, started)])
+    return tuple(host for host in started if host in holders or situation.name_node(host) in holders)
 
 
 def list_inventory_steps(situation: Situation) -> list[ManualStep]:
