@@ -12,6 +12,7 @@ from dataclasses import replace
 from ...module_utils._base.output.tables import format_hosts, group_by_key
 from ...module_utils._base.problems import Problem, Way, format_fix, format_problem
 from ...module_utils._base.reasons import Codes, build_override_command, parse_accepted_codes
+from ...module_utils._cluster.quorum import ENOUGH
 from .failures import Failure, merge_failures, read_failure
 
 Given = t.Mapping[str, t.Any]
@@ -90,8 +91,10 @@ def build_expansion_failure(
 
 
 def _describe_shortfall(size: int, target: int, failed: t.Sequence[str]) -> Failure:
+    fragile = "Clients can use the restored cluster in the meantime, but it will stop if any node fails."
     return Failure(
         introduction=f"The restored cluster has {size} of {target} nodes. The run failed for {format_hosts(failed)}.",
+        notes=(fragile,) if size < ENOUGH else (),
         ways=(Way("to use another empty node instead, add it to dsm_spare_nodes and rerun the playbook"),),
     )
 
