@@ -26,6 +26,8 @@ CHANGES = {
 }
 WATCHED = {*CHANGES, "socket.connect"}
 WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT
+#: The beginning of the abstract addresses at which a run talks to its own workers
+OWN_SOCKETS = f"\0site-{os.urandom(8).hex()}-"
 
 
 def is_bucket(address: tuple[Any, ...]) -> bool:
@@ -60,7 +62,7 @@ def simulate(shortcuts: bool = False, guard: Callable[[str, tuple[Any, ...]], No
     site_clock.install()
     if sys.platform == "linux":
         # ansible-core 2.22 opens a socket in TMPDIR, but a site's path can be too long for a socket's address.
-        multiprocessing.connection.arbitrary_address = lambda _family: f"\0site-{os.urandom(8).hex()}"
+        multiprocessing.connection.arbitrary_address = lambda _family: OWN_SOCKETS + os.urandom(6).hex()
     if shortcuts:
         site_shortcuts.install()
     from ansible.executor.playbook_executor import PlaybookExecutor

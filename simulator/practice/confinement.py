@@ -17,6 +17,8 @@ import threading
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from site_playbook import OWN_SOCKETS
+
 
 class Operand(NamedTuple):
     """The positions of a modified path and its base directory in an audit event's arguments."""
@@ -125,7 +127,7 @@ class Confinement:
     def _check_socket(self, connection: socket.socket, address: Any) -> None:
         if connection.family != socket.AF_UNIX:
             raise LeavesSite(f"use the network address {address}")
-        if address:
+        if address and not os.fsdecode(address).startswith(OWN_SOCKETS):
             self._check_file(address, None, follows_link=True)
 
     def _check_program(self, argv: Any) -> None:
