@@ -151,4 +151,5 @@ CONDITIONS: dict[str, Callable[[Person, list[str]], bool]] = {
     "WANTS_FAILBACK": lambda person, hosts: person.wants_failback and person.lost.isdisjoint(hosts),
     "NOT_TESTED": lambda _person, _hosts: False,
     "RESTORED_MANUALLY": lambda _person, _hosts: False,
+    "RESTORED_AND_STAYS_DOWN": lambda _person, _hosts: False,
 }
