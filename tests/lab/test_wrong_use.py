@@ -278,7 +278,7 @@ def test_wrong_use_unsupported_python_for_a_rehearsal(checkout: Path) -> None:
 
 
 def test_wrong_use_unsupported_python_for_make(checkout: Path, tmp_path: Path) -> None:
-    """With another Python than that of the locks, no environment is created, and the error has a remedy."""
+    """If the Python version differs from that of the locks, no environment is created and the error gives a fix."""
     wanted = (checkout / ".python-version").read_text().strip()
     old = tmp_path / "python3"
     old.write_text("#!/bin/sh\necho 3.8\n")
