@@ -50,5 +50,5 @@ def test_a_module_runs_under_a_redirected_name(tmp_path):
 
 def test_the_architecture_lists_each_variable_of_the_action():
     read = {value for value in vars(module_action).values() if str(value).startswith("__dsm_")}
-    page = (ROOT / "docs/reference/architecture.md").read_text()
+    page = (ROOT / "docs/development/architecture.md").read_text()
     assert set(re.findall(r"(?m)^\| `(__dsm_\w+)` \|", page)) == read

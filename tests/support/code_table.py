@@ -13,8 +13,8 @@ from typing import Any
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = ROOT / "docs/reference/codes.yml"
-REMEDIES = ROOT / "docs/reference/remedies.yml"
+TABLE = ROOT / "tests/support/tables/codes.yml"
+REMEDIES = ROOT / "tests/support/tables/remedies.yml"
 PAGE = ROOT / "docs/reference/codes.md"
 
 _CODE = "[A-Z]{3,}[A-Z0-9]*(?:_[A-Z0-9]+)*|[A-Z]{2}(?:_[A-Z0-9]+)+"
@@ -59,7 +59,7 @@ _HEAD = """\
 <!--
 SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 {licence}: GPL-3.0-or-later
-Written by `make pages` from docs/reference/codes.yml and docs/reference/remedies.yml.
+Written by `make pages` from tests/support/tables/codes.yml and tests/support/tables/remedies.yml.
 -->
 # Codes
 

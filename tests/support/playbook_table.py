@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.variables import SUBJECTS
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = ROOT / "docs/reference/playbooks.yml"
+TABLE = ROOT / "tests/support/tables/playbooks.yml"
 PAGE = ROOT / "docs/reference/playbooks.md"
 
 #: The heading of docs/reference/variables.md under which each variable stands
@@ -23,7 +23,7 @@ _HEAD = """\
 <!--
 SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 {licence}: GPL-3.0-or-later
-Written by `make pages` from docs/reference/playbooks.yml.
+Written by `make pages` from tests/support/tables/playbooks.yml.
 -->
 # Playbooks
 
@@ -48,7 +48,7 @@ The following variables describe the site, and are not repeated for each playboo
 
 
 def read_table() -> dict[str, Any]:
-    """Return the contents of docs/reference/playbooks.yml."""
+    """Return the contents of tests/support/tables/playbooks.yml."""
     return dict(yaml.safe_load(TABLE.read_text("utf-8")))
 
 

@@ -11,7 +11,8 @@ import runpy
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE, SAFETY = ((ROOT / f"docs/reference/{name}.md").read_text("utf-8") for name in ("architecture", "safety"))
+PAGE = (ROOT / "docs/development/architecture.md").read_text("utf-8")
+SAFETY = (ROOT / "docs/reference/safety.md").read_text("utf-8")
 
 
 def test_every_path_of_the_page_exists() -> None:

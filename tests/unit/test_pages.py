@@ -13,8 +13,8 @@ from pages import ROOT
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.releases import COLLECTION_VERSION
 
-FOR_DEVELOPERS = ("architecture", "lab")
-MANUAL = [ROOT / "README.md", *(page for page in sorted(ROOT.glob("docs/**/*.md")) if page.stem not in FOR_DEVELOPERS)]
+FOR_OPERATORS = [page for page in sorted(ROOT.glob("docs/**/*.md")) if page.parent.name != "development"]
+MANUAL = [ROOT / "README.md", *FOR_OPERATORS]
 GUIDE = (
     "how-it-works",
     "install",
@@ -47,7 +47,7 @@ def test_the_guide_uses_the_words_of_its_glossary() -> None:
     assert re.findall(others, prose) == []
 
 
-@pytest.mark.parametrize("folder", ["docs/options", "docs/reference"])
+@pytest.mark.parametrize("folder", ["docs/options", "docs/reference", "docs/development"])
 def test_the_readme_of_a_folder_lists_its_pages(folder: str) -> None:
     listed = re.findall(r"(?m)^\| \[.*?\]\(([\w-]+\.md)\)", (ROOT / folder / "README.md").read_text("utf-8"))
     assert sorted([*listed, "README.md"]) == sorted(page.name for page in (ROOT / folder).glob("*.md"))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/reference/playbooks.yml describes every playbook, and knows the variables that it and its role read."""
+"""tests/support/tables/playbooks.yml describes every playbook, and knows the variables that it and its role read."""
 
 from __future__ import annotations
 

@@ -13,14 +13,14 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 #: These pages are for those who read the source.
-FOR_DEVELOPERS = {"architecture.md", "lab.md"}
+FOR_DEVELOPERS = ROOT / "docs/development"
 TEXTS = {
     "summaries": sorted(ROOT.glob("tests/playbooks/outputs/*/*.txt")),
     "guides": [
         page
         for pattern in ("README.md", "docs/**/*.md", "roles/*/README.md")
         for page in sorted(ROOT.glob(pattern))
-        if page.name not in FOR_DEVELOPERS
+        if page.parent != FOR_DEVELOPERS
     ],
 }
 #: our words -> what to say instead

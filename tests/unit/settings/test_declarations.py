@@ -78,7 +78,7 @@ READ_WITHOUT_DECLARATION = {
 #: Variables that an operation reads outside its sources: in role readiness, in the modules' action plugin, or as
 #: another variable's default.
 READ_INDIRECTLY = {UsedBy.FAILOVER: {"dsm_recovery_kit_days", "dsm_node_api_ca"}, UsedBy.SCHEDULING: {"dsm_backup"}}
-#: The playbooks whose entries in docs/reference/playbooks.yml must list an operation's variables.
+#: The playbooks whose entries in tests/support/tables/playbooks.yml must list an operation's variables.
 PLAYBOOKS = {
     UsedBy.PRUNING: ("prune_backups", "list_backups"),
     UsedBy.SOURCE_CLEANING: ("clean_sources",),
@@ -209,7 +209,7 @@ def test_the_playbook_reference_lists_the_variables_of_an_operation(user: UsedBy
         entries.update(section)
     for playbook in PLAYBOOKS[user]:
         listed = expand_headings(entries[playbook]["variables"] + table["common_variables"])
-        assert sorted(set(variables.list_used_by(user)) - listed) == [], f"{playbook} in docs/reference/playbooks.yml"
+        assert sorted(set(variables.list_used_by(user)) - listed) == [], f"{playbook} in tables/playbooks.yml"
 
 
 @pytest.mark.parametrize("role", sorted(path.name for path in (ROOT / "roles").iterdir()))
@@ -246,7 +246,7 @@ def test_pruning_and_its_preview_both_receive_every_pruning_variable(tasks: str)
 
 
 def test_the_example_in_the_recipe_is_a_real_declaration() -> None:
-    page = (ROOT / "docs/reference/architecture.md").read_text("utf-8")
+    page = (ROOT / "docs/development/architecture.md").read_text("utf-8")
     (example,) = re.findall(r"(?s)```python\s+(Variable\(.*?)```", page)
     table = (ROOT / "plugins/module_utils/_base/settings/table/retention.py").read_text("utf-8")
 
