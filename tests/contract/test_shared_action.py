@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The shared action follows redirects, and the architecture lists what steers it."""
+"""The shared action follows redirects, and docs/development/tasks.md lists what steers it."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_a_module_runs_under_a_redirected_name(tmp_path):
     assert done.returncode == 0 and "ok=2" in done.stdout, done.stdout + done.stderr
 
 
-def test_the_architecture_lists_each_variable_of_the_action():
+def test_the_page_about_tasks_lists_each_variable_of_the_action():
     read = {value for value in vars(module_action).values() if str(value).startswith("__dsm_")}
-    page = (ROOT / "docs/development/architecture.md").read_text()
+    page = (ROOT / "docs/development/tasks.md").read_text()
     assert set(re.findall(r"(?m)^\| `(__dsm_\w+)` \|", page)) == read

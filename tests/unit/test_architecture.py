@@ -10,19 +10,23 @@ import re
 import runpy
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "docs/development/architecture.md").read_text("utf-8")
 SAFETY = (ROOT / "docs/reference/safety.md").read_text("utf-8")
 
 
-def test_every_path_of_the_page_exists() -> None:
+@pytest.mark.parametrize("name", ["architecture", "planner", "tasks", "recipes"])
+def test_every_path_of_the_page_exists(name: str) -> None:
     """A path begins in one of the usual folders. A bare name is that of a file anywhere below them."""
+    page = (ROOT / f"docs/development/{name}.md").read_text("utf-8")
     tops = [ROOT, *ROOT.glob("plugins/*_utils"), ROOT / "roles/carry_out/tasks"]
-    paths = re.findall(r"`([^`\s]+/[^`\s]*)`", PAGE)
+    paths = re.findall(r"`([^`\s]+/[^`\s]*)`", page)
     assert len(paths) > 10
     assert [path for path in paths if not any((top / path).exists() for top in tops)] == []
     files = {path.name for top in (*tops[1:], ROOT / "tests/model") for path in top.rglob("*")}
-    assert set(re.findall(r"`(\w+\.(?:py|yml))`", PAGE)) - files == set()
+    assert set(re.findall(r"`(\w+\.(?:py|yml))`", page)) - files == set()
 
 
 def test_no_more_lines_run_as_root_than_the_page_says(capsys) -> None:

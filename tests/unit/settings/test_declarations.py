@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares each variable's declaration with the code that reads it. See "Add a variable" in architecture.md."""
+"""Compares each variable's declaration with the code that reads it. See "Add a variable" in recipes.md."""
 
 from __future__ import annotations
 
@@ -246,8 +246,8 @@ def test_pruning_and_its_preview_both_receive_every_pruning_variable(tasks: str)
 
 
 def test_the_example_in_the_recipe_is_a_real_declaration() -> None:
-    page = (ROOT / "docs/development/architecture.md").read_text("utf-8")
+    page = (ROOT / "docs/development/recipes.md").read_text("utf-8")
     (example,) = re.findall(r"(?s)```python\s+(Variable\(.*?)```", page)
     table = (ROOT / "plugins/module_utils/_base/settings/table/retention.py").read_text("utf-8")
 
-    assert " ".join(example.split()) in " ".join(table.split()), "copy the declaration to architecture.md"
+    assert " ".join(example.split()) in " ".join(table.split()), "copy the declaration to recipes.md"

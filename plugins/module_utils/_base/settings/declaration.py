@@ -4,7 +4,7 @@
 
 """The types used to declare variables in ``table/``. No side effects.
 
-See "Add a variable" in ``docs/development/architecture.md``.
+See "Add a variable" in ``docs/development/recipes.md``.
 """
 
 from __future__ import annotations
