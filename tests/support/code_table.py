@@ -64,7 +64,7 @@ Written by `make pages` from tests/support/tables/codes.yml and tests/support/ta
 # Codes
 
 Every error, refusal and finding has a code. Messages show it, and modules return it in `error_code` and `reasons`.
-The first two tables list the codes that operators are likely to see. For all other codes, the message explains the fix.
+Messages state the cause and the fix, so this page lists only codes that can be overridden or need more explanation.
 
 To override a refusal, use only [the option that it prints](safety.md#refusals). If it does not print an option, the
 refusal cannot be overridden in that situation.
@@ -76,22 +76,20 @@ def sections() -> dict[str, dict[str, str]]:
     return dict(yaml.safe_load(TABLE.read_text(encoding="utf-8")))
 
 
-def remedies() -> dict[str, dict[str, str]]:
-    """Return what to do about each code that operators meet, by the heading under which it stands."""
+def remedies() -> dict[str, dict[str, str | None]]:
+    """Return the codes that the page lists, by heading. Each has advice, or ``None`` if its message is enough."""
     return dict(yaml.safe_load(REMEDIES.read_text(encoding="utf-8")))
 
 
 def page() -> str:
-    """Return the text of docs/reference/codes.md. Each code has one row, with its remedy if it has one."""
+    """Return the text of docs/reference/codes.md. A row has the code's meaning, followed by any advice."""
     lines = [_HEAD.format(licence="SPDX-License-Identifier").rstrip()]
     meanings = {code: sentence for rows in sections().values() for code, sentence in rows.items()}
     for heading, rows in remedies().items():
-        lines += ["", f"## {heading}", "", "| Code | Meaning | Fix |", "|---|---|---|"]
-        lines += [f"| `{code}` | {meanings.pop(code)} | {remedy} |" for code, remedy in sorted(rows.items())]
-    lines += ["", "## All other codes"]
-    for heading, rows in sections().items():
-        lines += ["", f"### {heading}", "", "| Code | Meaning |", "|---|---|"]
-        lines += [f"| `{code}` | {sentence} |" for code, sentence in sorted(rows.items()) if code in meanings]
+        lines += ["", f"## {heading}", "", "| Code | Explanation |", "|---|---|"]
+        for code, advice in sorted(rows.items()):
+            explanation = f"{meanings.pop(code)} {advice}" if advice else meanings.pop(code)
+            lines.append(f"| `{code}` | {explanation} |")
     return "\n".join(lines) + "\n"
 
 

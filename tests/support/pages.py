@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import textwrap
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -56,15 +57,23 @@ def _after_mark(page: str, lines: list[str]) -> str:
 def _variable_tables() -> list[str]:
     lines = []
     for subject, rows in variables.SUBJECTS.items():
-        lines += ["", f"## {subject}", "", "| Variable | Type | Default | Meaning |", "|---|---|---|---|"]
+        lines += ["", f"## {subject}", "", *_describe_command_only(rows)]
+        lines += ["| Variable | Type | Default | Meaning |", "|---|---|---|---|"]
         for variable in rows:
             article = f" See [the vendor's article]({variables.ARTICLES}{variable.article})."
             meaning = variable.meaning + (article if variable.article else "")
-            if variable.is_command_only:
-                meaning += " [Ignored in the inventory](recovery.md#choices-left-in-the-inventory)."
             default = _with_unit(variable.default) if variable.type == variables.DURATION else variable.default
             lines.append(f"| `{variable.name}` | {variable.type} | {_documented(default)} | {meaning} |")
     return lines
+
+
+def _describe_command_only(rows: Sequence[variables.Variable]) -> list[str]:
+    """Return the paragraph that says which variables of a table have no effect in the inventory, if it has any."""
+    if not any(variable.is_command_only for variable in rows):
+        return []
+    others = ", ".join(f"`{variable.name}`" for variable in rows if not variable.is_command_only)
+    link = "[ignored in the inventory](recovery.md#choices-left-in-the-inventory)"
+    return [f"These variables are {link}, except for the following: {others}.", ""]
 
 
 def _with_unit(seconds: Any) -> Any:

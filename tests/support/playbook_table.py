@@ -40,7 +40,7 @@ _COMMON = """
 In addition to the changes listed below, any playbook that makes changes may append to the backup store's event log,
 keep records in `/var/lib/kmsops` on the nodes, and update the canary.
 Playbooks that change production's membership also update the quorum watcher.
-[Safety](safety.md) describes the checks before a wipe, and explains when a copy of the database is kept.
+A node is wiped only if [the safety rules](safety.md) allow it.
 The *control host* is `dsm_control_host`, which defaults to the controller.
 
 The following variables describe the site, and are not repeated for each playbook: {variables}.

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# The meaning of every error, refusal and finding code. `make pages` generates docs/reference/codes.md from this file.
+# The meaning of every error, refusal and finding code. remedies.yml selects those that docs/reference/codes.md lists.
 # Each code has one meaning. If overriding it would carry a different risk in another place, that place needs its own code.
 ---
 Plans:
@@ -577,7 +577,7 @@ Inventory and variables:
   VARIABLE_TYPE: A variable has the wrong type, possibly because of how YAML interpreted its value.
   VARIABLE_UNKNOWN: A variable or one of its keys is not recognised, and may be mistyped.
   VARIABLE_UNREADABLE: >-
-    A variable refers to an undefined variable, or to a vault that has not been unlocked. If the vault password is lost, override the variable with `-e`.
+    A variable refers to an undefined variable, or to a vault that has not been unlocked.
 
 Setting up the store, AWX and the recovery kit:
   AWX_REFUSES: AWX could not update a project from Git.

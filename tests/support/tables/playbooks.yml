@@ -52,16 +52,14 @@ sections:
       variables: [dsm_recovery_backup]
     check_setup:
       does: >-
-        Checks the inventory, its variables and each host, and reports all problems at once. It also estimates the
-        backup size. See [First day](../first-day.md).
+        Checks the inventory, its variables and each host, and reports all problems at once. See [First day](../first-day.md).
       changes:
         destination of `dsm_recovery_backup`: Writes and removes a test file.
       variables:
         [Required, dsm_backup_source, dsm_bucket_credentials, dsm_backup_exclude, dsm_object_counts]
     check_templates:
       does: >-
-        Checks the commands that you have set in the inventory, without running them. Each program must exist on the
-        host that will run it, and each placeholder must be valid.
+        Checks the commands that you have set in the inventory, without running them.
       changes: {}
       variables:
         [dsm_apply_config_argv, dsm_backup_now_argv, dsm_restore_steps, dsm_isolate_argv, dsm_unisolate_argv,
@@ -87,30 +85,29 @@ sections:
          dsm_keep_wiped_days, dsm_report_directory]
     prepare_dr_node:
       does: >-
-        Gives the DR node its own sealed copy of the master key, so that it can decrypt backups. A node that is already
-        prepared is left unchanged. With `dsm_back_out`, it only removes and wipes a node whose preparation is
-        unfinished. See [First day](../first-day.md) and [Upgrades](upgrades.md).
+        Gives the DR node its own sealed copy of the master key, so that it can decrypt backups. With `dsm_back_out`, it
+        [abandons an unfinished preparation](safety.md#backing-out-of-a-preparation). See [First day](../first-day.md)
+        and [Upgrades](upgrades.md).
       changes:
         production: >-
           Adds the DR node, takes a backup and removes the node again. The node's sealed master key remains in the
           database.
         DR node: >-
-          **Wipes** any leftover cluster, if [the safety rules](safety.md) allow it. Joins the node to production, and
+          **Wipes** any leftover cluster. Joins the node to production, and
           **wipes** it afterwards. The node keeps a copy of production's `config.yaml`.
         store, delivery host: >-
-          Makes the same changes as `ship_backups`. If the playbook wipes a former production cluster, it pins that
-          cluster's final backup to protect it from deletion.
+          Makes the same changes as `ship_backups`. Pins the final backup of any former production cluster that it wipes.
       variables:
         [dsm_confirm, dsm_backup_now_argv, dsm_backup_source, dsm_join_extra_args, dsm_master_key_rotated_at,
          dsm_backup_max_age, dsm_also_dead, dsm_attested_by, dsm_keep_wiped_days, dsm_back_out]
     schedule_jobs:
       does: >-
-        Schedules the daily jobs with cron on the controller, and arranges for failures to be reported by mail. It first
-        tests the logins, the vault and mail delivery, and afterwards the heartbeat. See [Scheduled jobs](schedule.md).
+        Schedules the daily jobs with cron on the controller, and arranges for failures to be reported by mail. See
+        [Scheduled jobs](schedule.md).
       changes:
         controller: >-
           Adds a block to your account's crontab, and writes a script and your proxy settings under `~/.kmsops/jobs`.
-          Sends a test request to `dsm_heartbeat_url`, if it is set.
+          Sends a test heartbeat, if configured.
       variables:
         [dsm_mail_to, dsm_backup_schedule, dsm_max_age, dsm_max_copies, dsm_source_clean_older_than, dsm_rehearsal_allowed, dsm_rehearsal_host,
          dsm_second_store_timers, dsm_heartbeat_url]
@@ -125,8 +122,7 @@ sections:
   Keep backups:
     ship_backups:
       does: >-
-        Pulls new backups from the delivery hosts or buckets into the backup store, and verifies them. If backups are
-        missing, it reports what it has found out about the cause. The first run sets up the store. See
+        Pulls new backups from the delivery hosts or buckets into the backup store, and verifies them. See
         [Daily operation](../daily-operation.md#backups).
       changes:
         store: >-
@@ -134,7 +130,7 @@ sections:
           account to which DSM delivers backups. Deletes abandoned transfers.
         delivery host: Adds the store's read-only key to `authorized_keys` in DSM's account.
         production: >-
-          Labels the nodes with their generation, a number that distinguishes successive production clusters. With
+          Labels the nodes with their [generation](variables.md#words-in-names). With
           `dsm_backup_now`, starts a backup.
       variables:
         [dsm_backup_source, dsm_bucket_credentials, dsm_recovery_sources, dsm_former_sources, dsm_backup_now,
@@ -143,8 +139,8 @@ sections:
          dsm_timer_on_failure, dsm_store_metrics, dsm_drop_user, dsm_drop_keys, dsm_drop_path, dsm_drop_state]
     list_backups:
       does: >-
-        Lists each stored backup, the DR nodes that can decrypt it, and the reason why it is kept. It queries only the
-        store, so it works while production is down. See [Backups](backups.md).
+        Lists each stored backup, the DR nodes that can decrypt it, and the reason why it is kept. It works while
+        production is down. See [Backups](backups.md).
       changes: {}
       variables:
         [dsm_max_age, dsm_max_copies, dsm_keep, dsm_keep_within, dsm_keep_history, dsm_required_parts,
@@ -160,13 +156,12 @@ sections:
          dsm_verify_slice, dsm_required_parts, dsm_max_lag, dsm_store_metrics]
     prune_backups:
       does: >-
-        Applies the retention policy, and reports why each backup is kept or deleted. It always keeps the newest backup
-        that each DR node can decrypt. The store's timers cannot detect a DSM upgrade. If a timer has shipped backups,
-        the playbook therefore first queries production's DSM version and records any upgrade. See [Retention](retention.md).
+        Applies the retention policy, and reports why each backup is kept or deleted. It first records any DSM upgrade,
+        which the store's timers cannot detect. See [Retention](retention.md).
       changes:
         store: >-
-          **Deletes** expired backups and abandoned transfers. If the next backup does not fit, also deletes failed,
-          suspect and duplicate backups, and good backups only with an override.
+          **Deletes** expired backups and abandoned transfers. If the next backup does not fit, also [makes
+          room](retention.md#a-full-store).
       variables:
         [dsm_max_age, dsm_max_copies, dsm_keep, dsm_keep_within, dsm_keep_history, dsm_required_parts,
          dsm_master_key_rotated_at, dsm_store_metrics]
@@ -192,8 +187,8 @@ sections:
          dsm_store_wheelhouse]
     escrow_parts:
       does: >-
-        Stores the files that a recovery needs in addition to the data. These are an encrypted copy of `config.yaml` and,
-        at sites without SGX, the encrypted Kubernetes secrets. See [Backups](backups.md).
+        Stores the files that a recovery needs in addition to the data. These are an encrypted copy of `config.yaml`
+        and, at sites without SGX, the encrypted Kubernetes secrets. See [Backups](backups.md).
       changes:
         production: Encrypts a copy of `config.yaml` on one member, in `/var/lib/kmsops`.
         store: Adds the encrypted files, keeping earlier versions.
@@ -203,10 +198,10 @@ sections:
     rehearse:
       does: >-
         Restores a backup on the isolated DR node while production stays online, checks the restored keys, and measures
-        data loss and recovery time. It does not redirect clients. See [Readiness](readiness.md).
+        data loss and recovery time. See [Readiness](readiness.md).
       changes:
         DR node: >-
-          **Wipes** any leftover cluster, if [the safety rules](safety.md) allow it. Copies the backup to the node,
+          **Wipes** any leftover cluster. Copies the backup to the node,
           isolates the node and restores the backup. Then **wipes** the node and removes the isolation.
         spare nodes: >-
           With [`dsm_rehearsal_expand`](../options/wider-rehearsal.md), isolates and joins each node that
@@ -225,12 +220,11 @@ sections:
     report_readiness:
       does: >-
         Reports whether production could be recovered now, from which backup, and whether the recovery would meet your
-        targets for data loss (RPO) and recovery time (RTO). It lists all next steps, with the most urgent first. See
+        targets for data loss (RPO) and recovery time (RTO). See
         [Readiness](readiness.md) and [Evidence](../options/evidence.md).
       changes:
         controller: >-
-          Sends a request to `dsm_heartbeat_url`, if it is set. No request is sent if the run fails or the verdict is
-          *not ready*.
+          Sends the [heartbeat](schedule.md#heartbeat), if `dsm_heartbeat_url` is set.
         control host: Writes `readiness.html`, if `dsm_report_directory` is set.
         store: Writes metrics, a JSON file and a signature, if configured. Records any upgrade of production's DSM version.
       variables:
@@ -250,20 +244,20 @@ sections:
     cluster_status:
       does: >-
         Shows which cluster is serving clients, whether it is operational, the cause of any outage, and the next command
-        to run. It also tells you if backups are missing or if there is no DR node. See the [runbook](../disaster-runbook.md) and
+        to run. See the [runbook](../disaster-runbook.md) and
         [Quorum](../options/quorum.md).
       changes: {}
       variables: [dsm_backup_id, dsm_nodetool_argv]
     fail_over:
       does: >-
-        Restores a backup on the isolated DR node and checks the restored keys. By default, it uses the newest backup
-        that the node can decrypt. With `dsm_open_service`, it then redirects clients. With `dsm_accepted_by`, the
-        restored cluster becomes production. See the [runbook](../disaster-runbook.md) and [Failover](../failover.md).
+        Restores a backup on the isolated DR node and checks the restored keys. With `dsm_open_service`, it then
+        redirects clients. With `dsm_accepted_by`, the restored cluster becomes production. See the
+        [runbook](../disaster-runbook.md) and [Failover](../failover.md).
       changes:
         DR node: >-
           Copies the backup to the node, isolates the node, creates a cluster and restores the backup. Removes the
-          isolation when clients are redirected, and enables backups when the cluster becomes production. An existing
-          cluster on the node is **wiped** if [the safety rules](safety.md) allow it.
+          isolation when clients are redirected, and enables backups when the cluster becomes production. May **wipe**
+          an existing cluster on the node.
         DNS, load balancer: With `dsm_open_service`, runs your client redirection steps.
         store: Adds the new production cluster's first backup.
         control host: Writes the report, if `dsm_report_directory` is set.
@@ -281,7 +275,7 @@ sections:
         [Failover](../failover.md).
       changes:
         spare nodes, other DR nodes: >-
-          **Wipes** any leftover cluster, if [the safety rules](safety.md) allow it. Joins the nodes to the restored
+          **Wipes** any leftover cluster. Joins the nodes to the restored
           cluster, and isolates them if that cluster is isolated.
         DNS, load balancer: If clients are being served, runs your task files to add each new node.
       variables:
@@ -289,8 +283,7 @@ sections:
          dsm_isolate_host, dsm_open_service_steps, dsm_attested_by, dsm_keep_wiped_days]
     abort_recovery:
       does: >-
-        Cancels a recovery after a false alarm. It refuses unless production is responding with a quorum. It also refuses
-        if the service name points to a node in the restored cluster. See [Failover](../failover.md).
+        Cancels a recovery after a false alarm. See [Failover](../failover.md).
       changes:
         restored cluster: >-
           **Wipes** the nodes and removes their isolation.
@@ -304,8 +297,8 @@ sections:
   After a disaster:
     save_former_production:
       does: >-
-        Takes a final backup to save the keys that exist only in the former production cluster. Run it first when power
-        returns to the old site. See [Failing over and back](../failover.md#after-the-failover).
+        Takes a final backup to save the keys that exist only in the former production cluster. See [Failing over and
+        back](../failover.md#after-the-failover).
       changes:
         former production: Starts a backup.
         store: Adds and pins that backup. Also adds any backups that are still waiting on the old delivery host.
@@ -334,11 +327,7 @@ sections:
       changes:
         hosts in `dsm_move_to`: >-
           Joins the hosts to the cluster. Hosts from a former production cluster are **wiped** first.
-        production: >-
-          Runs `dsm_replication_steps` and full database repairs. Removes and **wipes** the departing nodes, which
-          become prepared DR nodes.
-        DNS, load balancer: With `dsm_open_service`, runs your client redirection steps.
-        store: Adds the backups taken during the move.
+        production, DNS, load balancer, store: Makes the same changes as `fail_back`, which **wipes** departing nodes.
       variables:
         [dsm_move_to, dsm_confirm, dsm_attested_by, dsm_open_service, dsm_accepted_by, dsm_also_dead,
          dsm_open_service_steps, dsm_home_service_steps, dsm_open_service_host, dsm_replication_steps,
@@ -350,25 +339,23 @@ sections:
       changes:
         store: Records the cluster, its nodes and the operator who made the decision.
         production: >-
-          Labels the nodes with their generation, a number that distinguishes successive production clusters. Removes
-          any leftover isolation.
+          Labels the nodes with their [generation](variables.md#words-in-names). Removes any leftover isolation.
       variables: [dsm_attested_by, dsm_isolation, dsm_unisolate_argv, dsm_isolate_host]
 
   Quorum:
     recover_nodes:
       does: >-
-        After an outage, waits until all nodes have rejoined the cluster automatically and are healthy. If any nodes do
-        not recover, it fails and reports the reason for each one. See [Quorum](../options/quorum.md).
+        After an outage, waits until all nodes have rejoined the cluster automatically and are healthy. See [Quorum](../options/quorum.md).
       changes: {}
       variables: [dsm_rejoin_timeout, dsm_nodetool_argv]
     replace_node:
       does: >-
-        Replaces a permanently failed node. It refuses while the cluster has no quorum. See
+        Replaces a permanently failed node. See
         [Quorum](../options/quorum.md).
       changes:
         production: Removes the broken node, and repairs the database.
         new node: >-
-          **Wipes** any leftover cluster, if [the safety rules](safety.md) allow it. Joins the node to the cluster.
+          **Wipes** any leftover cluster. Joins the node to the cluster.
         broken node: >-
           **Wipes** the node after its removal, if it is reachable.
         DNS, load balancer: Runs your client redirection steps, if the service name points to the broken node.
@@ -377,8 +364,7 @@ sections:
          dsm_open_service_steps, dsm_home_service_steps, dsm_open_service_host]
     quorum_watch:
       does: >-
-        Installs a watcher that reports when the cluster loses or regains its quorum. The watcher never changes a
-        cluster or starts a recovery. See [Quorum](../options/quorum.md).
+        Installs a watcher that reports when the cluster loses or regains its quorum. See [Quorum](../options/quorum.md).
       changes:
         hosts in `dsm_watch_group`: >-
           Installs or removes the `kmsops-quorum-watch` timer and its program. Sends a test report to check new
@@ -400,7 +386,7 @@ sections:
       changes:
         production: >-
           Sets the node label `datacenter`. If a node's database is registered in a different data centre, runs the
-          vendor's steps to move it. Only one node is moved at a time.
+          vendor's steps to move it.
       variables: [dsm_datacenter, dsm_relabel_steps]
     read_only_probe:
       does: >-
@@ -430,12 +416,11 @@ sections:
         the last `replicate_backups` run.
       changes:
         second store: >-
-          Adds missing backups and replaces damaged copies. Pins the final backups of wiped or replaced clusters, but
-          does not copy pins that you have set yourself.
+          Adds, replaces and pins backups as `replicate_backups` does.
       variables: [dsm_second_store_timers]
     report_failover:
       does: >-
-        Runs as the last step of the failover workflow in [AWX](../options/awx.md). It shows each step's outcome and the state of the site.
+        Runs as the last step of the failover workflow in [AWX](../options/awx.md).
         It fails unless clients have been redirected and an operator has approved the cluster.
       changes: {}
       variables: [dsm_accepted_by, dsm_attested_by]

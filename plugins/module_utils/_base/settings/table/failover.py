@@ -45,7 +45,7 @@ VARIABLES = (
         False,
         ADJUSTMENT,
         "Whether a rehearsal also [joins the spare nodes](../options/wider-rehearsal.md) that `dsm_rehearsal_host` "
-        "lists. The joins may need approval.",
+        "lists.",
         used_by={UsedBy.OTHER},
         if_unreadable=IfUnreadable(stops_goals=("rehearse",)),
         checks=TYPE_ONLY,
@@ -147,7 +147,7 @@ VARIABLES = (
         None,
         HIDDEN,
         "Production's decrypted Kubernetes secrets, as an alternative to a file at `dsm_secrets_path`. Keep them in a "
-        "vault. They are present on the DR node only during a restore.",
+        "vault.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,
@@ -168,7 +168,7 @@ VARIABLES = (
         DURATION,
         1800,
         OPEN,
-        "How long a run waits for DSM to start. After a timeout, rerun the playbook to continue waiting.",
+        "How long a run waits for DSM to start.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=[Check.BEFORE_FIRST_STEP],
@@ -190,8 +190,7 @@ VARIABLES = (
         30,
         OPEN,
         "The number of days for which a node keeps a [copy of its wiped "
-        "database](safety.md#copies-of-wiped-databases). If the data might not exist anywhere else, the copy is kept "
-        "until you delete it. With `0`, no copy is made.",
+        "database](safety.md#copies-of-wiped-databases). With `0`, no copy is made.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(stops_steps=("reset",)),
         checks=TYPE_ONLY,

@@ -86,8 +86,7 @@ VARIABLES = (
         "localhost",
         OPEN,
         "The host that isolates nodes, redirects clients, sends DSM API requests and stores the files that playbooks "
-        "write. In AWX, set it to the backup store, because `localhost` is a container that is discarded after each "
-        "job.",
+        "write.",
         used_by={UsedBy.FAILOVER, UsedBy.HOST_SELECTION},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,

@@ -86,8 +86,7 @@ VARIABLES = (
         None,
         OPEN,
         "Your answers to the questions that `report_readiness` asks. Each entry has `code`, `subject`, `by` and `at` "
-        "(in UTC), and is valid for 90 days. An entry for [`SCP_PROTOCOL`](backups.md#an-older-scp) is valid until "
-        "DSM is upgraded.",
+        "(in UTC), and is usually valid for 90 days.",
         used_by={UsedBy.OTHER},
         if_unreadable=USE_DEFAULT,
         checks=[Check.ATTESTATION_KEYS],

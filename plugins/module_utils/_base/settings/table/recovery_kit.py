@@ -24,8 +24,7 @@ VARIABLES = (
         "list",
         None,
         OPEN,
-        "The people who know the vault passwords, and the places where the passwords are kept. The list is printed on "
-        "the recovery kit's first page.",
+        "The people who know the vault passwords, and the places where the passwords are kept.",
         used_by={UsedBy.OTHER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,

@@ -136,8 +136,7 @@ VARIABLES = (
         SameAs("dsm_backup"),
         HIDDEN,
         "The restored cluster's backup destination, in the same format as `dsm_backup`. Specify the complete "
-        "destination, including the password, because nothing is inherited from `dsm_backup`. If you keep the default, "
-        "`report_readiness` reports *at risk*.",
+        "destination, including the password, because nothing is inherited from `dsm_backup`.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=[Check.BACKUP_SECTION],

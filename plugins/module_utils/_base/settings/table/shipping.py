@@ -84,7 +84,7 @@ VARIABLES = (
         None,
         ADJUSTMENT,
         "The [bandwidth limit](backups.md#limit-the-bandwidth) for everything that a backup store pulls, with a unit, "
-        "such as `100Mbit/s` or `12.5MB/s`. Copying a backup to the DR node is never limited.",
+        "such as `100Mbit/s` or `12.5MB/s`.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=[Check.BANDWIDTH],
@@ -125,8 +125,7 @@ VARIABLES = (
         "str",
         SameAs("dsm_backup.cron_schedule"),
         OPEN,
-        "The cron schedule for backups, in UTC. Verification uses the schedule to check that the backup store holds "
-        "the most recently due backup.",
+        "The cron schedule for backups, in UTC.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER, UsedBy.READINESS, UsedBy.SCHEDULING},
         if_unreadable=IfUnreadable(stops_scheduling=True),
         checks=TYPE_ONLY,
@@ -146,8 +145,7 @@ VARIABLES = (
         DURATION,
         DerivedDefault("`3d` without a schedule"),
         OPEN,
-        "The maximum age of the newest backup. `0` disables the check. If a DR node can decrypt only golden backups, "
-        "it is due to rejoin production when its latest golden backup reaches this age.",
+        "The maximum age of the newest backup. `0` disables the check.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(stops_goals=("prepare",)),
         checks=TYPE_ONLY,
@@ -179,8 +177,8 @@ VARIABLES = (
         "str",
         None,
         ADJUSTMENT,
-        "The fraction of stored backups to verify in each run. For example, with `auto/7`, each run reads the "
-        "unverified backups and one seventh of the others.",
+        "The fraction of stored backups to verify in each run. "
+        "[Backups](backups.md#how-old-the-newest-backup-may-be) has an example.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,

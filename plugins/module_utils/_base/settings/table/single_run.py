@@ -26,7 +26,7 @@ VARIABLES = (
         "str",
         None,
         DECISION,
-        "The host that this run may wipe. For a move, list all hosts that leave the cluster. Pass it with `-e`.",
+        "The host that this run may wipe. For a move, list all hosts that leave the cluster.",
         used_by={UsedBy.FAILOVER, UsedBy.HOST_SELECTION},
         if_unreadable=IfUnreadable(stops_playbooks=True, counts_as_missing=True),
         checks=[Check.INVENTORY_HOSTS],
@@ -57,8 +57,7 @@ VARIABLES = (
         "str",
         None,
         DECISION,
-        "The name of the person who approves the restored cluster. The cluster does not take backups until it has "
-        "been approved.",
+        "The name of the person who approves the restored cluster.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=COUNT_AS_MISSING,
         checks=TYPE_ONLY,
@@ -111,8 +110,8 @@ VARIABLES = (
         "str",
         None,
         OPEN,
-        "The time of the disaster, in UTC. Reports measure the data loss up to this time. A failover also [checks how "
-        "old the restored data was](recovery.md#the-check-for-data-loss) at this time.",
+        "The time of the disaster, in UTC. "
+        "The [data loss](recovery.md#the-check-for-data-loss) is measured up to this time.",
         used_by={UsedBy.FAILOVER},
         if_unreadable=IfUnreadable(needs_confirmation=True),
         checks=[Check.ZONED_TIME],
