@@ -241,19 +241,6 @@ def test_every_printed_playbook_exists(page: Path) -> None:
     assert set(re.findall(r"-e (dsm_\w+)=", page.read_text("utf-8"))) <= set(variables.BY_NAME)
 
 
-@pytest.mark.core
-def test_every_link_leads_to_a_page_and_its_heading() -> None:
-    broken = []
-    for page in {*PAGES, *ROOT.glob("*.md"), *ROOT.glob("roles/*/README.md")}:
-        for path, anchor in re.findall(r"\]\(([^):#]*)(?:#([^)]*))?\)", page.read_text("utf-8")):
-            target = page.parent / (path or page.name)
-            headings = re.findall(r"(?m)^#+ (.*)", target.read_text("utf-8")) if anchor and target.exists() else []
-            anchors = [re.sub(r"[^\w -]", "", one.lower()).replace(" ", "-") for one in headings]
-            if not target.exists() or anchor not in ("", *anchors):
-                broken.append(f"{page.relative_to(ROOT)}: {path}#{anchor}")
-    assert broken == []
-
-
 @pytest.mark.slow(reason="two more runs of roles that CI plays")
 def test_a_script_gets_the_backups_the_status_and_the_verdict_as_json(prepared: Site) -> None:
     (playbook,) = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/reference/output.md").read_text("utf-8"))

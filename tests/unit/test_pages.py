@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from pathlib import Path
 
 import pages
 import pytest
@@ -15,6 +16,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.releases
 
 FOR_OPERATORS = [page for page in sorted(ROOT.glob("docs/**/*.md")) if page.parent.name != "development"]
 MANUAL = [ROOT / "README.md", *FOR_OPERATORS]
+#: A copy of the page in docs/, whose links the kit removes
+RUNBOOK_OF_THE_KIT = ROOT / "roles/recovery_kit/files/disaster-runbook.md"
 GUIDE = (
     "how-it-works",
     "install",
@@ -37,8 +40,10 @@ def test_the_guide_has_eight_pages_and_the_readme_lists_them_in_their_order() ->
     assert tuple(re.findall(r"\(docs/(.*?)\.md\)", row)) == GUIDE
 
 
-def test_the_guide_has_at_most_10000_words() -> None:
+def test_the_guide_has_at_most_10000_words_and_the_manual_60000() -> None:
     assert len(read_guide().split()) <= 10_000, "move what is not the ordinary case to an option or the reference"
+    words = sum(len(page.read_text("utf-8").split()) for page in FOR_OPERATORS)
+    assert words <= 60_000, "drop a topic that messages already explain, or one that another page covers"
 
 
 def test_the_guide_uses_the_words_of_its_glossary() -> None:
@@ -53,15 +58,43 @@ def test_the_readme_of_a_folder_lists_its_pages(folder: str) -> None:
     assert sorted([*listed, "README.md"]) == sorted(page.name for page in (ROOT / folder).glob("*.md"))
 
 
-def test_every_page_that_the_code_names_exists() -> None:
+def list_headings(page: Path) -> list[str]:
+    """Return the headings of a page. Comments in blocks of code are not headings."""
+    return re.findall(r"(?m)^#+ (.*)", re.sub(r"(?s)```.*?```", "", page.read_text("utf-8")))
+
+
+def resolves(target: Path, anchor: str) -> bool:
+    """Return whether a file exists, and has the heading that an anchor refers to."""
+    if not anchor or not target.exists():
+        return target.exists()
+    return anchor in [re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in list_headings(target)]
+
+
+def test_every_link_leads_to_a_page_and_its_heading() -> None:
+    folders = ("awx", "bench", "docs", "examples", "extensions", "lab", "molecule", "roles", "simulator")
+    everywhere = {*ROOT.glob("*.md"), ROOT / "tests/README.md"}
+    everywhere.update(page for name in folders for page in (ROOT / name).rglob("*.md"))
+    broken = [
+        f"{page.relative_to(ROOT)}: {path}#{anchor}"
+        for page in sorted(everywhere - {RUNBOOK_OF_THE_KIT})
+        for path, anchor in re.findall(r"\]\(([^):#]*)(?:#([^)]*))?\)", page.read_text("utf-8"))
+        if not resolves(page.parent / (path or page.name), anchor)
+    ]
+    assert broken == []
+
+
+def test_every_page_and_section_that_the_code_names_exists() -> None:
     folders = ("awx", "examples", "extensions", "playbooks", "plugins", "roles", "simulator")
     files = [path for name in folders for path in (ROOT / name).rglob("*") if path.is_file() and path.suffix != ".pyc"]
-    # The heading of a section may follow, in quotes.
-    mention = re.compile(r"""\b(docs/[\w/-]+\.md)(?:, ['"]([\w ]+)['"])?""")
-    named = {found for path in files for found in mention.findall(path.read_text("utf-8", errors="replace"))}
+    text = "\n".join(path.read_text("utf-8", errors="replace") for path in files)
+    # A message may continue in a string on the next line.
+    text = re.sub(r"""["']\n +f?["']""", "", text)
+    # An anchor may follow, or the heading of a section in quotes.
+    named = set(re.findall(r"""\b(docs/[\w/-]+\.md)(?:#([\w-]+)|, ['"](\w[^'"\n]*)['"])?""", text))
     assert len(named) > 10
-    assert [page for page, _heading in named if not (ROOT / page).is_file()] == []
-    assert [heading for page, heading in named if f"# {heading}" not in (ROOT / page).read_text("utf-8")] == []
+    assert [(page, anchor) for page, anchor, _heading in named if not resolves(ROOT / page, anchor)] == []
+    sections = [(page, heading) for page, _anchor, heading in named if heading]
+    assert [(page, heading) for page, heading in sections if heading not in list_headings(ROOT / page)] == []
 
 
 def test_no_page_of_the_site_links_to_a_page_that_only_a_checkout_has() -> None:
@@ -69,7 +102,7 @@ def test_no_page_of_the_site_links_to_a_page_that_only_a_checkout_has() -> None:
     site = {*ROOT.glob("*.md"), ROOT / "tests/README.md"}
     site.update(page for name in folders for page in (ROOT / name).rglob("*.md"))
     outside = []
-    for page in site - {ROOT / "roles/recovery_kit/files/disaster-runbook.md"}:
+    for page in site - {RUNBOOK_OF_THE_KIT}:
         for target in re.findall(r"\]\(([^):#]+\.md)", page.read_text("utf-8")):
             if (page.parent / target).resolve() not in site:
                 outside.append(f"{page.relative_to(ROOT)}: {target}")
