@@ -32,7 +32,7 @@ from .parsers.kubeconfig import parse_current_context
 CREATION_MARKER = "/var/lib/kmsops/trial.json"
 #: Written before clients are redirected to a restored cluster. From then on, it is production.
 OPENED_MARKER = "/var/lib/kmsops/opened.json"
-#: Exists while a playbook has isolated this host.
+#: Exists while a playbook has isolated this host. Playbooks cannot read a site firewall's rules, so they rely on this.
 ISOLATED_MARKER = "/var/lib/kmsops/isolated"
 #: Journal of the module ``restore`` on this node.
 RESTORE_JOURNAL = "/var/lib/kmsops/restore.json"

@@ -47,7 +47,11 @@ class BackupObstacle(t.NamedTuple):
 
 
 def find_backup_obstacle(site: Site) -> BackupObstacle:
-    """Return the observed explanation for missing backups. The caller decides whether any are missing."""
+    """Return the observed explanation for missing backups. The caller decides whether any are missing.
+
+    Several causes can apply at once. The first in the order of :class:`BackupCause` is returned, so a delivery that can
+    still be shipped is reported even while production is down, and DSM's backup job is blamed last.
+    """
     if not site.can_record:
         return BackupObstacle(BackupCause.STORE_UNAVAILABLE)
 
