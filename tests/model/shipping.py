@@ -18,6 +18,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_result import (
     build_backup_result,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.file_list import FileList
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Manifest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import (
     FileEntry,
@@ -119,7 +120,7 @@ def _published(world: World, name: str, backup: Backup, requested: bool) -> Worl
         provenance="by_source",
         structure="unknown",
         source={"host": "landing", "path": f"/{backup.cluster}/{backup.content}", "clock_skew": 0},
-        files=(FileEntry("backup", 1, backup.taken, backup.content),),
+        files=FileList.of([FileEntry("backup", 1, backup.taken, backup.content)]),
     )
     stored = backup._replace(number=number, name=manifest.id, manifest=json.dumps(build_backup_result(manifest)))
     world = world.with_store(name, store._replace(backups=(*store.backups, stored)))

@@ -23,6 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store_identity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import manifest as manifests
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.file_list import FileList
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import build_shipped_data
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
@@ -56,7 +57,7 @@ def forge(filler: Filler, name: str, content: bytes = b"other bytes") -> None:
     """Replace the data of a backup, and adapt the checksums in its manifest."""
     (filler.backups / name / "data" / "backup.bin").write_bytes(content)
     entry = manifests.FileEntry("backup.bin", len(content), 1, hashlib.sha256(content).hexdigest())
-    told = {"files": [entry.__dict__], "digest": manifests.compute_tree_digest([entry]), "bytes": len(content)}
+    told = {"files": [entry.__dict__], "digest": FileList.of([entry]).digest, "bytes": len(content)}
     resealed(filler.backups / name / "manifest.json", **told)
 
 
@@ -152,7 +153,7 @@ class Filler:
                 "host": "landing", "path": name, "layout": "single", "key": f"key-{sequence}", "hash": "none",
                 "clock_skew": 0,
             },
-            "files": recorded_files or tuple(entries),
+            "files": FileList.of(recorded_files or entries),
             **facts,
         }  # fmt: skip
         manifest = manifests.Manifest(**fields)

@@ -57,8 +57,8 @@ FOLDERS = [
 #: modules of the standard library without input, output or clock
 HARMLESS = """
     __future__ array base64 binascii bisect calendar codecs collections contextlib copy csv dataclasses datetime
-    difflib enum errno fnmatch functools hashlib heapq hmac html ipaddress itertools json math numbers operator
-    posixpath re shlex stat statistics string struct textwrap typing unicodedata urllib.parse zlib zoneinfo
+    difflib enum errno fnmatch functools hashlib heapq hmac html ipaddress itertools json marshal math numbers
+    operator posixpath re shlex stat statistics string struct textwrap typing unicodedata urllib.parse zlib zoneinfo
 """
 #: The harmless names in modules that also have side effects
 HARMLESS_NAMES = {

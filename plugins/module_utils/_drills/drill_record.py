@@ -14,7 +14,7 @@ import typing as t
 from .._base.output.formatting import format_seconds, format_time
 from .._base.parsers.json_documents import format_utc_time, parse_utc_time
 from .._base.releases import COLLECTION_VERSION
-from .._store.backups.freshness import compute_age, is_in_the_future
+from .._store.backups.backup_time import compute_age, is_in_the_future
 from .._store.drill_kinds import is_rehearsal, is_restored_unchecked
 from .._store.ledger.events import Event
 from .rehearsal_scope import describe_passed_scope

@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.parsers.json_documents import format_utc_time, parse_utc_time
-from .._store.backups.freshness import is_in_the_future
+from .._store.backups.backup_time import is_in_the_future
 from .._store.drill_kinds import is_rehearsal
 from .._store.rehearsal_progress import RunningRehearsal
 from .drill_record import ABORTED, PASSED, Drill, find_running_step

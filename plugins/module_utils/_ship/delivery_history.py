@@ -15,7 +15,6 @@ import typing as t
 from pathlib import Path
 
 from .._base.filesystem.disk import write_to_store
-from .._store.archives.sidecar_files import is_sidecar
 from .._store.backups.backup_status import BackupEntry, compute_entry_positions
 from .._store.backups.manifest import Manifest
 from .._store.ledger import ledger_state
@@ -146,7 +145,6 @@ class DeliveryHistory:
             if entry.usable and not entry.suspect:
                 trusted.append(entry)
         self._by_id = {manifest.id: manifest for manifest in self.manifests}
-        self._wholes: backup_fragments.WholeBackupIndex | None = None
         position = compute_entry_positions(trusted)
         trusted.sort(key=lambda entry: position[entry.first[0]])
         #: backups that new deliveries are compared with, oldest first
@@ -194,13 +192,12 @@ class DeliveryHistory:
 
     def find_containing_backup(self, part: Manifest) -> Manifest | None:
         """Return a backup that contains this fragment, ignoring suspect and damaged backups."""
-        if not all(file.sha256 for file in part.core):
+        if not all(part.files.map_core_hashes().values()):
             return None
-        if self._wholes is None:
-            published_now = [one for one in self.manifests if one.id not in self._by_id and not one.suspect]
-            self._wholes = backup_fragments.WholeBackupIndex([*self.trusted, *published_now])
-        for whole in self._wholes.find_containing(part):
-            if not self._store.check_file_sizes(BackupEntry(whole.id, "published", whole, [])):
+        published_now = [one for one in self.manifests if one.id not in self._by_id and not one.suspect]
+        for whole in reversed([*self.trusted, *published_now]):
+            is_fragment = backup_fragments.is_fragment_of(part, whole)
+            if is_fragment and not self._store.check_file_sizes(BackupEntry(whole.id, "published", whole, [])):
                 return whole
         return None
 
@@ -224,8 +221,6 @@ class DeliveryHistory:
         """Record a backup published by this run."""
         self.manifests.append(manifest)
         self.contents.add(manifest.content)
-        if self._wholes and not manifest.suspect:
-            self._wholes.add(manifest)
 
     def select_familiar(self, deliveries: t.Iterable[Delivery]) -> set[Delivery]:
         """Return the deliveries whose file name and size match a current or former good backup."""
@@ -291,7 +286,7 @@ def _is_part_of(delivery: Delivery, manifest: Manifest) -> bool:
         alike = paths[posixpath.basename(item.path), item.attributes.size, item.attributes.mtime]
         if not any(path == item.path or item.source.endswith(f"/{path}") for path in alike):
             return False
-    return len(delivery.core) < sum(not is_sidecar(posixpath.basename(one.path), one.size) for one in manifest.files)
+    return len(delivery.core) < manifest.files.core_count
 
 
 def _fits_into(delivery: Delivery, backup_id: str, record: t.Mapping[str, t.Any]) -> bool:

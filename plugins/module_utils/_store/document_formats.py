@@ -24,6 +24,7 @@ from .._base.parsers.json_documents import (
 from .._base.problems import Fix, Problem, list_ways
 
 SCHEMA = 1
+_SHORT_LIST = 4
 
 
 class ValueRule(t.NamedTuple):
@@ -91,11 +92,19 @@ def _object_fits(value: dict[str, t.Any], form: dict[str, t.Any], exact: bool) -
 
 
 def _items_fit(items: list[t.Any], form: t.Any, exact: bool) -> bool:
-    for item in items:
-        has_plain_type = item.__class__ is form
-        if not has_plain_type and not fits_format(item, form, exact):
+    """Check a list. Objects are checked one key at a time, which is several times faster for a long list."""
+    shape = type(form)
+    kinds = set(map(type, items))
+    if shape is type:
+        return kinds <= {form}
+    if shape is ValueRule:
+        return kinds <= {form.kind} and all(map(form.test, items))
+    if shape is dict and exact and len(items) > _SHORT_LIST:
+        keys = form.keys()
+        if kinds != {dict} or not all(item.keys() == keys for item in items):
             return False
-    return True
+        return all(_items_fit([item[key] for item in items], inner, exact) for key, inner in form.items())
+    return all(fits_format(item, form, exact) for item in items)
 
 
 def check_format(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[Problem]:

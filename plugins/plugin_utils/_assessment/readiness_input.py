@@ -15,8 +15,13 @@ from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.log_records import FoldedLog
-from ...module_utils._store.backups.backup_time import BackupTime, compute_backup_positions, read_arrival
-from ...module_utils._store.backups.freshness import compute_age, is_in_the_future
+from ...module_utils._store.backups.backup_time import (
+    BackupTime,
+    compute_age,
+    compute_backup_positions,
+    is_in_the_future,
+    read_arrival,
+)
 from ...module_utils._store.backups.stored_backups import TimeSettings
 from ...module_utils._store.retention.large_expiry import ExpiryRecord
 from .._plan.facts.backup_choice import choose_best_backup, list_skipped_backups, surely_decrypts

@@ -23,8 +23,6 @@ from ..problems import Problem
 UTC_FORMAT = re.compile(r"^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:\.(\d{1,6}))?(?:Z|\+00:00)\Z", re.ASCII)
 SHA256 = re.compile(r"^[0-9a-f]{64}\Z", re.ASCII)
 _CANONICAL = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=True, allow_nan=False)
-#: Interned keys, to save memory across thousands of similar documents. sys.intern is slow under Ansible.
-_KEYS: dict[str, str] = {}
 
 
 def serialise_problems(problems: Iterable[Problem]) -> list[dict[str, str]]:
@@ -74,9 +72,7 @@ def hash_json(value: Any) -> str:
 
 
 def _require_unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    result = {}
-    for key, value in pairs:
-        result[_KEYS.setdefault(key, key)] = value
+    result = dict(pairs)
     if len(result) != len(pairs):
         twice = next(key for index, (key, _value) in enumerate(pairs) if key in dict(pairs[:index]))
         raise ValueError(f"key {twice!r} appears twice")

@@ -105,7 +105,7 @@ class SuspectScreening:
         """Return the previous backups' lowest file count if ``manifest`` is the newest and has fewer files, else 0."""
         trusted = self._of(source)
         fuller = backup_fragments.list_fuller_backups(trusted) if trusted[-1] is manifest else []
-        return min((len(backup.core) for backup in fuller), default=0)
+        return min((backup.files.core_count for backup in fuller), default=0)
 
     def _judged(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
         if any(reason.code == "TOO_SMALL" for reason in delivery.reasons):

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from typing import Any, Sequence
 
-from .backup_time import read_file_times
+from .backup_time import read_stored_file_times
 from .manifest import Manifest
 from .node_compatibility import BackupNodePair, SealingFacts, list_node_pairs
 
 
 def read_sealing_facts(manifest: Manifest) -> SealingFacts:
     """Extract the sealing facts from a manifest."""
-    written = read_file_times([(file.path, file.mtime) for file in manifest.files], manifest.source.get("clock_skew"))
+    written = read_stored_file_times(manifest)
     oldest = int(written.earliest) if written else None
     attested = manifest.snapshot_source == "attested"
     return SealingFacts(

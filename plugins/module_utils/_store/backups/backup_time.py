@@ -17,7 +17,7 @@ import typing as t
 
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ..._cluster.log_records import BackupRecord
-from ..archives import sstable
+from .file_list import find_writing_period
 from .manifest import Manifest
 
 #: Maximum difference (s) between the clocks of hosts with time synchronisation.
@@ -61,14 +61,23 @@ class BackupTime(t.NamedTuple):
         return self.latest > other.latest
 
 
+def is_in_the_future(moment: float, now: float) -> bool:
+    """Return whether a past event appears to be in the future, which means that the clock cannot be used for ages."""
+    return moment > now + MAX_SKEW
+
+
+def compute_age(moment: float, now: float) -> int | None:
+    """Return the seconds since an event, or None if it is further in the future than normal clock skew allows."""
+    return None if is_in_the_future(moment, now) else max(0, int(now - moment))
+
+
 def read_manifest_time(manifest: Manifest, first_published: str = "") -> BackupTime:
     """Return when a backup was taken.
 
     :param first_published: when the store first received this backup, if it has since been fetched again
     """
     return _compute_backup_time(
-        files=[(file.path, file.mtime) for file in manifest.files],
-        clock_skew=manifest.source.get("clock_skew"),
+        written=read_stored_file_times(manifest),
         started=manifest.snapshot_started,
         is_exact=manifest.snapshot_source == "observed" or COPIED in manifest.accepted,
         published=first_published or manifest.published_at,
@@ -84,9 +93,9 @@ def read_result_time(backup: Described) -> BackupTime | None:
     """Return the time of a backup in a module result, or None if the result contains no times."""
     if "taken" in backup:
         return BackupTime(*backup["taken"])
+    files = [(str(file.get("path")), file["mtime"]) for file in backup.get("files") or ()]
     found = _compute_backup_time(
-        files=[(str(file.get("path")), file["mtime"]) for file in backup.get("files") or ()],
-        clock_skew=(backup.get("source") or {}).get("clock_skew"),
+        written=read_file_times(files, (backup.get("source") or {}).get("clock_skew")),
         started=backup.get("snapshot_started"),
         is_exact=backup.get("snapshot_source") != "attested" or COPIED in (backup.get("accepted") or ()),
         published=backup.get("published_at"),
@@ -102,8 +111,7 @@ def read_record_time(backup_id: str, record: BackupRecord) -> BackupTime:
     except ValueError:
         last_file = 0.0
     return _compute_backup_time(
-        files=[("", last_file)],
-        clock_skew=record.get("clock_skew"),
+        written=read_file_times([("", last_file)], record.get("clock_skew")),
         started=record.get("snapshot_started"),
         is_exact=record.get("snapshot_source") != "attested",
         published=record.get("recorded_at"),
@@ -116,17 +124,24 @@ def read_file_times(files: t.Sequence[tuple[str, float]], clock_skew: int | None
     :param files: each file's path and modification time
     :param clock_skew: how far the source's clock is ahead, in seconds
     """
-    times = [mtime - (clock_skew or 0) for _path, mtime in files if mtime]
-    if not times:
+    period = find_writing_period((path for path, _mtime in files), (mtime for _path, mtime in files))
+    return _correct_clock(period, clock_skew)
+
+
+def read_stored_file_times(manifest: Manifest) -> BackupTime | None:
+    """Like :func:`read_file_times`, for a stored backup."""
+    return _correct_clock(manifest.files.period, manifest.source.get("clock_skew"))
+
+
+def _correct_clock(period: tuple[float, float] | None, clock_skew: int | None) -> BackupTime | None:
+    if period is None:
         return None
-    # Cassandra tables may keep their original timestamps, from long before the snapshot.
-    has_tables = any(path.endswith(f"-{sstable.CONTENTS}") for path, _mtime in files)
-    return BackupTime(max(times) if has_tables else min(times), max(times))
+    first, last = period
+    return BackupTime(first - (clock_skew or 0), last - (clock_skew or 0))
 
 
 def _compute_backup_time(
-    files: t.Sequence[tuple[str, float]],
-    clock_skew: int | None,
+    written: BackupTime | None,
     started: str | None,
     is_exact: bool,
     published: str | None,
@@ -136,7 +151,7 @@ def _compute_backup_time(
     :param started: the snapshot start time. Unless ``is_exact`` is true, the snapshot may have started later.
     """
     arrived = parse_utc_time(published) if published else math.inf
-    earliest, latest = read_file_times(files, clock_skew) or BackupTime.at(arrived)
+    earliest, latest = written or BackupTime.at(arrived)
     if started:
         earliest = parse_utc_time(started)
         latest = earliest if is_exact else max(earliest, latest)

@@ -15,18 +15,8 @@ from ..._base.parsers.cron import CronError, CronSchedule, parse_cron_schedule
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ..._base.problems import Problem
 from .backup_status import BackupEntry, list_distinct_backups
-from .backup_time import MAX_SKEW, read_manifest_time
+from .backup_time import MAX_SKEW, is_in_the_future, read_manifest_time
 from .manifest import Manifest
-
-
-def is_in_the_future(moment: float, now: float) -> bool:
-    """Return whether a past event appears to be in the future, which means that the clock cannot be used for ages."""
-    return moment > now + MAX_SKEW
-
-
-def compute_age(moment: float, now: float) -> int | None:
-    """Return the seconds since an event, or None if it is further in the future than normal clock skew allows."""
-    return None if is_in_the_future(moment, now) else max(0, int(now - moment))
 
 
 def parse_backup_schedule(text: str | None) -> CronSchedule | None:

@@ -12,14 +12,12 @@ master key were in the database when the snapshot started.
 from __future__ import annotations
 
 import functools
-import hashlib
 import re
 from dataclasses import dataclass, field
 from typing import Any, Mapping
 
 from ..._base.parsers.json_documents import serialise_problems
 from ..._base.problems import Problem
-from ..archives.sidecar_files import is_sidecar
 from ..document_formats import (
     COUNT,
     HASH,
@@ -30,18 +28,21 @@ from ..document_formats import (
     build_choice_rule,
     require_conditions,
 )
-from .manifest_entries import FileEntry, SealedKeyCopy, compute_tree_digest
+from .file_list import FileList
+from .manifest_entries import FileEntry, SealedKeyCopy
 
 BACKUP_ID = re.compile(r"^(\d{8})-(\d{8}T\d{6}Z)\Z", re.ASCII)
 CLUSTER_ID = re.compile(r"^[0-9a-f]{16}\Z", re.ASCII)
 ID = ValueRule(str, BACKUP_ID.match, "an ID like 00000007-20261122T005300Z")
+_NAME = r"(?!\.\.?(?:/|\Z))[^/\x00-\x1f\x7f\ud800-\udfff]+"
+_SAFE_PATH = re.compile(rf"{_NAME}(?:/{_NAME})*\Z")
+#: Why a path is not safe, unless the reason is an empty name or a name that consists of dots
 _BAD_PATHS = (
     (re.compile(r"[\ud800-\udfff]"), "is not valid UTF-8"),
     (re.compile(r"^\Z|^/|/\Z"), "is not a relative path to a file"),
     (re.compile(r"[\x00-\x1f\x7f]"), "contains control characters"),
-    (re.compile(r"(^|/)\.{0,2}(/|\Z)"), "points outside its directory"),
 )
-_PATH = ValueRule(str, lambda path: not check_relative_path(path), "a printable path inside the backup", "BAD_NAME")
+_PATH = ValueRule(str, _SAFE_PATH.match, "a printable path inside the backup", "BAD_NAME")
 _SECONDS = ValueRule(int, lambda number: abs(number) < 1 << 64, "a time of at most 64 bits")
 _FORM = {
     "cluster_id": ValueRule(str, CLUSTER_ID.match, "16 hex digits"),
@@ -93,7 +94,7 @@ class Manifest:
     provenance: str
     structure: str
     source: Mapping[str, Any]
-    files: tuple[FileEntry, ...]
+    files: FileList
     accepted: tuple[str, ...] = ()
     ledger: Mapping[str, Any] = field(default_factory=lambda: {"sequence": 0, "hash": "0" * 64})
     #: How it differed from the backups before it when it arrived.
@@ -104,15 +105,11 @@ class Manifest:
     checksum: str = field(default="", compare=False)
 
     def __post_init__(self) -> None:
-        self.bytes = sum(file.size for file in self.files)
-        self.digest = compute_tree_digest(self.files)
-        core = [file for file in self.files if not is_sidecar(file.path.rpartition("/")[2], file.size)]
-        #: The files without checksum files and signatures.
-        self.core = core
+        self.bytes = self.files.bytes
+        self.digest = self.files.digest
+        self.content = self.files.content
         #: Old releases published checksum files and signatures as backups of their own.
-        self.is_backup = bool(core)
-        #: The same for backups with equal content, regardless of names and of checksum files, which may arrive later.
-        self.content = hashlib.sha256("".join(sorted(file.sha256 for file in core or self.files)).encode()).hexdigest()
+        self.is_backup = self.files.core_count > 0
 
     @property
     def archive(self) -> FileEntry | None:
@@ -122,7 +119,7 @@ class Manifest:
     def as_dict(self) -> dict[str, Any]:
         """Return the document without its checksum, in the form used for hashing and for playbooks."""
         value = {name: getattr(self, name) for name in _FORM}
-        value.update({name: [dict(vars(item)) for item in value[name]] for name in ("sealed_for", "files")})
+        value.update(sealed_for=[dict(vars(sealed)) for sealed in self.sealed_for], files=self.files.list_rows())
         if self.suspect:
             value["suspect"] = serialise_problems(self.suspect)
         if self.begins:
@@ -132,10 +129,9 @@ class Manifest:
 
 def check_relative_path(path: str) -> str | None:
     """Return the reason why ``path`` is not a safe relative path, or None."""
-    for pattern, why in _BAD_PATHS:
-        if pattern.search(path):
-            return why
-    return None
+    if _SAFE_PATH.match(path):
+        return None
+    return next((why for pattern, why in _BAD_PATHS if pattern.search(path)), "points outside its directory")
 
 
 def dump_manifest(manifest: Manifest) -> bytes:
@@ -151,7 +147,7 @@ def parse_manifest(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
     what = f"manifest of {backup_id}"
     value, checksum = _DOCUMENT.parse(data, what, cluster_id=cluster_id, id=backup_id)
     totals = value.pop("bytes"), value.pop("digest")
-    value["files"] = files = tuple(FileEntry(**item) for item in value["files"])
+    value["files"] = files = FileList(value["files"])
     value["sealed_for"] = tuple(_share_sealed_copy(**item) for item in value["sealed_for"])
     value.update(members=tuple(value["members"]), accepted=tuple(value["accepted"]))
     value["suspect"] = tuple(Problem(item["code"], item["message"]) for item in value.get("suspect", ()))
@@ -160,7 +156,7 @@ def parse_manifest(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
     require_conditions(
         what,
         (files, "EMPTY", "it does not list any files"),
-        (len({file.path for file in files}) == len(files), "INCONSISTENT", "a file is listed twice"),
+        (not files.has_repeated_path, "INCONSISTENT", "a file is listed twice"),
         (
             totals == (found.bytes, found.digest),
             "INCONSISTENT",

@@ -40,7 +40,11 @@ class SealedKeyCopy:
 
 def compute_tree_digest(files: Iterable[FileEntry]) -> str:
     """SHA-256 over lines ``<sha256>  <path>\\n`` sorted by path: the output of ``sha256sum`` for the same tree."""
-    total = hashlib.sha256()
-    for entry in sorted(files, key=lambda item: item.path.encode("utf-8")):
-        total.update(f"{entry.sha256}  {entry.path}\n".encode())
-    return total.hexdigest()
+    return hash_file_listing((file.path, file.sha256) for file in files)
+
+
+def hash_file_listing(files: Iterable[tuple[str, str]]) -> str:
+    """Like :func:`compute_tree_digest`, for each file's path and SHA-256."""
+    # Text sorts in the same order as its UTF-8 bytes.
+    lines = [f"{sha256}  {path}\n" for path, sha256 in sorted(files)]
+    return hashlib.sha256("".join(lines).encode()).hexdigest()

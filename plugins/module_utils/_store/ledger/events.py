@@ -256,7 +256,7 @@ def build_shipped_data(manifest: Manifest) -> dict[str, Any]:
         "version": manifest.version,
         "snapshot_started": manifest.snapshot_started,
         "snapshot_source": manifest.snapshot_source,
-        "oldest_mtime": min(entry.mtime for entry in manifest.files),
+        "oldest_mtime": manifest.files.oldest_mtime,
         "sealed_for": value["sealed_for"],
         "source": {"host": manifest.source["host"], "path": manifest.source["path"]},
     }

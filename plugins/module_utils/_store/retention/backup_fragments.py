@@ -10,7 +10,6 @@ signatures are ignored.
 
 from __future__ import annotations
 
-import collections
 import typing as t
 
 from ..backups.manifest import Manifest
@@ -18,38 +17,35 @@ from ..backups.suspects import COMPARED
 
 #: Number of recent backups that are searched to determine the usual number of files
 _RECENT = 10 * COMPARED
+#: Number of a backup's files that are looked up in the other backups. Its newest files are usually the rarest.
+_SAMPLE = 16
 
 
-class WholeBackupIndex:
-    """An index of backups that may contain fragments.
-
-    A search considers only the backups that contain the fragment's rarest file.
-    """
-
-    def __init__(self, manifests: t.Iterable[Manifest]) -> None:
-        self._having: dict[str, list[Manifest]] = collections.defaultdict(list)
-        for manifest in manifests:
-            self.add(manifest)
-
-    def add(self, manifest: Manifest) -> None:
-        if len(manifest.core) > 1:
-            for sha256 in {file.sha256 for file in manifest.core}:
-                self._having[sha256].append(manifest)
-
-    def find_containing(self, part: Manifest) -> t.Iterator[Manifest]:
-        """Yield the backups whose files are a strict superset of the files in ``part``, most recently added first."""
-        candidates = min((self._having.get(file.sha256, []) for file in part.core), key=len, default=[])
-        for whole in reversed(candidates):
-            if len(whole.core) > len(part.core) and _list_core_files(part) < _list_core_files(whole):
-                yield whole
+def is_fragment_of(part: Manifest, whole: Manifest) -> bool:
+    """Return whether the files in ``part`` are a strict subset of the files in ``whole``."""
+    has_fewer_files = 0 < part.files.core_count < whole.files.core_count
+    return has_fewer_files and part.files.map_core_hashes().items() < whole.files.map_core_hashes().items()
 
 
 def find_fragments(manifests: t.Sequence[Manifest]) -> dict[str, str]:
-    """Map the ID of each fragment to the ID of a backup that contains it."""
-    if len({len(manifest.core) for manifest in manifests}) < 2:
-        return {}
-    wholes = WholeBackupIndex(manifests)
-    return {part.id: whole.id for part in manifests if (whole := next(wholes.find_containing(part), None))}
+    """Map the ID of each fragment to the ID of the last backup that contains it.
+
+    An index of all files would not fit into memory. A backup is therefore compared with the backups that contain the
+    rarest of a sample of its files.
+    """
+    most_files = max((manifest.files.core_count for manifest in manifests), default=0)
+    parts = [manifest for manifest in manifests if 0 < manifest.files.core_count < most_files]
+    samples = {part.id: part.files.list_newest_core_hashes(_SAMPLE) for part in parts}
+    having: dict[str, list[Manifest]] = {sha256: [] for sample in samples.values() for sha256 in sample}
+    for whole in reversed(manifests) if parts else ():
+        for sha256 in having.keys() & whole.files.map_core_hashes().values():
+            having[sha256].append(whole)
+    fragments = {}
+    for part in parts:
+        candidates = min((having[sha256] for sha256 in samples[part.id]), key=len)
+        if container := next((whole for whole in candidates if is_fragment_of(part, whole)), None):
+            fragments[part.id] = container.id
+    return fragments
 
 
 def list_fuller_backups(oldest_first: t.Sequence[Manifest]) -> list[Manifest]:
@@ -62,8 +58,4 @@ def list_fuller_backups(oldest_first: t.Sequence[Manifest]) -> list[Manifest]:
     recent, newest = oldest_first[-_RECENT:], oldest_first[-1]
     fragments = find_fragments(recent)
     before = [one for one in recent if one.id not in fragments and one.content != newest.content][-COMPARED:]
-    return before if all(len(one.core) > len(newest.core) for one in before) else []
-
-
-def _list_core_files(manifest: Manifest) -> set[tuple[str, str]]:
-    return {(file.path, file.sha256) for file in manifest.core}
+    return before if all(one.files.core_count > newest.files.core_count for one in before) else []

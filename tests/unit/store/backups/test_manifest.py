@@ -17,8 +17,13 @@ from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import (
     InvalidDocumentError,
+    encode_with_checksum,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import manifest as m
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.file_list import FileList
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import (
+    compute_tree_digest,
+)
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import changed
 
 FINGERPRINT = "ab" * 32
@@ -39,7 +44,7 @@ GOOD = m.Manifest(
     provenance="by_source",
     structure="archive",
     source={"host": "landing", "path": "/b/x", "layout": "single", "key": "k", "hash": "none", "clock_skew": 0},
-    files=(m.FileEntry("dc1/a b.db", 3, 1, "01" * 32), m.FileEntry("-z", 4, 2, "02" * 32)),
+    files=FileList.of([m.FileEntry("dc1/a b.db", 3, 1, "01" * 32), m.FileEntry("-z", 4, 2, "02" * 32)]),
     accepted=("PART_EMPTY",),
     ledger={"sequence": 3, "hash": "03" * 32},
 )
@@ -83,7 +88,7 @@ entries = st.builds(
 
 @given(st.lists(entries, min_size=1, max_size=6, unique_by=lambda entry: entry.path))
 def test_any_tree_survives_the_round_trip(files: list[m.FileEntry]) -> None:
-    manifest = dataclasses.replace(GOOD, files=tuple(files))
+    manifest = dataclasses.replace(GOOD, files=FileList.of(files))
     assert parse(m.dump_manifest(manifest)) == manifest
 
 
@@ -163,7 +168,7 @@ def test_recomputed_sums_do_not_make_nonsense_acceptable(change: Callable[[dict[
 
 
 def test_a_file_that_is_listed_twice_is_refused_although_all_sums_fit() -> None:
-    twice = dataclasses.replace(GOOD, files=(GOOD.files[0], GOOD.files[0]))
+    twice = dataclasses.replace(GOOD, files=FileList.of([GOOD.files[0], GOOD.files[0]]))
     assert codes(m.dump_manifest(twice)) == ["INCONSISTENT"]
 
 
@@ -185,10 +190,37 @@ def test_the_digest_is_what_sha256sum_would_give(tmp_path: Path) -> None:
         m.FileEntry(name, 1, 1, subprocess.check_output(["sha256sum", tmp_path / name], text=True)[:64])
         for name in ("b", "a c")
     ]
-    assert m.compute_tree_digest(files) == sums.strip()
+    assert compute_tree_digest(files) == FileList.of(files).digest == sums.strip()
 
 
 def test_a_single_file_is_an_archive_and_a_tree_is_not() -> None:
     assert GOOD.archive is None
-    assert dataclasses.replace(GOOD, files=GOOD.files[:1]).archive is None
-    assert dataclasses.replace(GOOD, files=GOOD.files[1:]).archive == GOOD.files[1]
+    assert dataclasses.replace(GOOD, files=FileList.of(GOOD.files[:1])).archive is None
+    assert dataclasses.replace(GOOD, files=FileList.of(GOOD.files[1:])).archive == GOOD.files[1]
+
+
+@given(st.text("a./\n\ud800", max_size=7))
+def test_a_path_is_safe_if_each_of_its_names_is(path: str) -> None:
+    names = path.split("/")
+    is_safe = all(name not in ("", ".", "..") and name.isprintable() for name in names)
+    assert (m.check_relative_path(path) is None) is is_safe
+
+
+@pytest.mark.parametrize(
+    ("spoil", "code"),
+    [
+        (lambda file: file.update(path="../up"), "BAD_NAME"),
+        (lambda file: file.update(size=True), "WRONG_TYPE"),
+        (lambda file: file.update(size=-1), "WRONG_VALUE"),
+        (lambda file: file.update(sha256="A" * 64), "WRONG_VALUE"),
+        (lambda file: file.update(owner="root"), "UNKNOWN_KEY"),
+        (lambda file: file.pop("mtime"), "MISSING_KEY"),
+    ],
+)
+def test_one_wrong_entry_among_many_is_found(spoil, code: str) -> None:
+    files = FileList.of(m.FileEntry(f"table{number}", 1, 1, "01" * 32) for number in range(50))
+    value = dataclasses.replace(GOOD, files=files).as_dict()
+    spoil(value["files"][37])
+    with pytest.raises(InvalidDocumentError) as raised:
+        m.parse_manifest(encode_with_checksum(value), cluster_id=GOOD.cluster_id, backup_id=GOOD.id)
+    assert [(problem.code, "files[37]" in problem.message) for problem in raised.value.problems] == [(code, True)]

@@ -20,6 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     format_utc_time,
     hash_json,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.file_list import FileList
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Manifest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import (
     FileEntry,
@@ -109,7 +110,7 @@ class Site:
             provenance="by_source",
             structure="unknown",
             source={"host": "h", "path": name, "key": name},
-            files=(FileEntry("a", 1, 1_800_000_000, hash_json(name)),),
+            files=FileList.of([FileEntry("a", 1, 1_800_000_000, hash_json(name))]),
             ledger={"sequence": head.sequence, "hash": head.hash} if head else {"sequence": 0, "hash": "0" * 64},
         )
         self.record("shipped", name, **build_shipped_data(self.manifests[name]))

@@ -15,6 +15,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     parse_utc_time,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import freshness, manifest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import compute_age
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.file_list import FileList
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import ledger_state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import pins
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.pins import Annotation, BackupNotes
@@ -97,7 +99,7 @@ def test_notes_that_are_not_understood_are_an_error(data: bytes, code: str) -> N
 
 
 def test_a_clock_that_is_behind_tells_no_age() -> None:
-    assert [freshness.compute_age(1000, now) for now in (1060, 990, 0)] == [60, 0, None]
+    assert [compute_age(1000, now) for now in (1060, 990, 0)] == [60, 0, None]
     assert freshness.format_age(-10) == "0 s"
     assert freshness.format_age(-86400) == "an unknown time (the clock is at least 1 day behind)"
 
@@ -105,7 +107,8 @@ def test_a_clock_that_is_behind_tells_no_age() -> None:
 def published(when: str, size: int = 100, started: str | None = None, mtime: str | None = None) -> manifest.Manifest:
     return manifest.Manifest(
         CLUSTER, "aa" * 32, 1, BACKUP, 1, when, "r", "5.4", (), started, "observed" if started else "unknown", (),
-        "by_source", "unknown", {}, (manifest.FileEntry("a", size, int(parse_utc_time(mtime or when)), "0" * 64),),
+        "by_source", "unknown", {},
+        FileList.of([manifest.FileEntry("a", size, int(parse_utc_time(mtime or when)), "0" * 64)]),
     )  # fmt: skip
 
 
