@@ -34,8 +34,8 @@ from .._sftp.ssh import TRANSIENT
 from .._store import bundles, replica_rules, site_lag
 from .._store.archives import archive_check
 from .._store.backups.backup_status import BackupEntry
+from .._store.backups.file_check import check_files_against_manifest
 from .._store.backups.manifest import BACKUP_ID, Manifest
-from .._store.backups.verify import check_files_against_manifest
 from .._store.identity_file import read_identity
 from .._store.ledger import events
 from .._store.ledger.log_lines import open_log, select_recorded_hashes

@@ -6,33 +6,30 @@
 
 from __future__ import annotations
 
+import collections
 import contextlib
-import hashlib
 import math
-import os
-import stat
 import time
 import typing as t
-from dataclasses import dataclass, field
-from pathlib import PurePosixPath
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
+from dataclasses import dataclass
 
 from ..._base.errors import DsmError, Refused, Unreadable
-from ..._base.filesystem.disk import read_in_chunks
 from ..._base.output import tables
 from ..._base.output.playbook_commands import build_command
 from ..._base.parsers.cron import CronSchedule
-from ..._base.parsers.json_documents import hash_json, serialise_problems
+from ..._base.parsers.json_documents import hash_json
 from ..._base.problems import UNCHECKED, Fix, Problem, Problems, Way
 from ..._base.reasons import split_by_acceptance
 from .. import bundles
 from ..ad_hoc_commands import build_store_command
-from ..archives import archive_check
 from ..ledger import events
 from ..ledger.unchanged_verdicts import MOST_UNCHANGED, UNCHANGED, build_unchanged_data
 from ..site_lag import check_replication_lag, list_site_statuses, read_other_site
 from ..store import ClusterStore
 from . import freshness, suspects
 from .backup_status import BackupEntry, describe_unchecked_backups, list_distinct_backups, list_latest_suspects
+from .backup_verdict import READERS, BackupVerdict, Inspection
 from .manifest import Manifest
 
 #: Seconds after which unchanged verdicts are recorded during a run, so that a killed one has not read in vain
@@ -94,80 +91,16 @@ class VerifyOptions(t.NamedTuple):
 
 
 @dataclass
-class BackupVerdict:
-    """The result for one backup, as documented in the module's ``verdicts``."""
+class _Reading:
+    """A backup whose verification has begun. It is protected from pruning until ``held`` is closed."""
 
-    id: str
-    reasons: list[Problem] = field(default_factory=list)
-    bytes: int = 0
-    files: int = 0
-    seconds: float = 0.0
-    structure: str = "unknown"
-    not_checked: str = ""
-    provenance: str = "unknown"
-    digest: str = ""
-    published_at: str | None = None
-    partial: bool = False
-
-    @property
-    def verdict(self) -> str:
-        return "failed" if self.reasons else "ok"
-
-    def as_dict(self) -> dict[str, t.Any]:
-        return dict(vars(self), verdict=self.verdict, reasons=serialise_problems(self.reasons))
-
-    def row(self) -> tables.BackupTableRow:
-        cells = (
-            "whole" if self.files else "nothing",
-            "checksums only" if self.not_checked and not self.reasons else self.verdict,
-            "; ".join(reason.message for reason in self.reasons) or self.not_checked,
-        )
-        return tables.BackupTableRow(self.id, self.bytes, cells, alone=bool(self.reasons))
-
-
-def check_files_against_manifest(data: str, manifest: Manifest) -> list[Problem]:
-    """Return any damage to the files that a manifest lists: missing files, wrong sizes or wrong SHA-256 hashes."""
-    return list(_list_damage(data, manifest, BackupVerdict(manifest.id), extra=[]))
-
-
-def _list_damage(data: str, manifest: Manifest, verdict: BackupVerdict, extra: list[str]) -> t.Iterator[Problem]:
-    """Yield any damage to the files that a manifest lists. For a partial verdict, the files are not read.
-
-    :param extra: receives the paths of all other files. They are not damage, because only listed files are ever copied.
-    """
-    wanted = {item.path: item for item in manifest.files}
-    needed = {*wanted, *(str(above) for path in wanted for above in PurePosixPath(path).parents)}
-    try:
-        for name, status in _walk_files(data, needed):
-            item = wanted.pop(name, None)
-            if item is None or status is None:
-                extra.append(name)
-            elif not stat.S_ISREG(status.st_mode):
-                yield Problem("NOT_A_FILE", f"{name} is not a regular file")
-            else:
-                if status.st_size != item.size:
-                    yield Problem("WRONG_SIZE", f"{name} has {status.st_size} bytes, but {item.size} were stored")
-                if not verdict.partial and _hash_from_disk(os.path.join(data, name), verdict) != item.sha256:
-                    yield Problem("CORRUPT", f"{name} is damaged: its SHA-256 differs from the manifest")
-        yield from (Problem("MISSING_FILE", f"{name} is missing") for name in sorted(wanted))
-    except OSError as error:
-        yield Problem("UNREADABLE", f"{error.filename or data}: {error.strerror or error}")
-
-
-def _walk_files(root: str, needed: t.Container[str], below: str = "") -> t.Iterator[tuple[str, os.stat_result | None]]:
-    """Yield everything in a tree except its directories. Links are not followed.
-
-    An unreadable path raises an error if it is ``needed``. Otherwise, it is yielded without a status.
-    """
-    for name in sorted(os.listdir(os.path.join(root, below))):
-        path = below + name
-        try:
-            status = os.lstat(os.path.join(root, path))
-            yield from _walk_files(root, needed, f"{path}/") if stat.S_ISDIR(status.st_mode) else [(path, status)]
-        except OSError:
-            if path in needed:
-                raise
-            yield path, None
+    verdict: BackupVerdict
+    held: contextlib.ExitStack
+    #: the number of events in the log when the reading began
+    known_events: int
+    is_gone: bool = False
+    inspection: Inspection | None = None
+    running: Future[None] | None = None
 
 
 def _find_intact_copies(entries: t.Sequence[BackupEntry]) -> t.Iterator[tuple[str, str]]:
@@ -183,18 +116,6 @@ def _find_intact_copies(entries: t.Sequence[BackupEntry]) -> t.Iterator[tuple[st
             copy = by_digest.get(entry.record.get("digest") or "")
         if copy and not entry.usable:
             yield entry.id, copy
-
-
-def _hash_from_disk(path: str, verdict: BackupVerdict) -> str:
-    """Hash a file from the disk rather than the page cache, and add it to the totals in ``verdict``."""
-    with open(path, "rb") as file:
-        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-    hasher = hashlib.sha256()
-    for piece in read_in_chunks(path):
-        hasher.update(piece)
-        verdict.bytes += len(piece)
-    verdict.files += 1
-    return hasher.hexdigest()
 
 
 class Verification:
@@ -298,15 +219,17 @@ class Verification:
         chosen = self._chosen(entries)
         listed = {entry.id for entry in entries}
         due = self._due([entry for entry in entries if entry.manifest])
-        for name in chosen:
-            has_verdict = name in listed and self._verify(name, name in due)
-            if has_verdict:
-                if self.request.newest:
+        with ThreadPoolExecutor(READERS) as readers:
+            begun: collections.deque[_Reading] = collections.deque()
+            for name in chosen:
+                begun.append(self._begin_reading(name, name in listed, name in due, readers))
+                # Verdicts are recorded in the order of the backups, however long each reading takes.
+                while begun and (self.request.newest or not begun[0].running or len(begun) > READERS):
+                    self._finish_reading(begun.popleft())
+                if self.request.newest and self.verdicts:
                     break
-            elif self.request.ids:
-                self.verdicts.append(BackupVerdict(name, [Problem("NOT_PUBLISHED", f"there is no backup {name!r}")]))
-            else:
-                self.notes.append(f"{name} was pruned before it could be read.")
+            for reading in begun:
+                self._finish_reading(reading)
         if chosen and not self.verdicts:
             self._doubt("NO_BACKUP", "all selected backups were pruned before they could be read")
 
@@ -400,28 +323,67 @@ class Verification:
         queue.sort(key=lambda name: summary.last_reads.get(name, 0))
         return unverified.union(queue[: math.ceil(len(entries) / turns)])
 
-    def _verify(self, name: str, due: bool) -> bool:
-        """Verify one backup. Return False if it has been pruned in the meantime."""
-        verdict = BackupVerdict(name)
-        known = self.store.ledger.chain().count
-        started = time.monotonic()
-        with contextlib.ExitStack() as held:
-            try:
-                held.enter_context(self.store.reading(name))
-                entry = self.store.entry(name)
-                if entry.state == "removing":
-                    return False
-                self._read(entry, verdict, due)
-            except (OSError, Unreadable) as error:
-                verdict.reasons.append(Problem("UNREADABLE", str(error)))
-            verdict.seconds = round(time.monotonic() - started, 3)
+    def _begin_reading(self, name: str, is_listed: bool, is_due: bool, readers: Executor) -> _Reading:
+        """Lock a backup and read it, or have a thread read it. Only this thread uses the store and the event log."""
+        reading = _Reading(BackupVerdict(name), contextlib.ExitStack(), self.store.ledger.chain().count)
+        if not is_listed:
+            reading.is_gone = True
+            return reading
+        try:
+            reading.held.enter_context(self.store.reading(name))
+            entry = self.store.entry(name)
+            reading.is_gone = entry.state == "removing"
+            reading.inspection = None if reading.is_gone else self._prepare_inspection(entry, reading.verdict, is_due)
+        except (OSError, Unreadable) as error:
+            reading.verdict.reasons.append(Problem("UNREADABLE", str(error)))
+        if reading.inspection and reading.inspection.is_worth_a_thread:
+            reading.running = readers.submit(reading.inspection.run)
+        elif reading.inspection:
+            reading.inspection.run()
+        return reading
+
+    def _prepare_inspection(self, entry: BackupEntry, verdict: BackupVerdict, is_due: bool) -> Inspection | None:
+        """Fill in the facts that need no reading, and return the inspection if the backup has a manifest."""
+        verdict.reasons += [
+            problem for problem in entry.problems if problem.code not in ("NOTES_UNREADABLE", "LEDGER_BROKEN")
+        ]
+        if entry.manifest is None:
+            return None
+        verdict.digest = entry.manifest.digest
+        verdict.published_at = entry.manifest.published_at
+        verdict.provenance = self._provenance(entry.manifest)
+        verdict.partial = not is_due and self.request.turns > 1
+        return Inspection(verdict, self.store.data_path(entry.id), entry.manifest, entry.not_checked)
+
+    def _finish_reading(self, reading: _Reading) -> None:
+        """Wait for a backup's verdict, record it and unlock the backup."""
+        verdict = reading.verdict
+        with reading.held:
+            if reading.is_gone:
+                self._report_gone(verdict.id)
+                return
+            if reading.running:
+                reading.running.result()
+            if reading.inspection:
+                self._report_findings(reading.inspection)
             self.verdicts.append(verdict)
             if self.write and (verdict.reasons or not verdict.partial):
-                self._append(self._record(verdict, known))
+                self._append(self._record(verdict, reading.known_events))
         is_overdue = time.monotonic() - self._unchanged_since > _LONGEST_UNRECORDED
         if is_overdue or len(self._unchanged) >= MOST_UNCHANGED:
             self._record_unchanged()
-        return True
+
+    def _report_gone(self, name: str) -> None:
+        if self.request.ids:
+            self.verdicts.append(BackupVerdict(name, [Problem("NOT_PUBLISHED", f"there is no backup {name!r}")]))
+        else:
+            self.notes.append(f"{name} was pruned before it could be read.")
+
+    def _report_findings(self, inspection: Inspection) -> None:
+        self.notes += [f"{inspection.verdict.id}: {remark}" for remark in inspection.remarks]
+        if inspection.extra_files:
+            names = _format_first_names([repr(name) for name in inspection.extra_files])
+            self._doubt("EXTRA_FILE", f"{inspection.data} contains {names}, which the manifest does not list")
 
     def _append(self, records: t.Iterator[events.Record]) -> None:
         """Record events. A failure does not stop the remaining backups from being verified."""
@@ -431,32 +393,6 @@ class Verification:
             failure = error if isinstance(error, DsmError) else Unreadable(str(error), remedy="Check the disk.")
             if all(reason.code != failure.code for reason in self.reasons):
                 self.reasons.add(failure.code, failure.message, failure.ways)
-
-    def _read(self, entry: BackupEntry, verdict: BackupVerdict, due: bool) -> None:
-        manifest = entry.manifest
-        data = self.store.data_path(entry.id)
-        verdict.reasons += [
-            problem for problem in entry.problems if problem.code not in ("NOTES_UNREADABLE", "LEDGER_BROKEN")
-        ]
-        if manifest is None:
-            return
-        verdict.digest = manifest.digest
-        verdict.published_at = manifest.published_at
-        verdict.provenance = self._provenance(manifest)
-        verdict.partial = not due and self.request.turns > 1
-        extra: list[str] = []
-        verdict.reasons += _list_damage(data, manifest, verdict, extra)
-        if extra:
-            names = _format_first_names([repr(name) for name in extra])
-            self._doubt("EXTRA_FILE", f"{data} contains {names}, which the manifest does not list")
-        if verdict.reasons:
-            return
-        if verdict.partial:
-            verdict.not_checked = entry.not_checked
-        else:
-            verdict.structure, verdict.reasons, verdict.not_checked = archive_check.check_published_completeness(
-                data, [file.path for file in manifest.files], lambda text: self.notes.append(f"{entry.id}: {text}")
-            )
 
     def _record(self, verdict: BackupVerdict, known: int) -> t.Iterator[events.Record]:
         """Yield an event for a first, changed or failed verdict. Other verdicts wait for :meth:`_record_unchanged`.

@@ -29,8 +29,8 @@ from ..._base.reasons import parse_accepted_codes
 from .. import bundles
 from ..backups.backup_status import FOREIGN, BackupEntry, compute_entry_positions, group_equal_backups
 from ..backups.backup_time import BackupPosition, is_undated
+from ..backups.file_check import check_files_against_manifest
 from ..backups.manifest import BACKUP_ID
-from ..backups.verify import check_files_against_manifest
 from ..ledger.ledger_state import EventLogState
 from ..lock_queue import IfLocked, lock_in_turn
 from ..store import BAD, MANIFEST, REMOVED, ClusterStore

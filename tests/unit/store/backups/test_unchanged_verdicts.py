@@ -13,7 +13,7 @@ from many_backups import Filler, fill, store_of
 from module_run import run
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import verify
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import file_check, verify
 
 
 @pytest.fixture
@@ -57,14 +57,14 @@ def test_a_long_run_records_on_its_way(filler: Filler, monkeypatch: pytest.Monke
 
 
 def test_damage_that_another_run_finds_after_the_reading_stands(filler: Filler, monkeypatch) -> None:
-    real = verify.read_in_chunks
+    real = file_check.read_in_chunks
 
     def read_in_chunks(path: str) -> object:
         if filler.ids[-1] in path:
             store_of(filler).ledger.append_all("other", [("verified", filler.ids[0], {"verdict": "failed"})])
         return real(path)
 
-    monkeypatch.setattr(verify, "read_in_chunks", read_in_chunks)
+    monkeypatch.setattr(file_check, "read_in_chunks", read_in_chunks)
     play_night(filler, 1)
     assert [entry.verdict for entry in store_of(filler).entries()] == ["failed", *["ok"] * 5]
     assert store_of(filler).ledger.chain().head.data["count"] == 5

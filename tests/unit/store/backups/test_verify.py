@@ -12,6 +12,7 @@ import os
 import random
 import shutil
 import tarfile
+import threading
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -23,7 +24,11 @@ from store_runs import Killed, Result, metrics, module, pin, prune, unpublish, v
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import staging
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import manifest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import (
+    backup_verdict,
+    file_check,
+    manifest,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups import verify as _verify
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.ledger_file import LedgerFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
@@ -622,7 +627,7 @@ def test_of_two_clusters_the_one_to_read_is_named(tmp_path: Path, filler: Filler
 
 def while_reading(monkeypatch: pytest.MonkeyPatch, part: str, act: Callable[[], object]) -> None:
     """Call ``act`` after a file with ``part`` in its path was read, before its checksum is compared."""
-    real = _verify.read_in_chunks
+    real = file_check.read_in_chunks
 
     def pieces(path: str) -> Iterator[bytes]:
         read = [bytes(piece) for piece in real(path)]
@@ -631,7 +636,7 @@ def while_reading(monkeypatch: pytest.MonkeyPatch, part: str, act: Callable[[], 
             act()
         yield from read
 
-    monkeypatch.setattr(_verify, "read_in_chunks", pieces)
+    monkeypatch.setattr(file_check, "read_in_chunks", pieces)
 
 
 def test_who_is_contradicted_by_the_ledger_does_not_say_ok(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -735,3 +740,36 @@ def test_the_catalogue_with_and_without_details(filler: Filler) -> None:
     assert listed.pop("pairs") == [{"node": "dr1", "kind": "golden"}] and listed.items() < described.items()
     assert (listed.pin.who, described.notes[0].why, described.released) == ("j.doe", "audit", None)
     assert Path(described.path).is_file() and short.table == full.table and "j.doe  dr1: golden" in short.table[1]
+
+
+def test_backups_that_are_read_at_once_get_the_same_verdicts_and_events(tmp_path: Path, monkeypatch) -> None:
+    def verify_store(name: str) -> tuple[object, ...]:
+        (tmp_path / name).mkdir()
+        filler = Filler(tmp_path / name)
+        filler.start = 1_800_000_000
+        ids = fill(filler, *[""] * 7)
+        (filler.backups / ids[1] / "data" / "backup.bin").write_bytes(b"9876543210")
+        (filler.backups / ids[2] / "data" / "stray").write_bytes(b"")
+        (filler.backups / ids[4] / "manifest.json").write_bytes(b"")
+        (filler.backups / ids[5] / "data" / "backup.bin").unlink()
+        result = verify(filler)
+        recorded = [(event.subject, event.data) for event in store_of(filler).ledger.chain().events[len(ids) :]]
+        return read(result), codes(result), [reason.code for reason in result.reasons], recorded
+
+    one_by_one = verify_store("one")
+    assert one_by_one[1] == [[], ["CORRUPT"], [], [], ["EMPTY"], ["MISSING_FILE"], []]
+
+    second_has_ended = threading.Event()
+    real = backup_verdict.Inspection.run
+
+    def run(inspection: backup_verdict.Inspection) -> None:
+        number = int(inspection.verdict.id[:8])
+        assert number != 1 or second_has_ended.wait(60), "the second backup is read during the first"
+        real(inspection)
+        if number == 2:
+            second_has_ended.set()
+
+    monkeypatch.setattr(backup_verdict, "_LARGE_FILE", 0)
+    monkeypatch.setattr(backup_verdict.Inspection, "run", run)
+    monkeypatch.setattr(_verify, "READERS", 3)
+    assert verify_store("threads") == one_by_one
