@@ -7,6 +7,8 @@
     dsm_if_outdated: report
     dsm_needed_groups: "{{ (__dsm_nodes | length > 0) | ternary([], [__dsm_dr_nodes_group]) }}"
     dsm_runs_on: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_spare_nodes_group] }}"
+    # Fetch the backup list together with the event log, which saves a module call.
+    __dsm_needs_backups: true
     __dsm_tells_production: true
     __dsm_answers_first: true
     __dsm_tolerates_typos: true
