@@ -28,6 +28,13 @@ options:
     type: bool
     default: false
     version_added: 0.2.0
+  deliveries:
+    description:
+      - Private. Return only RV(packed), with the file lists of the backups that have these IDs. If the list is empty,
+        return the origin of every backup instead.
+    type: list
+    elements: str
+    version_added: 0.8.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -145,8 +152,8 @@ backups:
       type: list
       elements: dict
 packed:
-  description: Backup information for the planner. The format is private and can change at any time.
-  returned: brief is true
+  description: Backup information for the collection's roles. The format is private and can change at any time.
+  returned: brief is true, or deliveries is set
   type: str
   version_added: 0.2.0
 lost:
@@ -214,7 +221,7 @@ import typing as t
 
 from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
 from ..module_utils._store.options import ONE_NAME, build_store_spec, read_cluster_options
-from ..module_utils._store.store_info import read_packed_store_info, read_store_info
+from ..module_utils._store.store_info import open_stores, pack_deliveries, pack_store_info, read_store_info
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -223,17 +230,20 @@ def argument_spec() -> dict[str, t.Any]:
         **build_store_spec("cluster", "parts"),
         "details": {"type": "bool", "default": True},
         "brief": {"type": "bool", "default": False},
+        "deliveries": {"type": "list", "elements": "str"},
     }
 
 
 def read_backup_catalogue(context: ModuleContext) -> ModuleOutcome:
     """Read the catalogue."""
     params = context.params
-    if params["brief"]:
-        return ModuleOutcome(False, **read_packed_store_info(params["store"], **read_cluster_options(params)))
-    found = read_store_info(
-        params["store"], **read_cluster_options(params), details=params["details"], require=params["require"]
-    )
+    cluster = read_cluster_options(params)
+    if params["deliveries"] is not None:
+        found = pack_deliveries(open_stores(params["store"], **cluster), params["deliveries"])
+    elif params["brief"]:
+        found = pack_store_info(open_stores(params["store"], **cluster), params["require"])
+    else:
+        found = read_store_info(params["store"], **cluster, details=params["details"], require=params["require"])
     return ModuleOutcome(False, **found)
 
 

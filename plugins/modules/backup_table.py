@@ -124,7 +124,8 @@ from ..module_utils._store.retention.free_space import DiskSpace
 from ..module_utils._store.retention.prune import plan_pruning
 from ..module_utils._store.retention.reasons_to_keep import list_reasons_to_keep
 from ..module_utils._store.retention.retention_policy import RetentionItem, RetentionPlan, RetentionPolicy
-from ..module_utils._store.store import ClusterStore, read_store_identities
+from ..module_utils._store.store import ClusterStore
+from ..module_utils._store.store_info import open_stores
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -143,13 +144,6 @@ def argument_spec() -> dict[str, t.Any]:
         "rotated_at": {"type": "str", "default": ""},
         "unclear": {"type": "list", "elements": "dict", "default": []},
     }
-
-
-def select_cluster_stores(root: str, cluster: t.Mapping[str, str]) -> list[ClusterStore]:
-    """Return the store of the specified cluster, or the stores of all clusters."""
-    if any(cluster.values()):
-        return [ClusterStore.require(root, **cluster)]
-    return [ClusterStore(root, identity) for identity in read_store_identities(root).values()]
 
 
 def read_cluster_backups(store: ClusterStore, policy: RetentionPolicy | None) -> ListedCluster:
@@ -206,7 +200,7 @@ def read_store_records(context: ModuleContext) -> ModuleOutcome:
         policy = policy._replace(max_age=None)
     # Operators need the IDs in a disaster, so invalid variables only remove the column that depends on them.
     invalid = [*params["unclear"], *({"code": one.code, "message": one.message} for one in policy.problems())]
-    stores = select_cluster_stores(params["store"], read_cluster_options(params))
+    stores = open_stores(params["store"], **read_cluster_options(params))
     records = {
         "clusters": [read_cluster_backups(store, None if invalid else policy) for store in stores],
         "invalid": invalid,

@@ -19,10 +19,15 @@ description:
   - If a backup cannot be deleted, the module continues with the others and fails at the end with C(REMOVE_FAILED).
 options:
   backups:
-    description: RV(kmsops.fortanix_dsm.backup_info#module:backups) from the store, including details.
-    type: list
-    elements: dict
+    description: The origin of every backup, from M(kmsops.fortanix_dsm.backup_info) with an empty C(deliveries).
+    type: json
     required: true
+  files:
+    description:
+      - The file lists of the backups to delete, from M(kmsops.fortanix_dsm.backup_info) with their IDs in
+        C(deliveries). Other backups are not reported, but still count towards O(keep).
+      - Without this option, nothing is deleted, and the module returns RV(batches).
+    type: json
   host:
     description: Address of this host, as in O(kmsops.fortanix_dsm.backup_ship#module:sources[].host).
     type: str
@@ -39,13 +44,6 @@ options:
     description: Number of newest deliveries that are always kept. At least 1.
     type: int
     default: 2
-  only:
-    description:
-      - IDs of the backups in O(backups) that may be deleted, for example the backups that have just been reverified.
-        Other backups are not reported, but still count towards O(keep).
-      - By default, any backup may be deleted. An empty list prevents all deletion.
-    type: list
-    elements: str
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -58,12 +56,13 @@ EXAMPLES = r"""
 - name: List the backups in the store
   kmsops.fortanix_dsm.backup_info:
     store: /srv/dsm-store
+    deliveries: []
   delegate_to: oor-store
   register: catalogue
 
-- name: Delete shipped backups from the delivery host
+- name: Find the backups that may be deleted from the delivery host
   kmsops.fortanix_dsm.source_clean:
-    backups: "{{ catalogue.backups }}"
+    backups: "{{ catalogue.packed }}"
     host: 192.0.2.50
     root: /home/dsmbackup/backup
     older_than: 7d
@@ -77,6 +76,11 @@ removed:
   returned: success
   type: list
   elements: str
+batches:
+  description: Lists of the IDs of the backups that are still here, and may be deleted if their files match.
+  returned: files is not set
+  type: list
+  elements: list
 freed:
   description: Freed space in bytes.
   returned: success
@@ -88,6 +92,7 @@ stays:
   elements: dict
 """
 
+import json
 import os
 import time
 import typing as t
@@ -96,19 +101,25 @@ from ..module_utils._base.errors import Refused
 from ..module_utils._base.module import ModuleContext, ModuleOutcome, run_module
 from ..module_utils._base.parsers.json_documents import serialise_problems
 from ..module_utils._base.problems import Problem, Problems
-from ..module_utils._ship.source_cleanup import SourceFile, plan_source_cleanup
+from ..module_utils._ship.source_cleanup import (
+    SourceFile,
+    divide_into_batches,
+    locate_source_files,
+    plan_source_cleanup,
+)
 from ..module_utils._ship.source_files import FileState, check_source_file, delete_delivery_files, read_file_state
+from ..module_utils._store.backups.backup_listing import ShippedDelivery
 
 
 def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     return {
-        "backups": {"type": "list", "elements": "dict", "required": True},
+        "backups": {"type": "json", "required": True},
+        "files": {"type": "json"},
         "host": {"type": "str", "required": True},
         "root": {"type": "path", "required": True},
         "older_than": {"type": "float", "required": True},
         "keep": {"type": "int", "default": 2},
-        "only": {"type": "list", "elements": "str"},
     }
 
 
@@ -131,9 +142,7 @@ def require_valid_root(params: dict[str, t.Any]) -> str:
     return root
 
 
-def compare_delivered_files(
-    files: t.Iterable[SourceFile],
-) -> tuple[dict[SourceFile, FileState | None], list[Problem]]:
+def compare_delivered_files(files: t.Iterable[SourceFile]) -> tuple[dict[SourceFile, FileState | None], list[Problem]]:
     """Compare delivered files with their backup. Returns the state of each that still exists, and the differences.
 
     All states are noted before the first file is read, so that a change in the meantime is noticed at the removal.
@@ -149,9 +158,39 @@ def compare_delivered_files(
     return states, differences
 
 
-def delete_shipped_deliveries(context: ModuleContext) -> ModuleOutcome:
-    """Remove the deliveries whose files are identical to verified backups in the store."""
-    root = require_valid_root(context.params)
+def describe_kept_delivery(backup: ShippedDelivery, reasons: t.Iterable[Problem]) -> dict[str, t.Any]:
+    return {"id": backup.id, "name": backup.path, "reasons": serialise_problems(reasons)}
+
+
+def select_or_delete_deliveries(context: ModuleContext) -> ModuleOutcome:
+    """Return the deliveries whose file lists are needed or, given those lists, delete the deliveries."""
+    params = context.params
+    root = require_valid_root(params)
+    backups = [ShippedDelivery(*row) for row in json.loads(params["backups"])]
+    judged = list(plan_source_cleanup(backups, params, root, time.time()))
+    if params["files"] is not None:
+        return delete_shipped_deliveries(context, root, judged, json.loads(params["files"]))
+    due = [backup for backup, reasons in judged if not reasons and may_exist(backup.path)]
+    stays = [describe_kept_delivery(backup, reasons) for backup, reasons in judged if reasons]
+    return ModuleOutcome(False, removed=[], freed=0, stays=stays, batches=divide_into_batches(due))
+
+
+def may_exist(path: str) -> bool:
+    """Return whether a path exists or cannot be examined. The comparison then reports why it is unreadable."""
+    try:
+        os.lstat(path)
+    except OSError as error:
+        return not isinstance(error, FileNotFoundError)
+    return True
+
+
+def delete_shipped_deliveries(
+    context: ModuleContext,
+    root: str,
+    judged: t.Sequence[tuple[ShippedDelivery, list[Problem]]],
+    listed: t.Mapping[str, t.Any],
+) -> ModuleOutcome:
+    """Remove the ``listed`` deliveries whose files are identical to verified backups in the store."""
     remedy = (
         "Check whether directory permissions, an immutable flag or a mount prevent the deletion. The next run "
         "will try again."
@@ -160,20 +199,23 @@ def delete_shipped_deliveries(context: ModuleContext) -> ModuleOutcome:
     stays: list[dict[str, t.Any]] = []
     going: list[SourceFile] = []
     failures = Problems()
-    for delivery, files, reasons_to_keep in plan_source_cleanup(context.params, root, time.time()):
-        objections = reasons_to_keep
+    for backup, reasons_to_keep in judged:
+        if backup.id not in listed:
+            continue
+        files, unlocated = locate_source_files(backup.path, listed[backup.id], root)
+        objections = reasons_to_keep or unlocated
         if not objections:
             states, objections = compare_delivered_files(files)
         if not objections:
             going += states
-            objections = [] if context.check_mode else delete_delivery_files(delivery["name"], states, root)
+            objections = [] if context.check_mode else delete_delivery_files(backup.path, states, root)
         if objections:
-            stays.append({**delivery, "reasons": serialise_problems(objections)})
+            stays.append(describe_kept_delivery(backup, objections))
             failures += [
                 Problem(why.code, f"{why.message}.", remedy) for why in objections if why.code == "REMOVE_FAILED"
             ]
         elif states:
-            removed.append(delivery["id"])
+            removed.append(backup.id)
 
     left = [] if context.check_mode else [file for file in going if os.path.lexists(file.path)]
     freed = sum(file.size for file in set(going) - set(left))
@@ -187,7 +229,7 @@ def delete_shipped_deliveries(context: ModuleContext) -> ModuleOutcome:
 
 def main() -> None:
     """Entry point."""
-    run_module(argument_spec(), delete_shipped_deliveries)
+    run_module(argument_spec(), select_or_delete_deliveries)
 
 
 if __name__ == "__main__":

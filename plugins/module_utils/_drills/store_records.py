@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import time
@@ -19,6 +20,7 @@ from .._cluster.log_records import FoldedLog
 from .._store.backups import freshness
 from .._store.backups.backup_listing import LostBackup
 from .._store.backups.backup_status import BackupEntry
+from .._store.backups.backup_time import is_in_the_future
 from .._store.bundles import list_bundles, read_bundle_states
 from .._store.metrics import read_last_policy
 from .._store.packed_catalogue import shorten_event_log
@@ -92,7 +94,7 @@ def read_store_records(
     """
     own_time = time.time()
     # Of two clocks the later one counts, so that no backup looks younger than it is.
-    now = request.controller_time if freshness.is_in_the_future(request.controller_time, own_time) else own_time
+    now = request.controller_time if is_in_the_future(request.controller_time, own_time) else own_time
     chain = store.ledger.chain()
     folded = chain.summary.state.as_dict()
     started = (backup for backup in EventLog(folded).list_backups() if backup.get("snapshot_source") == "observed")
@@ -109,7 +111,7 @@ def read_store_records(
         behind=now - own_time,
         folded=shorten_event_log(folded),
         log={"events": chain.count, "head": head, "problems": serialise_problems(chain.problems)},
-        backups=pack_backups_with_completeness(store, entries, request.require),
+        backups=json.dumps(pack_backups_with_completeness(store, entries, request.require), separators=(",", ":")),
         lost=list_lost_backups(store, entries),
         last_started_backup=max((str(backup.get("snapshot_started") or "") for backup in started), default=""),
         late=[problem.message for problem in outdated if problem.code == "LATE"],

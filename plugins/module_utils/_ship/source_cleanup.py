@@ -17,13 +17,15 @@ from .._base.output import tables
 from .._base.output.time_spans import format_duration
 from .._base.parsers.json_documents import SHA256
 from .._base.problems import Problem
-from .._store.backups import backup_time
+from .._store.backups.backup_listing import ShippedDelivery
 from .._store.backups.manifest import check_relative_path
 from .buckets import bucket_settings
 
 #: The part of a source path that follows the delivery directory
 _BELOW = re.compile(r"/[^/]*([*?\[].*)?$")
 _BUCKETS_STAY = "the store has read-only access to buckets, so use a lifecycle rule to delete old backups"
+#: Backups are compared in batches of about this many files, because their lists pass through Ansible.
+_BATCH = 50_000
 Data = Mapping[str, Any]
 
 
@@ -36,48 +38,46 @@ class SourceFile(NamedTuple):
     sha256: str
 
 
-def plan_source_cleanup(options: Data, root: str, now: float) -> Iterator[tuple[Data, list[SourceFile], list[Problem]]]:
-    """Yield the backups selected by ``source_clean``, oldest first, with their files and any reasons to keep them."""
-    mine = [backup for backup in options["backups"] if isinstance(backup.get("source"), dict)]
-    mine = [backup for backup in mine if backup["source"].get("host") == options["host"]]
-    newer = sum(not backup.get("suspect") for backup in mine)
-    for backup in _sort_oldest_first(mine):
-        files, reasons = _list_source_files(backup, root)
-        if backup.get("suspect"):
+def plan_source_cleanup(
+    oldest_first: Sequence[ShippedDelivery], options: Data, root: str, now: float
+) -> Iterator[tuple[ShippedDelivery, list[Problem]]]:
+    """Yield the backups from the host in ``options``, each with any reasons to keep it that need no list of files."""
+    mine = [backup for backup in oldest_first if backup.host == options["host"]]
+    newer = sum(not backup.is_suspect for backup in mine)
+    too_young = Problem("TOO_YOUNG", f"not older than {format_duration(options['older_than'])}")
+    for backup in mine:
+        reasons = []
+        if backup.layout not in ("single", "per_node"):
+            reasons.append(Problem("LAYOUT", f"layout {backup.layout} does not record each file's original path"))
+        elif not f"{backup.path}/".startswith(f"{root}/"):
+            reasons.append(Problem("OUTSIDE", f"it is outside {root}"))
+        if backup.is_suspect:
             reasons.append(Problem("SUSPECT", "it is suspect"))
         else:
             newer -= 1
-        if backup.get("verified") is not True or backup.get("published") is not True:
+        if not backup.is_verified:
             reasons.append(Problem("NOT_VERIFIED", "the store has not verified it"))
         if newer < options["keep"]:
             reasons.append(Problem("NEWEST", f"one of the {options['keep']} newest on this delivery host"))
-        age = now - max((file.mtime for file in files), default=now)
-        if age <= options["older_than"]:
-            reasons.append(Problem("TOO_YOUNG", f"not older than {format_duration(options['older_than'])}"))
-        if options["only"] is None or str(backup.get("id")) in options["only"]:
-            yield {"id": str(backup.get("id")), "name": str(backup["source"].get("path"))}, files, reasons
+        if now - backup.newest_mtime <= options["older_than"]:
+            reasons.append(too_young)
+        yield backup, reasons
 
 
-def _sort_oldest_first(backups: Sequence[Data]) -> list[Data]:
-    def arrival(backup: Data) -> backup_time.BackupArrival:
-        is_whole = "sequence" in backup and all(map(_is_described, backup.get("files") or ()))
-        return (
-            backup_time.read_arrival(backup)
-            if is_whole
-            else backup_time.BackupArrival(int(backup.get("sequence", 0)), None)
-        )
+def divide_into_batches(backups: Iterable[ShippedDelivery]) -> list[list[str]]:
+    batches: list[list[str]] = []
+    files = 0
+    for backup in backups:
+        files += backup.file_count
+        if not batches or files > _BATCH:
+            batches.append([])
+            files = backup.file_count
+        batches[-1].append(backup.id)
+    return batches
 
-    position = backup_time.compute_backup_positions(map(arrival, backups))
-    return sorted(backups, key=lambda backup: position[int(backup.get("sequence", 0))])
 
-
-def _list_source_files(backup: Data, root: str) -> tuple[list[SourceFile], list[Problem]]:
-    """Return a backup's files at the source, and any reasons why their paths cannot be determined."""
-    name = str(backup["source"].get("path"))
-    layout = backup["source"].get("layout")
-    listed = backup.get("files")
-    if layout not in ("single", "per_node"):
-        return [], [Problem("LAYOUT", f"layout {layout} does not record each file's original path")]
+def locate_source_files(name: str, listed: Sequence[Data], root: str) -> tuple[list[SourceFile], list[Problem]]:
+    """Return the files of the delivery ``name``, and any reasons why their paths cannot be determined."""
     if not listed or not all(map(_is_described, listed)):
         return [], [Problem("NOT_DESCRIBED", "file sizes, times or SHA-256 hashes are missing")]
     alone = len(listed) == 1 and posixpath.basename(name) == listed[0]["path"]
@@ -96,9 +96,10 @@ def _is_described(item: Any) -> bool:
     return typed and not check_relative_path(item["path"]) and bool(SHA256.match(item["sha256"]))
 
 
-def build_cleanup_summary(sources: Iterable[Data], store: str, results: Sequence[Data] | None = None) -> dict[str, Any]:
+def build_cleanup_summary(sources: Iterable[Data], store: str, results: Sequence[Data] = ()) -> dict[str, Any]:
     """Summarise a cleanup: the ``places`` to clean, the ``removed`` IDs, and the deliveries kept (``stays``).
 
+    ``batches`` has the IDs of the backups that may be deleted if their files match.
     Each place has an inventory ``name`` (``store`` by default), an address (``host``) and a directory (``root``).
     """
     places = []
@@ -108,15 +109,18 @@ def build_cleanup_summary(sources: Iterable[Data], store: str, results: Sequence
             stays.append(f"kept: {bucket_settings.format_bucket_address(source['bucket'])} ({_BUCKETS_STAY})")
         else:
             places.append((source.get("name", store), source.get("address", ""), _BELOW.sub("", str(source["path"]))))
-    removed: set[str] = set()
-    for result in results or ():
-        removed.update(result.get("removed") or ())
-        stays += _format_kept_deliveries(result.get("stays") or ())
+    stays += _format_kept_deliveries(delivery for result in results for delivery in result.get("stays") or ())
     return {
         "places": [{"name": str(name), "host": str(host), "root": root} for name, host, root in dict.fromkeys(places)],
-        "removed": sorted(removed),
+        "removed": sorted({name for result in results for name in result.get("removed") or ()}),
+        "batches": [batch for result in results for batch in result.get("batches") or ()],
         "stays": stays,
     }
+
+
+def select_cleanup_outcomes(results: Iterable[Data]) -> list[Data]:
+    """Return the results of a loop over ``source_clean`` without their arguments and diffs, which list every file."""
+    return [{name: result.get(name) for name in ("removed", "stays", "batches")} for result in results]
 
 
 def _format_kept_deliveries(deliveries: Iterable[Data]) -> Iterator[str]:

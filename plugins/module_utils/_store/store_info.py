@@ -16,9 +16,9 @@ from .._base.output import tables
 from .._base.parsers.json_documents import serialise_problems
 from .._base.problems import Problem
 from . import packed_catalogue
-from .backups.backup_listing import LostBackup
+from .backups.backup_listing import LostBackup, ShippedDelivery
 from .backups.backup_result import build_backup_result
-from .backups.backup_status import BackupEntry
+from .backups.backup_status import BackupEntry, compute_entry_positions
 from .backups.manifest import BACKUP_ID
 from .bundles import check_required_bundles, read_bundle_states
 from .site_lag import list_site_statuses
@@ -46,24 +46,53 @@ def read_store_info(
     return {**found, "table": tables.format_table(_HEADING, map(_format_row, found["backups"]))}
 
 
-def read_packed_store_info(root: str, cluster_id: str, fingerprint: str) -> dict[str, t.Any]:
-    """Like :func:`read_store_info`, but with the backups packed for the planner."""
-    return pack_store_info(open_stores(root, cluster_id, fingerprint))
+def pack_store_info(stores: t.Sequence[ClusterStore], require: t.Sequence[str] = ()) -> dict[str, t.Any]:
+    """Like :func:`read_store_info`, but with the backups packed for the planner.
 
-
-def pack_store_info(stores: t.Sequence[ClusterStore]) -> dict[str, t.Any]:
-    """Like :func:`read_packed_store_info`, but for stores that are already open, to avoid reparsing their logs."""
+    :param require: if any parts are required, the catalogue also says whether each backup is complete
+    """
     runs = []
     lost = []
     for store in stores:
         entries = store.entries()
-        runs += packed_catalogue.pack_backups(store.identity.cluster_id, entries)
+        if require:
+            runs += pack_backups_with_completeness(store, entries, require)
+        else:
+            runs += packed_catalogue.pack_backups(store.identity.cluster_id, entries)
         lost += list_lost_backups(store, entries)
+    return {**_build_packed_result(stores, runs), "lost": lost}
+
+
+def pack_deliveries(stores: t.Sequence[ClusterStore], backup_ids: t.Sequence[str]) -> dict[str, t.Any]:
+    """Return the file lists of these backups by ID or, without any IDs, the origin of every backup, oldest first."""
+    if not backup_ids:
+        return _build_packed_result(stores, [row for store in stores for row in _list_deliveries(store)])
+    entries = (entry for store in stores for entry in store.entries(backup_ids))
+    files = {entry.id: entry.manifest.files.list_rows() for entry in entries if entry.manifest}
+    return _build_packed_result(stores, files)
+
+
+def _list_deliveries(store: ClusterStore) -> t.Iterator[ShippedDelivery]:
+    published = [(entry, entry.manifest) for entry in store.entries() if entry.manifest]
+    position = compute_entry_positions(entry for entry, _manifest in published)
+    for entry, manifest in sorted(published, key=lambda backup: position[backup[0].first[0]]):
+        yield ShippedDelivery(
+            id=entry.id,
+            host=manifest.source["host"],
+            path=manifest.source["path"],
+            layout=manifest.source["layout"],
+            is_verified=entry.verdict == "ok",
+            is_suspect=bool(entry.suspect),
+            newest_mtime=manifest.files.newest_mtime,
+            file_count=len(manifest.files),
+        )
+
+
+def _build_packed_result(stores: t.Sequence[ClusterStore], content: object) -> dict[str, t.Any]:
     return {
         "clusters": [dataclasses.asdict(store.identity) for store in stores],
         "incoming": [name for store in stores for name in store.incoming()],
-        "packed": json.dumps(runs, separators=(",", ":")),
-        "lost": lost,
+        "packed": json.dumps(content, separators=(",", ":")),
         **{name: [] for name in ("backups", "sites", "table")},
     }
 
@@ -95,7 +124,7 @@ def list_lost_backups(store: ClusterStore, entries: t.Sequence[BackupEntry]) -> 
 
 def pack_backups_with_completeness(
     store: ClusterStore, entries: t.Sequence[BackupEntry], require: t.Sequence[str]
-) -> str:
+) -> list[t.Any]:
     """Return the packed catalogue, in which the facts of each group also say whether its backups are complete."""
     lacking = {cluster: check_required_bundles(parts, require) for cluster, parts in read_bundle_states(store).items()}
     rated = [(_build_completeness(one, lacking[one.manifest.fingerprint]), one) for one in entries if one.manifest]
@@ -103,7 +132,7 @@ def pack_backups_with_completeness(
     for completeness, alike in itertools.groupby(rated, key=lambda pair: pair[0]):
         packed = packed_catalogue.pack_backups(store.identity.cluster_id, [entry for _completeness, entry in alike])
         runs += [[{**facts, **completeness}, rows] for facts, rows in packed]
-    return json.dumps(runs, separators=(",", ":"))
+    return runs
 
 
 def _build_completeness(entry: BackupEntry, lacks: list[Problem]) -> dict[str, t.Any]:
@@ -115,6 +144,7 @@ def _build_completeness(entry: BackupEntry, lacks: list[Problem]) -> dict[str, t
 
 
 def open_stores(root: str, cluster_id: str, fingerprint: str) -> list[ClusterStore]:
+    """Open one cluster, or all. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER) or ``Unreadable``."""
     if cluster_id or fingerprint:
         return [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
     return [ClusterStore(root, identity) for identity in read_store_identities(root).values()]

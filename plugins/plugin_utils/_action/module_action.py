@@ -324,7 +324,8 @@ class ModuleAction(ActionBase):
             if max_age and (known := self._cache.recall(self._module, self._host, question, max_age)):
                 return known
         result = self._call()
-        serves_plans = arguments.get("brief") or boolean(arguments.get("details", True), strict=False)
+        has_details = boolean(arguments.get("details", True), strict=False) and "deliveries" not in arguments
+        serves_plans = arguments.get("brief") or has_details
         if serves_plans and not result.get("failed"):
             self._cache.put(self._module, self._host, _strip_ansible_keys(result), question)
         return result

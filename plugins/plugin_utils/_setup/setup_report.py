@@ -22,6 +22,7 @@ from ...module_utils._cluster.local_node import resolve_host_name
 from ...module_utils._cluster.log_records import FoldedLog
 from ...module_utils._cluster.parsers import versions
 from ...module_utils._ship import recovery_places
+from ...module_utils._store.packed_catalogue import unpack_backups
 from .._assessment.checks.transfers import judge_scp_doubt
 from .._assessment.findings import Finding
 from .._assessment.readiness_input import ReadinessInput
@@ -106,7 +107,7 @@ class _Setup:
 
         self.store_host = next(iter(self.members["dsm_store"]), "")
         self.store = self.results[self.store_host] if self.store_host else _read_results({})
-        self.backups: t.Sequence[Known] = self.store["backups"].get("backups") or []
+        self.backups: t.Sequence[Known] = unpack_backups(self.store["backups"]).get("backups") or []
         self.folded_log: FoldedLog = self.store["events"].get("folded") or FoldedLog()
 
     def hosts_of(self, *groups: str) -> list[str]:

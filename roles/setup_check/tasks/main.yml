@@ -15,6 +15,11 @@
 - name: Check the host
   when: __setup_check_user.rc | default(1) == 0
   block:
+    # Most conditions need only this. Reading all of the host's variables for each of them is slow.
+    - name: Read the host's groups
+      ansible.builtin.set_fact:
+        __setup_check_kinds: "{{ __setup_check_known.kinds }}"
+
     - name: Check that the required programs are installed
       ansible.builtin.command:
         argv: [sh, -c, command -v -- "$1", sh, "{{ __setup_check_program }}"]
@@ -59,7 +64,7 @@
         appliance: "{{ __setup_check_known.dsm_appliance | default(omit, true) }}"
       failed_when: false
       # On the store, only the addresses are needed.
-      when: __setup_check_is_node | bool or 'dsm_store' in __setup_check_known.kinds
+      when: __setup_check_is_node | bool or 'dsm_store' in __setup_check_kinds
       register: __setup_check_cluster
 
     # A node without a cluster has no API to report its DSM version.
@@ -89,7 +94,7 @@
       changed_when: false
       failed_when: false
       check_mode: false
-      when: "'dsm_store' in __setup_check_known.kinds"
+      when: "'dsm_store' in __setup_check_kinds"
       register: __setup_check_free
 
     - name: Look for the directories that a restored cluster would deliver to
@@ -98,7 +103,7 @@
         get_checksum: false
         get_mime: false
         get_attributes: false
-      loop: "{{ __setup_check_known.recovery_directories if 'dsm_store' in __setup_check_known.kinds else [] }}"
+      loop: "{{ __setup_check_known.recovery_directories if 'dsm_store' in __setup_check_kinds else [] }}"
       loop_control:
         loop_var: __setup_check_directory
       failed_when: false
@@ -111,7 +116,7 @@
     - name: Test the route from the store to the DR node
       ansible.builtin.include_tasks: try_store_route.yml
       when:
-        - "'dsm_dr_nodes' in __setup_check_known.kinds"
+        - "'dsm_dr_nodes' in __setup_check_kinds"
         - __setup_check_store | length > 0
         - hostvars[__setup_check_store].__setup_check_user.rc | default(1) | kmsops.fortanix_dsm._from_host == 0
 
@@ -147,7 +152,7 @@
       changed_when: false
       failed_when: false
       diff: false
-      when: "'dsm_store' in __setup_check_known.kinds"
+      when: "'dsm_store' in __setup_check_kinds"
       register: __setup_check_account
 
     - name: Read the backup sections of config.yaml
@@ -160,7 +165,7 @@
       changed_when: false
       failed_when: false
       diff: false
-      when: "'dsm_nodes' in __setup_check_known.kinds"
+      when: "'dsm_nodes' in __setup_check_kinds"
       register: __setup_check_sections
 
     - name: Check that the store can read the buckets
@@ -173,18 +178,20 @@
         extend_exclude: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_backup_exclude') | kmsops.fortanix_dsm._parse_item_list }}"
       vars:
         ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting }}"
-      loop: "{{ __setup_check_buckets if 'dsm_store' in __setup_check_known.kinds else [] }}"
+      loop: "{{ __setup_check_buckets if 'dsm_store' in __setup_check_kinds else [] }}"
       loop_control:
         loop_var: __setup_check_bucket
         label: "{{ __setup_check_bucket.path }}"
       failed_when: false
       register: __setup_check_listings
 
-    - name: Read the sizes of the stored backups
+    - name: List the stored backups
       kmsops.fortanix_dsm.backup_info:
         store: "{{ __setup_check_store_path }}"
+        brief: true
+        require: [secrets]
       failed_when: false
-      when: "'dsm_store' in __setup_check_known.kinds"
+      when: "'dsm_store' in __setup_check_kinds"
       register: __setup_check_backups
 
     - name: Read the store's event log
@@ -194,7 +201,7 @@
         events: false
         brief: true
       failed_when: false
-      when: "'dsm_store' in __setup_check_known.kinds"
+      when: "'dsm_store' in __setup_check_kinds"
       register: __setup_check_events
 
 - name: Find the fastest connection to each host

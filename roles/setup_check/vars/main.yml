@@ -5,7 +5,7 @@ __setup_check_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.f
 
 # Variables that cannot be evaluated are omitted here. The report lists them.
 __setup_check_known: "{{ hostvars[inventory_hostname] | kmsops.fortanix_dsm._read_host_setup(setup_check_groups) }}"
-__setup_check_is_node: "{{ __setup_check_known.kinds | intersect(['dsm_nodes', 'dsm_dr_nodes', 'dsm_spare_nodes']) | length > 0 }}"
+__setup_check_is_node: "{{ __setup_check_kinds | intersect(['dsm_nodes', 'dsm_dr_nodes', 'dsm_spare_nodes']) | length > 0 }}"
 __setup_check_store: "{{ groups[setup_check_groups.dsm_store | default('dsm_store', true)] | default([]) | first | default('') }}"
 __setup_check_store_path: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
 __setup_check_buckets: >-

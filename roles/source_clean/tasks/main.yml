@@ -35,26 +35,42 @@
 - name: List the backups in the store
   kmsops.fortanix_dsm.backup_info:
     store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(source_clean_store) }}"
-    cluster_id: "{{ (__source_clean_cluster_id | length > 0) | ternary(__source_clean_cluster_id, omit) }}"
+    cluster_id: "{{ __source_clean_cluster_id | default(omit, true) }}"
+    deliveries: []
   delegate_to: "{{ source_clean_store }}"
   register: __source_clean_held
 
 - name: Find backups to delete on the delivery hosts
   kmsops.fortanix_dsm.source_clean:
-    backups: "{{ __source_clean_held.backups }}"
+    backups: "{{ __source_clean_held.packed }}"
     host: "{{ __source_clean_place.host }}"
     root: "{{ __source_clean_place.root }}"
     older_than: "{{ 'dsm_source_clean_older_than' | kmsops.fortanix_dsm._setting }}"
     keep: "{{ __source_clean_keep }}"
   delegate_to: "{{ __source_clean_place.name }}"
-  check_mode: true
-  changed_when: ansible_check_mode and __source_clean_planned is changed
-  diff: "{{ ansible_check_mode }}"
-  loop: "{{ __source_clean_planning.places }}"
+  loop: "{{ (source_clean_sources | kmsops.fortanix_dsm._build_cleanup_summary(source_clean_store)).places }}"
   loop_control:
     loop_var: __source_clean_place
     label: "{{ __source_clean_place.name }}:{{ __source_clean_place.root }}"
-  register: __source_clean_planned
+  register: __source_clean_selected
+
+- name: Start the lists of outcomes
+  ansible.builtin.set_fact:
+    __source_clean_planned: "{{ __source_clean_selected.results | kmsops.fortanix_dsm._select_cleanup_outcomes }}"
+    __source_clean_done: []
+
+- name: Check that the deliveries match their backups
+  ansible.builtin.include_tasks:
+    file: clean_batch.yml
+    apply:
+      check_mode: true
+      diff: "{{ ansible_check_mode }}"
+  loop: "{{ __source_clean_planning.batches }}"
+  loop_control:
+    loop_var: __source_clean_batch
+  vars:
+    __source_clean_previews: true
+    __source_clean_outcomes: __source_clean_planned
 
 - name: Show the plan
   kmsops.fortanix_dsm.show:
@@ -96,20 +112,14 @@
       no_log: false
       when: __source_clean_unproved | length > 0
 
-    - name: Delete the verified backups from the delivery hosts
-      kmsops.fortanix_dsm.source_clean:
-        backups: "{{ __source_clean_held.backups }}"
-        host: "{{ __source_clean_place.host }}"
-        root: "{{ __source_clean_place.root }}"
-        older_than: "{{ 'dsm_source_clean_older_than' | kmsops.fortanix_dsm._setting }}"
-        keep: "{{ __source_clean_keep }}"
-        only: "{{ __source_clean_proved }}"
-      delegate_to: "{{ __source_clean_place.name }}"
-      loop: "{{ __source_clean_planning.places }}"
+    - name: Delete the verified backups
+      ansible.builtin.include_tasks: clean_batch.yml
+      loop: "{{ __source_clean_planning.batches | map('intersect', __source_clean_proved) | select | list }}"
       loop_control:
-        loop_var: __source_clean_place
-        label: "{{ __source_clean_place.name }}:{{ __source_clean_place.root }}"
-      register: __source_clean_done
+        loop_var: __source_clean_batch
+      vars:
+        __source_clean_previews: false
+        __source_clean_outcomes: __source_clean_done
 
 - name: Show the result
   kmsops.fortanix_dsm.show:

@@ -6,10 +6,10 @@ __source_clean_keep: "{{ 'dsm_source_clean_keep' | kmsops.fortanix_dsm._setting 
 
 __source_clean_planning: >-
   {{ source_clean_sources | kmsops.fortanix_dsm._build_cleanup_summary(
-       source_clean_store, __source_clean_planned.results | default([])) }}
+       source_clean_store, __source_clean_planned | default([])) }}
 __source_clean_outcome: >-
   {{ source_clean_sources | kmsops.fortanix_dsm._build_cleanup_summary(
-       source_clean_store, __source_clean_done.results | default([])) }}
+       source_clean_store, __source_clean_done | default([])) }}
 # Delivery hosts that are not in the inventory, so Ansible cannot log in there.
 __source_clean_unmanaged: >-
   {{ source_clean_sources | selectattr('address', 'defined') | rejectattr('name', 'defined') | map(attribute='address') | list

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import errno
 import hashlib
+import json
 import os
 from collections.abc import Callable
 from pathlib import Path
@@ -14,7 +15,8 @@ from typing import Any
 import pytest
 from module_run import Answer, FakeOperations, FakeRunner, run
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import source_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import source_cleanup, source_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_listing import ShippedDelivery
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import source_clean
 
 HOST = "192.0.2.50"
@@ -29,7 +31,7 @@ def drop(tmp_path: Path) -> Path:
 
 
 def deliver(drop: Path, number: int, *, directory: bool = False, mtime: int = OLD, **facts: Any) -> dict[str, Any]:
-    """Create a delivery, and return its entry in ``backup_info``."""
+    """Create a delivery, and return its facts and files in the store."""
     name = drop / f"backup_{number}"
     files = (
         {f"n1/t{part}/Data.db": bytes([number, part]) for part in (1, 2)} if directory else {name.name: b"x" * number}
@@ -43,13 +45,30 @@ def deliver(drop: Path, number: int, *, directory: bool = False, mtime: int = OL
         sha256 = hashlib.sha256(content).hexdigest()
         listed.append({"path": relative, "size": len(content), "mtime": mtime, "sha256": sha256})
     source = {"host": HOST, "path": str(name), "layout": "single"}
-    described = {"id": f"b{number}", "sequence": number, "published": True, "verified": True, "files": listed}
+    described = {"id": f"b{number}", "verified": True, "files": listed}
     return {**described, "source": source, **facts}
 
 
-def clean(drop: Path, backups: list[dict[str, Any]], check: bool = False, **options: Any) -> Answer:
-    params = {"backups": backups, "host": HOST, "root": str(drop), "older_than": 86400, "keep": 1, **options}
-    return run("source_clean", params, check=check, runner=FakeRunner(), operations=FakeOperations())
+def clean(
+    drop: Path, backups: list[dict[str, Any]], check: bool = False, only: list[str] | None = None, **options: Any
+) -> Answer:
+    """Run the module with the file lists of the backups in ``only``, or by default of all."""
+    rows = [
+        ShippedDelivery(
+            one["id"],
+            **one["source"],
+            is_verified=one["verified"],
+            is_suspect=one.get("suspect", False),
+            newest_mtime=max((file["mtime"] for file in one["files"]), default=OLD),
+            file_count=len(one["files"]),
+        )
+        for one in backups
+    ]
+    listed = {one["id"]: one["files"] for one in backups if only is None or one["id"] in only}
+    params = {"backups": json.dumps(rows), "files": listed, "host": HOST, "root": str(drop), "older_than": 86400}
+    params.update({"keep": 1, **options})
+    given = {name: value for name, value in params.items() if value is not None}
+    return run("source_clean", given, check=check, runner=FakeRunner(), operations=FakeOperations())
 
 
 def reasons(answer: Answer) -> dict[str, list[str]]:
@@ -80,7 +99,7 @@ def test_whatever_speaks_against_it_is_said(drop: Path, tmp_path: Path) -> None:
     outside.mkdir()
     backups = [
         deliver(drop, 1, verified=False),
-        deliver(drop, 2, published=False),
+        deliver(drop, 2, suspect=True),
         deliver(drop, 3, mtime=int(time.time()) - 1000),
         deliver(outside, 4),
         deliver(drop, 5, files=[]),
@@ -105,15 +124,26 @@ def test_whatever_speaks_against_it_is_said(drop: Path, tmp_path: Path) -> None:
     assert answer.result["diff"]["before"]["files"] and answer.result["diff"]["after"] == {"files": []}
     assert reasons(answer) == {
         "b1": ["NOT_VERIFIED"],
-        "b2": ["NOT_VERIFIED"],
+        "b2": ["SUSPECT"],
         "b3": ["TOO_YOUNG"],
         "b4": ["OUTSIDE"],
-        "b5": ["NOT_DESCRIBED", "TOO_YOUNG"],
-        "b6": ["LAYOUT", "TOO_YOUNG"],
+        "b5": ["NOT_DESCRIBED"],
+        "b6": ["LAYOUT"],
         "b7": ["CHANGED"],
         "b9": ["UNREADABLE"],
         "b11": ["NEWEST", "TOO_YOUNG"],
     }
+
+
+def test_only_deliveries_that_may_go_and_still_exist_need_their_file_lists(drop: Path, monkeypatch) -> None:
+    monkeypatch.setattr(source_cleanup, "_BATCH", 3)
+    backups = [deliver(drop, number, directory=number > 2, verified=number != 4) for number in range(1, 8)]
+    (drop / "backup_1").unlink()
+    before = files(drop)
+    answer = clean(drop, backups, files=None)
+    assert answer.result["batches"] == [["b2", "b3"], ["b5"], ["b6"]]
+    assert reasons(answer) == {"b4": ["NOT_VERIFIED"], "b7": ["NEWEST"]}
+    assert not answer.result["changed"] and files(drop) == before
 
 
 def test_a_link_on_the_way_leads_nowhere(drop: Path, tmp_path: Path) -> None:
@@ -130,13 +160,13 @@ def test_a_link_on_the_way_leads_nowhere(drop: Path, tmp_path: Path) -> None:
 def test_names_that_climb_are_not_followed(drop: Path, path: str) -> None:
     backup = deliver(drop, 1)
     backup["files"][0]["path"] = path
-    assert reasons(clean(drop, [backup, deliver(drop, 2)]))["b1"] == ["NOT_DESCRIBED", "TOO_YOUNG"]
+    assert reasons(clean(drop, [backup, deliver(drop, 2)]))["b1"] == ["NOT_DESCRIBED"]
 
 
 def test_another_source_is_not_ours(drop: Path) -> None:
     backup = deliver(drop, 1)
     backup["source"]["host"] = "192.0.2.51"
-    answer = clean(drop, [backup, {"id": "wreck", "state": "failed"}, deliver(drop, 2)])
+    answer = clean(drop, [backup, deliver(drop, 2)])
     assert reasons(answer) == {"b2": ["NEWEST"]} and files(drop) == ["backup_1", "backup_2"]
 
 

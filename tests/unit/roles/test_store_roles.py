@@ -123,7 +123,7 @@ def test_nothing_goes_at_a_source_unless_it_was_allowed_and_only_below_its_direc
         {"name": "landing", "host": "192.0.2.50", "root": "/b"},
         {"name": "store", "host": "", "root": "/local"},
     ]
-    judged = {"results": [{"removed": [], "stays": [{"name": "/b/x", "reasons": [{"message": "it is 5 s old"}]}]}]}
+    judged = [{"removed": [], "stays": [{"name": "/b/x", "reasons": [{"message": "it is 5 s old"}]}]}]
     told = decide_all("source_clean", [{**CLEANED, "__source_clean_planned": judged}], "__source_clean_plan")
     assert told[0]["__source_clean_plan"] == ["nothing to delete", "kept: /b/x (it is 5 s old)"]
 

@@ -38,6 +38,7 @@ def test_all_places_are_summed_up_also_those_that_were_passed_over():
     assert source_cleanup.build_cleanup_summary([], "store", results) == {
         "places": [],
         "removed": ["1", "2"],
+        "batches": [],
         "stays": ["kept: /b/x (it is 5 s old; it is the newest)"],
     }
 

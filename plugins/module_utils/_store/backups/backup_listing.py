@@ -43,6 +43,20 @@ class LostBackup(t.TypedDict):
     is_missing: bool
 
 
+class ShippedDelivery(t.NamedTuple):
+    """The origin of a published backup, without its list of files."""
+
+    id: str
+    host: str
+    path: str
+    layout: str
+    is_verified: bool
+    is_suspect: bool
+    #: By the delivery host's clock
+    newest_mtime: int
+    file_count: int
+
+
 class ListedCluster(t.TypedDict):
     """The contents of one cluster's directory."""
 

@@ -223,12 +223,14 @@ def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.
 
     :param modes: the ``server_mode`` of each production node that reported one
     :param steps: the DR nodes' ``dsm_restore_steps``
+    :param backups: the stored backups, listed with the secrets as a required part
     """
     if "Software" not in modes:
         return []
     without = "production runs without SGX, so its Kubernetes secrets are required to decrypt a backup, but"
     reasons = Problems()
-    if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
+    lacks_secrets = (any(reason["code"] == "INCOMPLETE" for reason in backup["reasons"]) for backup in backups)
+    if all(lacks_secrets):
         keep = "encrypt them and set dsm_secrets_bundle (docs/options/without-sgx.md), then store them"
         fix = Way(keep, build_command("escrow_parts"))
         if not backups:

@@ -129,7 +129,8 @@ def test_steps_that_would_fail_on_the_day_of_the_disaster_are_told_on_the_first(
 def test_a_site_without_sgx_keeps_its_secrets_and_puts_them_back() -> None:
     def codes(modes: list[str], words: list[str], state: str) -> list[str]:
         steps = [{"name": "a", "argv": words}] if words else []
-        return [one.code for one in setup_check.check_kubernetes_secrets(modes, steps, [{"parts": {"secrets": state}}])]
+        backup = {"reasons": [] if state == "ok" else [{"code": "INCOMPLETE"}]}
+        return [one.code for one in setup_check.check_kubernetes_secrets(modes, steps, [backup])]
 
     assert codes(["Sgx", "None"], ["restore", "{archive}"], "missing") == []
     assert codes(["Software"], ["restore", "{archive}"], "missing") == ["SECRETS_NOT_KEPT", "SECRETS_NOT_RESTORED"]
