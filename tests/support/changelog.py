@@ -17,6 +17,7 @@ SECTIONS = {
     "Added": "minor_changes",
     "Security": "security_fixes",
     "Fixed": "bugfixes",
+    "Removed names": "removed_features",
 }
 _HEAD = """\
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
@@ -40,9 +41,16 @@ def _changes(release: str) -> dict[str, Any]:
     summary, *parts = re.split(r"(?m)^### (.+)$", release)
     changes: dict[str, Any] = {"release_summary": _as_rst(summary)}
     for heading, text in zip(parts[::2], parts[1::2], strict=False):
-        items = re.split(r"(?m)^- ", text)[1:]
-        changes.setdefault(SECTIONS[heading], []).extend(_as_rst(item) for item in items)
+        changes.setdefault(SECTIONS[heading], []).extend(_as_rst(item) for item in _list_items(text))
     return changes
+
+
+def _list_items(section: str) -> list[str]:
+    """Return a section's bullets and table rows. Numbered procedures and their prose stay in CHANGELOG.md."""
+    bullets = re.findall(r"(?m)^- (.*(?:\n  .*)*)", section)
+    # A heading row is followed by the row of dashes.
+    rows = re.findall(r"(?m)^\| (.*?) \| (.*) \|$(?!\n\|-)", section)
+    return [*bullets, *(f"{name} - {replacement}" for name, replacement in rows)]
 
 
 def _as_rst(text: str) -> str:
