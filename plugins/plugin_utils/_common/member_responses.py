@@ -16,31 +16,19 @@ from ...module_utils._base.names import normalise_names
 Result = t.Mapping[str, t.Any]
 
 
-def summarise_responses(results: t.Iterable[Result], clusters: t.Collection[str] = ()) -> dict[str, t.Any]:
+def summarise_member_responses(results: t.Sequence[Result]) -> dict[str, t.Any]:
     """Summarise the members' responses for use in playbooks.
 
-    :param clusters: fingerprints of the clusters whose members may be selected; any cluster if empty
-    :returns: ``answers`` (results from the hosts that responded), ``member`` (the first healthy member's host name, or
-        empty), ``address`` (where other nodes reach that member), ``cluster`` and ``marker`` (as reported by that
-        member), ``moving`` (nodes that are joining or leaving) and ``problems`` (the host, code and message for each
-        host that cannot be selected)
+    :returns: ``member`` (the first healthy member's host name, or empty), ``address`` (where other nodes reach that
+        member), ``cluster`` (as reported by that member) and ``problems`` (the host, code and message for each host
+        that is not a healthy member)
     """
-    results = list(results)
-    answers = [result for result in results if result.get("membership")]
-
-    def can_be_picked(result: Result) -> bool:
-        return is_healthy_member(result) and (not clusters or result["cluster"].get("fingerprint") in clusters)
-
-    elected: Result = next(filter(can_be_picked, answers), {})
-    cluster = elected.get("cluster") or {}
+    elected: Result = next(filter(is_healthy_member, results), {})
     return {
-        "answers": answers,
         "member": read_inventory_host(elected),
         "address": find_member_address(elected),
-        "cluster": cluster,
-        "marker": elected.get("marker") or {},
-        "moving": list_changing_nodes(cluster),
-        "problems": [_build_member_problem(result) for result in results if not can_be_picked(result)],
+        "cluster": elected.get("cluster") or {},
+        "problems": [_build_member_problem(result) for result in results if not is_healthy_member(result)],
     }
 
 

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 witnesses_members: []
-witnesses_clusters: []
 witnesses_one_is_enough: false
 witnesses_timeout: 60
 witnesses_connect_timeout: 5

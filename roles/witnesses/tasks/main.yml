@@ -43,11 +43,8 @@
 
 - name: Select the first healthy member
   ansible.builtin.set_fact:
-    witnesses_answers: "{{ __witnesses_summary.answers }}"
     witnesses_member: "{{ __witnesses_summary.member }}"
     witnesses_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__witnesses_summary.member) | default(__witnesses_summary.address, true) }}"
     witnesses_cluster: "{{ __witnesses_summary.cluster }}"
-    witnesses_moving: "{{ __witnesses_summary.moving }}"
-    witnesses_marker: "{{ __witnesses_summary.marker }}"
     witnesses_problems: "{{ __witnesses_summary.problems }}"
     witnesses_ledger: "{{ __witnesses_read if __witnesses_read.folded is defined else {} }}"

@@ -39,7 +39,7 @@ MOVING = {
 
 @pytest.mark.parametrize(("result", "moving"), MOVING.values(), ids=MOVING)
 def test_nodes_on_their_way_in_or_out_are_seen(result, moving):
-    assert member_responses.summarise_responses([result])["moving"] == moving
+    assert member_responses.list_changing_nodes(result.get("cluster", {})) == moving
 
 
 TOO_OLD = "ansible-core requires a minimum of Python version 3.9. Current version: 3.8.18 (default, Oct 1 2024)[GCC 12]"
@@ -59,8 +59,8 @@ def test_the_first_member_with_a_quorum_speaks_and_the_others_say_why_they_do_no
         answer("f"),
         {"__witnesses_member": "g", "failed": True, "msg": TOO_OLD},
     ]
-    found = member_responses.summarise_responses(results)
-    assert (found["member"], found["address"], len(found["answers"])) == ("e", "192.0.2.5", 5)
+    found = member_responses.summarise_member_responses(results)
+    assert (found["member"], found["address"]) == ("e", "192.0.2.5")
     assert "Current version: 3.8.18. Install" in found["problems"][-1]["message"]
     assert [(one["host"], one["code"]) for one in found["problems"]] == [
         ("a", "UNREACHABLE"),
@@ -69,7 +69,6 @@ def test_the_first_member_with_a_quorum_speaks_and_the_others_say_why_they_do_no
         ("d", "API_CERTIFICATE"),
         ("g", "PYTHON_TOO_OLD"),
     ]
-    assert member_responses.summarise_responses(results, ["another"])["member"] == ""
 
 
 GROUPS = {"all": ["p1", "dr1", "dr2", "s1"], "nodes": ["p1"], "dr": ["dr1", "dr2"], "store": ["s1"], "none": []}
