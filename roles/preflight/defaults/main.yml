@@ -5,8 +5,6 @@ preflight_python: "{{ ansible_python_interpreter | default('/usr/bin/python3') }
 preflight_python_minimum: '3.8'
 preflight_ansible_version: "{{ ansible_version.full }}"
 preflight_ansible_minimum: '2.16'
-preflight_groups: []
-preflight_host: ''
 preflight_dsm_minimum: '3.15'
 preflight_dsm_version: ''
 preflight_confirm_required: false

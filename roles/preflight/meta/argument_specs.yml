@@ -132,21 +132,3 @@ argument_specs:
         description: Base URL of the vendor's articles.
         type: str
         default: https://support.fortanix.com/docs/
-  targets:
-    short_description: Check that the inventory contains the required hosts
-    description:
-      - If a play matches no hosts, Ansible skips it and the job still succeeds. Run this entry point on localhost first
-        to make the job fail instead.
-    version_added: 0.1.0
-    author:
-      - The kmsops.fortanix_dsm contributors
-    options:
-      preflight_groups:
-        description: Inventory groups that must contain at least one host.
-        type: list
-        elements: str
-        default: []
-      preflight_host:
-        description: Host that must be in the inventory. Not checked when empty.
-        type: str
-        default: ''

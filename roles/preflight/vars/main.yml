@@ -11,4 +11,3 @@ __preflight_checked: >-
      | kmsops.fortanix_dsm._check_preconditions(inventory_hostname, __preflight_python, __preflight_config) }}
 __preflight_reasons: "{{ __preflight_checked.reasons }}"
 __preflight_warnings: "{{ __preflight_checked.warnings }}"
-__preflight_target_reasons: "{{ groups | kmsops.fortanix_dsm._check_inventory(preflight_groups, host=preflight_host) }}"
