@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-# This plugin util is PRIVATE to the collection. It can change at any time.
-
 """Undoes the changes that ``discover`` made to the backup destination after a failover.
 
 After a failover, ``discover`` copies ``dsm_recovery_backup`` to ``dsm_backup`` and ``dsm_recovery_sources`` to the

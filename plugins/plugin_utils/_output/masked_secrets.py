@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-# This plugin util is PRIVATE to the collection. It can change at any time.
-
 """Handles the secret masking of ansible-core 2.22 and later, which applies only to output and to callbacks.
 
 Every value in a fully encrypted file counts as a secret, even "restore" or 1, and is also masked in keys.

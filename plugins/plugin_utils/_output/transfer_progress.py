@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-# This plugin util is PRIVATE to the collection. It can change at any time.
-
 """Fetches the progress of a transfer from the backup store, because a module returns nothing until it ends.
 
 The module writes its latest progress line to a file on the store. The action polls that file twice a minute and saves

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-# This plugin util is PRIVATE to the collection. It can change at any time.
-
 """Collects what a recovery kit needs for isolation and redirection task files, and reports what it cannot include.
 
 The variables are not changed, and remain encrypted if they use a vault. A run from the kit finds the copies through

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-# This plugin util is PRIVATE to the collection. It can change at any time.
-
 """Renders the HTML readiness or drill report for auditors and managers.
 
 The page contains no scripts and loads nothing from other hosts. Any key in the document may be missing or null.

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-# This plugin util is PRIVATE to the collection. It can change at any time.
-
 """Generates the shell script that cron uses to run a site's playbooks.
 
 The script sets the environment and the recipients, because a setting in a crontab would apply to all jobs below it.

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-# This plugin util is PRIVATE to the collection. It can change at any time.
-
 """Decides whether a task uses ``become`` on a host that may be the controller, where sudo is not needed.
 
 Inventories set ``ansible_become`` for all hosts, and that variable overrides a task's ``become`` keyword. Such a task

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-# This plugin util is PRIVATE to the collection. It can change at any time.
-
 """Reads and updates the configuration of installed quorum watchers."""
 
 from __future__ import annotations
