@@ -58,7 +58,6 @@ options:
     type: list
     elements: dict
     default: []
-    version_added: 0.4.0
   provisional:
     description: Whether the node removes the rules automatically unless O(state=confirmed) follows.
     type: bool

@@ -26,12 +26,10 @@ options:
     type: list
     elements: dict
     default: []
-    version_added: 0.8.0
   is_refusal:
     description: Whether the run stops before it has tried something. Otherwise, the summary says that it has failed.
     type: bool
     default: true
-    version_added: 0.8.0
   accepted:
     description: The codes that this run already overrides, as a list or a string.
     type: raw
