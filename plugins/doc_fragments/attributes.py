@@ -30,6 +30,15 @@ attributes:
     support: full
 """
 
+    # List it before the fragment itself, because the first value wins.
+    READ_ONLY = r"""
+options: {}
+attributes:
+  diff_mode:
+    support: N/A
+    details: This module is read-only.
+"""
+
     NODE_GROUP = r"""
 options: {}
 requirements:

@@ -16,15 +16,11 @@ description:
   - This module is private to the collection. Its options and its result can change at any time.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
+  - kmsops.fortanix_dsm.attributes.read_only
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
   - kmsops.fortanix_dsm.node.own_api
-attributes:
-  diff_mode:
-    support: N/A
-    details:
-      - This module is read-only.
 options:
   config_path:
     description: The expected path of C(config.yaml). Other locations are also searched.

@@ -18,16 +18,12 @@ description:
   - The module does not fail if the node is not a cluster member.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
+  - kmsops.fortanix_dsm.attributes.read_only
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
   - kmsops.fortanix_dsm.node
   - kmsops.fortanix_dsm.node.own_api
-attributes:
-  diff_mode:
-    support: N/A
-    details:
-      - This module is read-only.
 options:
   timeout:
     description:

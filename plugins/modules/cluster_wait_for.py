@@ -15,16 +15,12 @@ description:
   - In check mode, the condition is checked only once, because earlier tasks may not have made the expected change.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
+  - kmsops.fortanix_dsm.attributes.read_only
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.node.own_api
-attributes:
-  diff_mode:
-    support: N/A
-    details:
-      - This module is read-only.
 options:
   condition:
     description:

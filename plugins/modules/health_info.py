@@ -74,12 +74,9 @@ options:
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.api
+  - kmsops.fortanix_dsm.attributes.read_only
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.api_group
-attributes:
-  diff_mode:
-    support: N/A
-    details: This module is read-only.
 seealso:
   - name: Read-Only Mode of Operation
     description: The vendor's article on read-only mode and the quorum health check.

@@ -23,12 +23,9 @@ options:
     type: bool
     default: false
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
-attributes:
-  diff_mode:
-    support: N/A
-    details: This module makes no changes.
 """
 
 EXAMPLES = r"""
