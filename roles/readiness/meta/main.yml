@@ -7,4 +7,3 @@ galaxy_info:
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false
-dependencies: []
