@@ -229,7 +229,7 @@ def test_each_certificate_in_a_file_is_a_recipient(decide_all):
     }
     told = [[one["message"] for one in answer["__backup_parts_checks"] if one["refuse"]] for answer in answers]
     assert told[:4] == [[]] * 4
-    assert "no END line" in told[4][0] and "private key" in told[5][0] and "does not exist" in told[6][0]
+    assert "not enclosed" in told[4][0] and "private key" in told[5][0] and "does not exist" in told[6][0]
 
 
 @pytest.mark.slow(reason="Ansible packs and starts real modules")
