@@ -97,6 +97,17 @@ def redirect_network() -> None:
     task_executor.time = SimpleNamespace(sleep=lambda seconds: call_hosts("wait", seconds))
 
 
+def redirect_cron() -> None:
+    """Keep ``schedule_jobs`` away from the crontab and the mail agent of this machine."""
+    from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._schedule import account
+
+    def run_program(argv: list[str], text: str = "", **_options: Any) -> Any:
+        return account.Answer(*call_hosts("run_cron_program", argv, text))
+
+    mock.patch.object(account, "find_program", lambda name: str(Path.cwd() / "cron" / name)).start()
+    mock.patch.object(account, "run_program", run_program).start()
+
+
 def use_site_clock() -> None:
     """Use the time of the simulated site."""
     format_datetime = datetime.datetime.__repr__
@@ -117,6 +128,9 @@ def main() -> None:
         # The collection cannot be imported any earlier.
         redirect_modules()
         redirect_network()
+        # Other playbooks must not pay for this import.
+        if any("schedule_jobs" in argument for argument in sys.argv):
+            redirect_cron()
         return run_playbooks(executor)
 
     PlaybookExecutor.run = run

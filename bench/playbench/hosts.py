@@ -2,10 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The simulated hosts of the site in the current directory, as a server for ``controller.py``.
 
-Usage: hosts.py SOCKET COSTS [--controller-only]
+Usage: hosts.py SOCKET COSTS
 
-Each call runs in its own process, which appends its cost to the file COSTS. With ``--controller-only``, other hosts
-do not load their payloads, which shortens a run that measures only the controller.
+Each call runs in its own process, which appends its cost to the file COSTS.
 """
 
 from __future__ import annotations
@@ -15,35 +14,50 @@ import json
 import os
 import resource
 import socket
+import statistics
 import subprocess
 import sys
+import time
+from collections.abc import Iterator
 from multiprocessing.connection import Connection, Listener
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from unittest import mock
 
 import site_clock
 import site_playbook
 
 CONTROLLER = "localhost"
-CONTROLLER_ONLY = "--controller-only" in sys.argv
+#: How often each module's payload is loaded on one site. Later calls are charged the median of these samples.
+PAYLOAD_SAMPLES = 3
+#: Runs a payload and prints its peak memory in KiB. The figure from getrusage(2) would include its parent's memory.
+PAYLOAD_RUNNER = """
+import sys
+try:
+    exec(sys.stdin.buffer.read(), {"__name__": "__main__"})
+finally:
+    print("", open("/proc/self/status").read().split("VmHWM:")[1].split()[0], file=sys.stderr)
+"""
 
 
 class Call:
     """One call from the controller. Its public methods are the functions that the controller can call."""
 
-    def __init__(self, payload: bytes) -> None:
+    def __init__(self) -> None:
         import site_modules
 
         site_modules.take_over()
         self._simulator = site_modules
-        self._payload = payload
         #: The host that would do this work on a real site
         self.host = CONTROLLER
+        #: The module that has run, if its host was reachable
+        self.module = ""
 
     def run_module(
         self, task: dict[str, Any], host: str, name: str | None, arguments: dict[str, Any], ignore_unknown: bool
     ) -> str:
-        """Return a module's output. The payload is only loaded if the host is reachable."""
+        """Return a module's output."""
         self.host = task["delegate_to"] or host
         result = self._simulator.execute(
             _build_action(task),
@@ -52,13 +66,15 @@ class Call:
             task_vars={"inventory_hostname": host},
             ignore_unknown_opts=ignore_unknown,
         )
-        if self.host == CONTROLLER or not CONTROLLER_ONLY:
-            self._load_payload()
+        self.module = (name or task["action"]).rpartition(".")[2]
         return json.dumps(result)
 
     def run_raw(self, task: dict[str, Any], command: str) -> Any:
         self.host = task["delegate_to"] or task["address"]
         return self._simulator.with_simulated_raw(None)(_build_action(task), command)
+
+    def run_cron_program(self, argv: list[str], text: str) -> Any:
+        return tuple(self._simulator.site_cron.run_program(argv, text))
 
     def probe(self, arguments: dict[str, Any]) -> Any:
         return self._simulator.start_probe(arguments).result()
@@ -77,11 +93,34 @@ class Call:
         with self._simulator.opened(self._simulator.TOP) as world:
             return float(world.ahead)
 
-    def _load_payload(self) -> None:
-        """Start Python with the payload, as a host does. The module is compiled, and then rejects its options."""
-        done = subprocess.run([sys.executable], input=self._payload, capture_output=True, check=False)
+
+def measure_payload(module: str, payload: bytes) -> tuple[float, float]:
+    """Return the seconds and KiB that a host needs to start Python with a payload, which then rejects its options."""
+    log = Path(f"payload-{module}.costs")
+    samples = [json.loads(line) for line in log.read_text("utf-8").splitlines()] if log.exists() else []
+    if len(samples) < PAYLOAD_SAMPLES:
+        done = subprocess.run([sys.executable, "-c", PAYLOAD_RUNNER], input=payload, capture_output=True, check=False)
         if b'"failed": true' not in done.stdout:
             raise RuntimeError(f"The payload did not reject its options: {done.stdout!r} {done.stderr!r}")
+        used = resource.getrusage(resource.RUSAGE_CHILDREN)
+        samples.append([used.ru_utime + used.ru_stime, int(done.stderr.split()[-1])])
+        with log.open("a", encoding="utf-8") as file:
+            print(json.dumps(samples[-1]), file=file)
+    seconds, kibibytes = zip(*samples, strict=True)
+    return statistics.median(seconds), statistics.median(kibibytes)
+
+
+def skip_backups_when_stamping() -> None:
+    """After each module, the simulator corrects the times of new files. Keep it from visiting every stored backup."""
+    stamp, walk = site_clock.stamp, os.walk
+
+    def walk_outside_backups(top: Path, **_options: bool) -> Iterator[tuple[str, list[str], list[str]]]:
+        for directory, names, files in walk(top):
+            if "store.json" in files and "backups" in names:
+                names.remove("backups")
+            yield directory, names, files
+
+    site_clock.stamp = mock.patch.object(os, "walk", walk_outside_backups)(stamp)
 
 
 def _build_action(task: dict[str, Any]) -> SimpleNamespace:
@@ -98,27 +137,29 @@ def answer(connection: Connection, costs_path: str) -> None:
     from ansible.errors import AnsibleError
 
     function, arguments, payload = connection.recv()
-    call = Call(payload)
+    call = Call()
+    simulator_kibibytes = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     response: tuple[Any, type | None]
     try:
         response = getattr(call, function)(*json.loads(arguments)), None
     except (AnsibleError, socket.gaierror) as error:
         response = str(error), type(error)
-    own, children = resource.getrusage(resource.RUSAGE_SELF), resource.getrusage(resource.RUSAGE_CHILDREN)
-    seconds = own.ru_utime + own.ru_stime + children.ru_utime + children.ru_stime
+    seconds, kibibytes = time.process_time(), resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - simulator_kibibytes
+    start_seconds, start_kibibytes = measure_payload(call.module, payload) if call.module else (0, 0)
+    cost = [call.host == CONTROLLER, call.module or function, seconds + start_seconds, kibibytes + start_kibibytes]
     with open(costs_path, "a", encoding="utf-8") as costs:
-        print(json.dumps([call.host == CONTROLLER, seconds, own.ru_maxrss]), file=costs)
+        print(json.dumps(cost), file=costs)
     connection.send(response)
 
 
 def main() -> None:
     socket_path, costs_path = sys.argv[1:3]
     site_clock.install()
-    from ansible.plugins import loader
-
-    loader.init_plugin_loader([])
+    # The site's directory has the collection. Ansible's own loader would compile it again for every playbook.
+    sys.path.append(os.getcwd())
     import site_modules  # noqa: F401
 
+    skip_backups_when_stamping()
     # A module on a real host does not have the simulator's objects to search for garbage.
     gc.freeze()
     sys.addaudithook(site_playbook.watch)

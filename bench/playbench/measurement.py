@@ -11,6 +11,7 @@ import os
 import signal
 import subprocess
 import sys
+import time
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -29,49 +30,58 @@ class Usage(NamedTuple):
     seconds: float = 0.0
     megabytes: float = 0.0
 
-    def add_process(self, seconds: float, kibibytes: int) -> Usage:
+    def add_process(self, seconds: float, kibibytes: float) -> Usage:
         return Usage(self.seconds + seconds, max(self.megabytes, kibibytes * 1024 / 1e6))
 
 
 class Measurement(NamedTuple):
-    """The cost of one run. The memory of the hosts includes the simulator."""
+    """The cost of one run."""
 
+    #: ``ansible-playbook``, its workers, and the modules that run on ``localhost``
     controller: Usage
+    #: The modules on all other hosts
     hosts: Usage
+    #: The calls of each module, wherever they ran
+    modules: dict[str, Usage]
+    elapsed_seconds: float
 
     @property
-    def total_seconds(self) -> float:
+    def seconds(self) -> float:
         return self.controller.seconds + self.hosts.seconds
 
+    @property
+    def megabytes(self) -> float:
+        return max(self.controller.megabytes, self.hosts.megabytes)
 
-def measure_playbook(
-    site: Any, playbook: str, variables: Mapping[str, object], *, controller_only: bool = False
-) -> Measurement:
-    """Run a playbook, and exit if it fails. This process must have no other child that is still running.
 
-    :param controller_only: saves time, but leaves the figures of the hosts incomplete
+def measure_playbook(site: Any, playbook: str, *options: str, **variables: object) -> tuple[Any, Measurement]:
+    """Run a playbook, and return the simulator's ``Played`` and the cost.
+
+    This process must have no other child that is still running. It must also be smaller than Ansible, because the
+    kernel counts its memory towards the peak of a program that it starts.
     """
     measurements = []
 
     def run_ansible(arguments: list[str]) -> tuple[int, str]:
-        code, output, measurement = _run_ansible(site, arguments, controller_only)
+        code, output, measurement = _run_ansible(site, arguments)
         measurements.append(measurement)
+        # The simulator would load the options of every module call into this process.
+        (site.top / "calls").write_text("")
         return code, output
 
     with mock.patch.object(site, "run_ansible", run_ansible):
-        played = site.play(playbook, **variables)
-    if played.code:
-        sys.exit(f"{playbook} has failed:\n{played.output}")
-    return measurements[0]
+        played = site.play(playbook, *options, **variables)
+    return played, measurements[0]
 
 
-def _run_ansible(site: Any, arguments: list[str], controller_only: bool) -> tuple[int, str, Measurement]:
+def _run_ansible(site: Any, arguments: list[str]) -> tuple[int, str, Measurement]:
     # Use the simulator that built the site, which may belong to an earlier commit.
     simulator = Path(sys.modules["playbook_site"].__file__ or "").parent
     environment = {**site.environment(), "PYTHONPATH": str(simulator)}
     command = [sys.executable, str(HERE / "controller.py"), str(site.top / SOCKET), *arguments]
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
-    with _serve_hosts(site.top, environment, controller_only) as server:
+    with _serve_hosts(site.top, environment) as server:
+        began = time.monotonic()
         controller = subprocess.Popen(
             command,
             cwd=site.top,
@@ -86,16 +96,15 @@ def _run_ansible(site: Any, arguments: list[str], controller_only: bool) -> tupl
             output = controller.stdout.read()
         _pid, status, used = os.wait4(controller.pid, 0)
         controller.returncode = os.waitstatus_to_exitcode(status)
-    usage = Usage().add_process(used.ru_utime + used.ru_stime, used.ru_maxrss)
-    return controller.returncode, output, _add_calls(_add_orphaned_workers(usage, server), site.top / COSTS)
+        elapsed_seconds = time.monotonic() - began
+    usage = _add_orphaned_workers(Usage().add_process(used.ru_utime + used.ru_stime, used.ru_maxrss), server)
+    return controller.returncode, output, _add_calls(usage, site.top / COSTS, elapsed_seconds)
 
 
 @contextlib.contextmanager
-def _serve_hosts(top: Path, environment: Mapping[str, str], controller_only: bool) -> Iterator[int]:
+def _serve_hosts(top: Path, environment: Mapping[str, str]) -> Iterator[int]:
     """Start the simulated hosts, and yield their process group."""
     command = [sys.executable, str(HERE / "hosts.py"), str(top / SOCKET), str(top / COSTS)]
-    if controller_only:
-        command.append("--controller-only")
     with subprocess.Popen(command, cwd=top, env=environment, stdout=subprocess.PIPE, start_new_session=True) as server:
         try:
             assert server.stdout
@@ -119,15 +128,16 @@ def _add_orphaned_workers(usage: Usage, hosts_group: int) -> Usage:
     return usage
 
 
-def _add_calls(controller: Usage, costs: Path) -> Measurement:
+def _add_calls(controller: Usage, costs: Path, elapsed_seconds: float) -> Measurement:
     """Add the time of each call to the controller or to the hosts, whichever would run it on a real site."""
     hosts = Usage()
+    modules: dict[str, Usage] = {}
     for line in costs.read_text("utf-8").splitlines():
-        is_on_controller, seconds, kibibytes = json.loads(line)
+        is_on_controller, module, seconds, kibibytes = json.loads(line)
+        modules[module] = modules.get(module, Usage()).add_process(seconds, kibibytes)
         if is_on_controller:
-            # The memory of that process is mostly the simulator's.
-            controller = controller.add_process(seconds, 0)
+            controller = controller.add_process(seconds, kibibytes)
         else:
             hosts = hosts.add_process(seconds, kibibytes)
     costs.unlink()
-    return Measurement(controller, hosts)
+    return Measurement(controller, hosts, modules, elapsed_seconds)

@@ -21,7 +21,9 @@ sys.path.insert(0, f"{sys.argv[1]}/bench")
 from playbench.measurement import measure_playbook
 from playbook_site import Site
 
-print(json.dumps(measure_playbook(Site(pathlib.Path.cwd()), "own.yml", {})))
+played, cost = measure_playbook(Site(pathlib.Path.cwd()), "own.yml")
+assert played.code == 0, played.output
+print(json.dumps([cost.controller, cost.hosts]))
 """
 FILTER = """
 import gc, sys
