@@ -19,11 +19,11 @@ from pathlib import Path
 from types import FrameType
 from typing import Any, NoReturn
 
-from shipbench import files, local, peers, report, system
+from shipbench import files, peers, report, system
 from shipbench.ends import End
 from shipbench.errors import BenchError
 from shipbench.links import LINKS
-from shipbench.options import CHECKOUT, LOCAL, MIB, Asked, parse
+from shipbench.options import CHECKOUT, MIB, Asked, parse
 from shipbench.ours import Modules
 from shipbench.report import Rows
 from shipbench.session import Plan, Session
@@ -40,8 +40,6 @@ SYSTEM = {
     "openssl": "openssl",
 }
 PROFILER = {"perf": "linux-perf"}
-#: Directory of the store for the measurement ``verify``. Removed at the end and at the next start.
-DISK = "kmsops-bench-store"
 QUIET_FOR, QUIET_WITHIN = 2.0, 60.0
 
 
@@ -83,11 +81,10 @@ def outside(asked: Asked) -> int:
     if system.available_memory() < need:
         raise BenchError(f"{need // MIB} MiB of free memory are needed: files lie in memory.", "Give --size less.")
     asked.output.mkdir(parents=True, exist_ok=True)
-    shutil.rmtree(asked.output / DISK, ignore_errors=True)
     chosen = [peer for peer in peers.PEERS if peer.name in asked.tools]
-    if asked.install and asked.links:
+    if asked.install:
         prepare_system(chosen, {**SYSTEM, **(PROFILER if asked.profile else {})})
-    emulator = compile_emulator(CHECKOUT / "bench" / "wan.c", asked.output) if asked.links else asked.output
+    emulator = compile_emulator(CHECKOUT / "bench" / "wan.c", asked.output)
     if not asked.busy and not asked.smoke:
         await_quiet()
     sys.stdout.flush()
@@ -183,7 +180,6 @@ def inside(asked: Asked, chosen: Sequence[peers.Peer], emulator: Path) -> int:
     (scratch / "home").mkdir(parents=True)
     # The user's .bashrc would run in each SSH session and distort the results.
     system.hide(os.path.join(pwd.getpwuid(os.geteuid()).pw_dir, ".bashrc"))
-    disk = asked.output / DISK
     facts = machine_facts(asked, chosen)
     earlier = earlier_rows(asked, facts)
     rows = Rows(asked.output / "results.jsonl")
@@ -192,20 +188,13 @@ def inside(asked: Asked, chosen: Sequence[peers.Peer], emulator: Path) -> int:
     complete = False
     write(asked.output, rows, facts, complete=complete)
     try:
-        disk.mkdir(mode=0o700)
         modules = Modules(CHECKOUT / "build" / "collections", scratch)
-        if asked.links:
-            measure_links(asked, chosen, emulator, scratch, modules, rows, facts)
-        for name in LOCAL:
-            if name in asked.only:
-                measure_local(name, asked, modules, disk, scratch, rows)
-                write(asked.output, rows, facts, complete=False)
+        measure_links(asked, chosen, emulator, scratch, modules, rows, facts)
         complete = True
     except KeyboardInterrupt:
         say("Interrupted: what was measured is written, marked incomplete.")
         raise
     finally:
-        shutil.rmtree(disk, ignore_errors=True)
         write(asked.output, rows, facts, complete=complete)
         rows.close()
     say((asked.output / "table.txt").read_text(encoding="utf-8"))
@@ -250,15 +239,6 @@ def measure_links(
         write(asked.output, rows, facts, complete=False)
     (scratch / "backup.bin").unlink()
     shutil.rmtree(scratch / "work", ignore_errors=True)
-
-
-def measure_local(name: str, asked: Asked, modules: Modules, disk: Path, scratch: Path, rows: Rows) -> None:
-    """Run a measurement without a link. A failure is noted in the summary and does not end the bench."""
-    with part(name, rows, absent=[]):
-        if name == "verify":
-            local.at_rest(modules, asked, disk, scratch, rows, say)
-        else:
-            local.catalogue(modules, asked, CHECKOUT / "tests" / "support", scratch, rows, say)
 
 
 @contextlib.contextmanager

@@ -20,10 +20,9 @@ DISTURBED = 0.25
 
 @dataclass(frozen=True)
 class Goal:
-    """A goal: the median must be at least (or, with ``at_most``, at most) ``want``.
+    """A goal: the median must be at least ``want``. With ``at_most``, no run may exceed ``want``.
 
-    ``link`` and ``against`` (names of peers, or BEST) are set for goals about a link, and ``local`` is set for
-    measurements without a link.
+    ``link`` and ``against`` (names of peers, or BEST) are set for all goals except the one for memory.
     """
 
     name: str
@@ -31,7 +30,6 @@ class Goal:
     want: float
     link: str = ""
     against: tuple[str, ...] = ()
-    local: str = ""
     at_most: bool = False
     unit: str = ""
 
@@ -44,10 +42,7 @@ GOALS = (
     Goal("1g-80ms-scp", "1 Gbit/s, 80 ms, against the better scp", 2.5, "1g-80ms", ("scp", "scp-gcm")),
     Goal("1g-80ms-loss", "1 Gbit/s, 80 ms, 0.05 % loss, against the best peer", 1.3, "1g-80ms-loss", (BEST,)),
     Goal("200m-80ms", "200 Mbit/s, 80 ms, against the best peer", 0.97, "200m-80ms", (BEST,)),
-    Goal("verify-at-rest", "Verify at rest, against min(disk, hashlib)", 0.9, local="verify"),
-    # Every manifest is read, so this only says that the cost is linear.
-    Goal("catalogue", "Listing or pruning 10 000 backups, against 1 000", 10.0, local="catalogue", at_most=True),
-    Goal("memory", "Peak memory of all workers of one transfer", 200e6, local="memory", at_most=True, unit="bytes"),
+    Goal("memory", "Peak memory of all workers of one transfer", 200e6, at_most=True, unit="bytes"),
 )
 
 
@@ -69,11 +64,10 @@ class LinkResult:
 
 @dataclass
 class Results:
-    """All results: by link, and by measurement without a link."""
+    """All results: by link, and the peak memory of each of our transfers."""
 
     links: dict[str, LinkResult] = field(default_factory=dict)
-    local: dict[str, list[float]] = field(default_factory=dict)
-    failed: dict[str, list[str]] = field(default_factory=dict)
+    peaks: list[float] = field(default_factory=list)
     rounds: int = ROUNDS
     size: int = SIZE
 
@@ -91,8 +85,8 @@ def judge(goal: Goal, results: Results) -> dict[str, Any]:
     if goal.link:
         values, why, failed = _link(goal, results.links.get(goal.link), entry)
     else:
-        values, failed = spread(results.local.get(goal.local, ())), results.failed.get(goal.local, [])
-        why = [] if values or failed else ["not run"]
+        values, failed = spread(results.peaks), []
+        why = [] if values else ["not run"]
     entry.update(values.as_dict() if values else {"median": None, "low": None, "high": None, "n": 0})
     if results.smoke and values:
         why.append(f"a smoke run: {results.rounds} rounds of {results.size} bytes")
@@ -105,9 +99,9 @@ def judge(goal: Goal, results: Results) -> dict[str, Any]:
 
 def reached(goal: Goal, values: Spread) -> bool:
     """Whether the median reaches the goal. For memory, the worst run counts."""
-    if goal.local == "memory":
+    if goal.at_most:
         return values.high <= goal.want
-    return values.median <= goal.want if goal.at_most else values.median >= goal.want
+    return values.median >= goal.want
 
 
 def _link(goal: Goal, found: LinkResult | None, entry: dict[str, Any]) -> tuple[Spread | None, list[str], list[str]]:

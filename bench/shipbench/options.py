@@ -15,7 +15,6 @@ from shipbench.links import LINKS
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 OUTPUT = CHECKOUT / "build" / "bench"
-LOCAL = ("verify", "catalogue")
 MIB = 1 << 20
 
 
@@ -49,9 +48,9 @@ class Asked:
 def parse(arguments: Sequence[str]) -> Asked:
     """Parse the arguments. Invalid ones end the program with exit code 2."""
     parser = argparse.ArgumentParser(prog="bench", description="Shipping against its peers. See bench/README.md.")
-    everything = [*LINKS, *LOCAL]
+    everything = list(LINKS)
     tools = [peer.name for peer in peers.PEERS]
-    parser.add_argument("--only", default="", help=f"what to measure, comma separated: {', '.join(everything)}")
+    parser.add_argument("--only", default="", help=f"links to measure, comma separated: {', '.join(everything)}")
     parser.add_argument("--rounds", type=int, default=ROUNDS, help="rounds on each link (default %(default)s)")
     parser.add_argument("--size", type=int, default=SIZE // MIB, help="size of the file in MiB (default %(default)s)")
     parser.add_argument("--seed", type=int, default=1, help="of the order within rounds (default %(default)s)")
@@ -62,7 +61,7 @@ def parse(arguments: Sequence[str]) -> Asked:
     )
     parser.add_argument("--busy", action="store_true", help="measure although the machine is busy; runs are marked")
     parser.add_argument(
-        "--keep", action="store_true", help="keep what this commit's earlier run measured of other things"
+        "--keep", action="store_true", help="keep what this commit's earlier run measured on other links"
     )
     parser.add_argument(
         "--profile", action="store_true", help="after the rounds of a link, each tool once more under perf (Linux)"

@@ -39,11 +39,10 @@ class Modules:
         """Additional environment variables for the process of a module."""
         return {"PYTHONPATH": str(self.collections), "PYTHONDONTWRITEBYTECODE": "1"}
 
-    def argv(self, module: str, options: Mapping[str, Any], *, check: bool = False) -> list[str]:
+    def argv(self, module: str, options: Mapping[str, Any]) -> list[str]:
         """The command that runs a module. Calls of a module must not overlap, as they share a file of arguments."""
         place = self.scratch / f"{module}.json"
-        arguments = {**options, "_ansible_check_mode": check}
-        place.write_text(json.dumps({"ANSIBLE_MODULE_ARGS": arguments}), encoding="utf-8")
+        place.write_text(json.dumps({"ANSIBLE_MODULE_ARGS": options}), encoding="utf-8")
         return [sys.executable, "-m", f"{PACKAGE}.{module}", str(place)]
 
 

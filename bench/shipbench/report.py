@@ -128,10 +128,6 @@ def results_of(rows: Sequence[Mapping[str, Any]], *, rounds: int, size: int) -> 
     for row in rows:
         if row["kind"] == "part" and row["part"] in LINKS:
             results.links[row["part"]] = LinkResult(absent=list(row["absent"]))
-        elif row["kind"] == "unusable" and row["part"] not in LINKS:
-            results.failed.setdefault(row["part"], []).append(row["why"])
-        elif row["kind"] in ("verify", "catalogue"):
-            results.local.setdefault(row["kind"], []).append(row["value"])
     for name, found in results.links.items():
         mine = [row for row in rows if row.get("part") == name]
         runs = [row for row in mine if row["kind"] == "run"]
@@ -142,9 +138,9 @@ def results_of(rows: Sequence[Mapping[str, Any]], *, rounds: int, size: int) -> 
         last = {row["when"]: row["off"] for row in mine if row["kind"] == "calibration"}
         found.off = [reason for reasons in last.values() for reason in reasons]
         found.off += [row["why"] for row in mine if row["kind"] == "unusable"]
-    peaks = [float(row["client_memory"]) for row in rows if row["kind"] == "run" and row["tool"] == OURS and row["ok"]]
-    if peaks:
-        results.local["memory"] = peaks
+    results.peaks = [
+        float(row["client_memory"]) for row in rows if row["kind"] == "run" and row["tool"] == OURS and row["ok"]
+    ]
     return results
 
 

@@ -8,7 +8,7 @@ import dataclasses
 from typing import Any
 
 import pytest
-from shipbench.goals import GOALS, ROUNDS, Goal, LinkResult, Results, judge, judge_all, times
+from shipbench.goals import GOALS, ROUNDS, LinkResult, Results, judge, judge_all, times
 from shipbench.peers import EQUAL_WORK, OURS, PEERS, RIVALS
 
 BY_NAME = {goal.name: goal for goal in GOALS}
@@ -38,8 +38,6 @@ def test_the_goals_are_not_changed_by_accident() -> None:
         "1g-80ms-scp": (2.5, False),
         "1g-80ms-loss": (1.3, False),
         "200m-80ms": (0.97, False),
-        "verify-at-rest": (0.9, False),
-        "catalogue": (10.0, True),
         "memory": (200e6, True),
     }
 
@@ -149,19 +147,9 @@ def test_all_of_ours_failing_is_a_goal_missed() -> None:
     assert judged("lan-scp", found)["met"] is False
 
 
-def local(name: str, values: list[float]) -> dict[str, Any]:
-    goal: Goal = BY_NAME[name]
-    return judge(goal, Results(local={goal.local: values}))
-
-
 def test_memory_is_judged_by_its_worst() -> None:
-    assert local("memory", [10e6, 10e6, 10e6, 10e6, 200e6])["met"] is True
-    assert local("memory", [10e6, 10e6, 10e6, 10e6, 200.1e6])["met"] is False
-
-
-def test_the_catalogue_is_judged_by_its_median() -> None:
-    assert local("catalogue", [1.0, 1.0, 10.0, 19.0, 19.0])["met"] is True
-    assert local("catalogue", [1.0, 1.0, 10.1, 19.0, 19.0])["met"] is False
+    assert judge(BY_NAME["memory"], Results(peaks=[10e6, 10e6, 10e6, 10e6, 200e6]))["met"] is True
+    assert judge(BY_NAME["memory"], Results(peaks=[10e6, 10e6, 10e6, 10e6, 200.1e6]))["met"] is False
 
 
 def row(number: int, tool: str, seconds: float, ok: bool = True, link_off: tuple[str, ...] = ()) -> dict[str, Any]:

@@ -87,11 +87,10 @@ def test_our_module_gets_its_arguments_in_a_file(job: Job, tmp_path: Path) -> No
     options = ours.ship_options(Path("/store"), "/data/backup.bin", job.server, None)
     assert "workers" not in options
     assert ours.ship_options(Path("/store"), "/data/backup.bin", job.server, 3)["workers"] == 3
-    _python, _m, module, place = modules.argv("backup_ship", options, check=True)
+    _python, _m, module, place = modules.argv("backup_ship", options)
     assert module.endswith("plugins.modules.backup_ship")
     arguments = json.loads(Path(place).read_text())["ANSIBLE_MODULE_ARGS"]
     assert arguments["sources"][0]["path"] == "/data/backup.bin"
-    assert arguments["_ansible_check_mode"] is True
 
 
 def test_the_result_of_a_module() -> None:

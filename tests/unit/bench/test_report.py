@@ -121,15 +121,6 @@ def test_the_last_calibration_counts(rows: report.Rows, more: list[dict[str, Any
     assert scp["met"] is (None if why else True)
 
 
-def test_measurements_without_a_link(rows: report.Rows) -> None:
-    for number in range(1, 6):
-        rows.add({"kind": "verify", "part": "verify", "round": number, "value": 0.95})
-    rows.add({"kind": "unusable", "part": "catalogue", "why": "no such module"})
-    found = goals(rows)
-    assert (found["verify-at-rest"]["median"], found["verify-at-rest"]["met"]) == (0.95, True)
-    assert (found["catalogue"]["met"], found["catalogue"]["why"]) == (False, ["no such module"])
-
-
 def test_what_is_written_can_be_read_and_says_what_is_missing(rows: report.Rows, tmp_path: Path) -> None:
     report.write(tmp_path, rows, FACTS, complete=False)
     assert json.loads((tmp_path / "summary.json").read_text())["complete"] is False
@@ -148,27 +139,27 @@ def text_of(*rows: dict[str, Any]) -> str:
 def test_finished_parts_that_are_not_measured_again_are_kept() -> None:
     other = {**PART, "part": "1g-20ms"}
     text = text_of({"kind": "facts", **FACTS}, PART, run("scp", 1, 2.0), END, other, run("scp", 1, 2.0))
-    assert report.kept(text, FACTS, ["verify"]) == [PART, run("scp", 1, 2.0), END, run("scp", 1, 2.0)]
+    assert report.kept(text, FACTS, ["200m-80ms"]) == [PART, run("scp", 1, 2.0), END, run("scp", 1, 2.0)]
     assert report.kept(text_of({"kind": "facts", **FACTS}, PART, END), FACTS, ["lan"]) == []
     assert report.kept("", FACTS, ["lan"]) == []
 
 
 def test_an_unfinished_part_is_not_kept() -> None:
     text = text_of({"kind": "facts", **FACTS}, PART, run("scp", 1, 2.0))
-    assert report.kept(text, FACTS, ["verify"]) == []
+    assert report.kept(text, FACTS, ["200m-80ms"]) == []
 
 
 @pytest.mark.parametrize("name", report.SAME)
 def test_results_of_another_kind_are_not_mixed(name: str) -> None:
     text = text_of({"kind": "facts", **FACTS}, PART, END)
     with pytest.raises(BenchError, match=name):
-        report.kept(text, {**FACTS, name: "another"}, ["verify"])
+        report.kept(text, {**FACTS, name: "another"}, ["200m-80ms"])
 
 
 def test_results_of_changed_code_are_not_mixed() -> None:
     facts = {**FACTS, "commit": "abc-dirty"}
     with pytest.raises(BenchError, match="changes"):
-        report.kept(text_of({"kind": "facts", **facts}, PART, END), facts, ["verify"])
+        report.kept(text_of({"kind": "facts", **facts}, PART, END), facts, ["200m-80ms"])
 
 
 def test_the_table_puts_ours_first(rows: report.Rows) -> None:
@@ -200,8 +191,8 @@ def test_the_emulator_is_told_the_links_promises(tmp_path: Path) -> None:
 
 def test_only_names_that_exist_are_taken(capsys: pytest.CaptureFixture[str]) -> None:
     assert options.parse([]).links == list(LINKS)
-    assert options.parse(["--only", ""]).only == (*LINKS, *options.LOCAL)
-    assert options.parse(["--only", "lan,verify"]).links == ["lan"]
+    assert options.parse(["--only", ""]).only == tuple(LINKS)
+    assert options.parse(["--only", "1g-80ms,lan"]).links == ["lan", "1g-80ms"]
     for wrong in (["--only", "wan"], ["--rounds", "0"], ["--size", "0"], ["--tools", "ftp"]):
         with pytest.raises(SystemExit) as caught:
             options.parse(wrong)
