@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The simulated hosts of the site in the current directory, as a server for ``controller.py``.
 
-Usage: hosts.py SOCKET COSTS
+Usage: hosts.py SOCKET COSTS SAMPLES
 
-Each call runs in its own process, which appends its cost to the file COSTS.
+Each call runs in its own process, which appends its cost to the file COSTS. The directory SAMPLES has the costs of
+the payloads that have been loaded so far.
 """
 
 from __future__ import annotations
@@ -27,10 +28,11 @@ from unittest import mock
 
 import site_clock
 import site_playbook
+from sizes import DATABASE
 
 CONTROLLER = "localhost"
-#: How often each module's payload is loaded on one site. Later calls are charged the median of these samples.
-PAYLOAD_SAMPLES = 3
+#: How often each module's payload is loaded. Later calls are charged the median of these samples.
+PAYLOAD_SAMPLES = 5
 #: Runs a payload and prints its peak memory in KiB. The figure from getrusage(2) would include its parent's memory.
 PAYLOAD_RUNNER = """
 import sys
@@ -96,7 +98,7 @@ class Call:
 
 def measure_payload(module: str, payload: bytes) -> tuple[float, float]:
     """Return the seconds and KiB that a host needs to start Python with a payload, which then rejects its options."""
-    log = Path(f"payload-{module}.costs")
+    log = Path(sys.argv[3], module)
     samples = [json.loads(line) for line in log.read_text("utf-8").splitlines()] if log.exists() else []
     if len(samples) < PAYLOAD_SAMPLES:
         done = subprocess.run([sys.executable, "-c", PAYLOAD_RUNNER], input=payload, capture_output=True, check=False)
@@ -121,6 +123,20 @@ def skip_backups_when_stamping() -> None:
             yield directory, names, files
 
     site_clock.stamp = mock.patch.object(os, "walk", walk_outside_backups)(stamp)
+
+
+def restore_from_directories() -> None:
+    """Let the simulated restore command accept a backup of many files."""
+    import site_modules
+
+    operate = site_modules.operate
+
+    def operate_on_database(world: Any, host: Any, name: str, argv: list[str]) -> None:
+        if argv[0] == "restore" and os.path.isdir(argv[1]):
+            argv = ["restore", os.path.join(argv[1], DATABASE)]
+        operate(world, host, name, argv)
+
+    site_modules.operate = operate_on_database
 
 
 def _build_action(task: dict[str, Any]) -> SimpleNamespace:
@@ -160,6 +176,7 @@ def main() -> None:
     import site_modules  # noqa: F401
 
     skip_backups_when_stamping()
+    restore_from_directories()
     # A module on a real host does not have the simulator's objects to search for garbage.
     gc.freeze()
     sys.addaudithook(site_playbook.watch)

@@ -8,6 +8,7 @@ import contextlib
 import ctypes
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -22,6 +23,8 @@ HERE = Path(__file__).resolve().parent
 PR_SET_CHILD_SUBREAPER = 36
 #: Files in the site's directory
 SOCKET, COSTS = "hosts.socket", "hosts.costs"
+#: The measured costs of payloads, in the site's directory and in the directory that sites share
+PAYLOAD_COSTS = "payload-costs"
 
 
 class Usage(NamedTuple):
@@ -74,10 +77,25 @@ def measure_playbook(site: Any, playbook: str, *options: str, **variables: objec
     return played, measurements[0]
 
 
+@contextlib.contextmanager
+def share_payload_costs(site: Any) -> Iterator[None]:
+    """Let this site use the same measured payloads as all other sites of its checkout, which must be a scratch copy."""
+    shared, own = _find_simulator().parent / PAYLOAD_COSTS, site.top / PAYLOAD_COSTS
+    shared.mkdir(exist_ok=True)
+    shutil.copytree(shared, own)
+    yield
+    shutil.copytree(own, shared, dirs_exist_ok=True)
+
+
+def _find_simulator() -> Path:
+    """Return the directory of the simulator that built the site, which may belong to an earlier commit."""
+    return Path(sys.modules["playbook_site"].__file__ or "").parent
+
+
 def _run_ansible(site: Any, arguments: list[str]) -> tuple[int, str, Measurement]:
-    # Use the simulator that built the site, which may belong to an earlier commit.
-    simulator = Path(sys.modules["playbook_site"].__file__ or "").parent
-    environment = {**site.environment(), "PYTHONPATH": str(simulator)}
+    environment = {**site.environment(), "PYTHONPATH": str(_find_simulator())}
+    # The simulator of an earlier commit may not hide this warning of ansible-core.
+    environment.setdefault("PYTHONWARNINGS", "ignore:DSA is deprecated")
     command = [sys.executable, str(HERE / "controller.py"), str(site.top / SOCKET), *arguments]
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     with _serve_hosts(site.top, environment) as server:
@@ -104,7 +122,8 @@ def _run_ansible(site: Any, arguments: list[str]) -> tuple[int, str, Measurement
 @contextlib.contextmanager
 def _serve_hosts(top: Path, environment: Mapping[str, str]) -> Iterator[int]:
     """Start the simulated hosts, and yield their process group."""
-    command = [sys.executable, str(HERE / "hosts.py"), str(top / SOCKET), str(top / COSTS)]
+    command = [sys.executable, str(HERE / "hosts.py"), str(top / SOCKET), str(top / COSTS), PAYLOAD_COSTS]
+    (top / PAYLOAD_COSTS).mkdir(exist_ok=True)
     with subprocess.Popen(command, cwd=top, env=environment, stdout=subprocess.PIPE, start_new_session=True) as server:
         try:
             assert server.stdout

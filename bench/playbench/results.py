@@ -98,9 +98,9 @@ def format_costs(results: Results) -> Iterator[str]:
     """Yield the table of costs. The base site has a column only if it is the only site."""
     sites = [site for site in results.costs if site != BASE_SITE] or list(results.costs)
     rows = [
-        [f"`{name}`", *(_format_cost(results.costs[site][name]) for site in sites)]
+        [f"`{name}`", *(_format_cost(results.costs[site], name) for site in sites)]
         for name in STEP_NAMES
-        if sites and name in results.costs[sites[0]]
+        if any(name in results.costs[site] for site in sites)
     ]
     return _format_table(["Playbook", *(TITLES[site] for site in sites)], rows)
 
@@ -110,7 +110,10 @@ def format_goals(goals: Sequence[Goal]) -> Iterator[str]:
     return _format_table(["Figure", "Measured", "Goal", "Met"], rows)
 
 
-def _format_cost(cost: Measurement | None) -> str:
+def _format_cost(costs: dict[str, Measurement | None], name: str) -> str:
+    if name not in costs:
+        return "not run"
+    cost = costs[name]
     return f"{cost.seconds:.1f} s, {cost.megabytes:.0f} MB" if cost else "**failed**"
 
 

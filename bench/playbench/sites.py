@@ -30,11 +30,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger.events import build_shipped_data
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store_identity import build_next_id
-from playbench.sizes import Size
+from playbench.sizes import DATABASE, TABLES, Size
 
 HOUR = 3600
-#: A backup of many files has one file with the database, and a directory that is the same in every backup.
-DATABASE, TABLES = "database", "tables"
 #: In the directory of a built site: its state, and the TABLES directories that no working copy is using
 STATE, SPARE_TABLES = "state.pickle", "spare-tables"
 
@@ -77,6 +75,20 @@ def copy_site(directory: Path) -> Iterator[GuideSite]:
             yield site
 
 
+def deliver_like_stored(site: GuideSite) -> None:
+    """Deliver a new backup to a working copy, with as many files as the generated backups have."""
+    site.deliver_scheduled("backup")
+    (delivery,) = site.file(LANDING, DELIVERED).glob("scheduled *")
+    tables = site.top.parent / TABLES
+    if any(tables.iterdir()):
+        content, written = delivery.read_bytes(), delivery.stat().st_mtime
+        delivery.unlink()
+        shutil.copytree(tables, delivery / TABLES)
+        (delivery / DATABASE).write_bytes(content)
+        for path in (*delivery.rglob("*"), delivery):
+            os.utime(path, (written, written))
+
+
 def restore_deliveries(site: GuideSite, count: int) -> None:
     """Put the oldest generated backups back on the delivery host."""
     store = ClusterStore.require(str(site.file(STORE_HOST, STORE)))
@@ -115,7 +127,7 @@ def _add_member(site: GuideSite, name: str, address: str) -> None:
     site.world.hosts[name] = Host(name, address, True)
     site.world.join(site.world.hosts[name], site.production, site.file(name, "/"))
     site.groups["dsm_nodes"].append(name)
-    site.hostvars[name] = {"dsm_address": address}
+    site.hostvars[name] = {"dsm_address": address, "dsm_serial": f"SN-{name}", "ansible_pipelining": True}
 
 
 def _write_tables(directory: Path, count: int) -> list[FileEntry]:

@@ -6,6 +6,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+#: A backup of many files has one file with the database, and a directory that is the same in every backup.
+DATABASE, TABLES = "database", "tables"
+
 
 class Size(NamedTuple):
     """The members of production, the stored backups, and the files of each backup."""

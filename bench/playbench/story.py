@@ -10,18 +10,19 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from playbench.measurement import Measurement, measure_playbook
+from playbench.measurement import Measurement, measure_playbook, share_payload_costs
 from playbench.sizes import Size
 
 if TYPE_CHECKING:
     from guide_site import GuideSite
 
 ROOT = Path(__file__).resolve().parents[2]
-#: The number of backups that the cleaning and pruning jobs each delete
+#: The number of deliveries that are left for cleaning, and roughly the number of backups that have expired
 EXPIRED = 12
 CONFIRMED = {"dsm_confirm": "dr1"}
 OPENED = {"dsm_open_service": True, "dsm_accepted_by": "Bench"}
 ATTESTED = {"dsm_confirm": "dr1,spare1,spare2", "dsm_attested_by": "Bench"}
+REPLACED = {"dsm_broken_node": "dc3-n1", "dsm_new_node": "dc3-n1"}
 
 
 class Step(NamedTuple):
@@ -35,8 +36,8 @@ class Step(NamedTuple):
     event: Callable[[GuideSite], object] = lambda _site: None
     #: Whether later steps depend on this one, so that it runs even if it is not chosen
     is_needed: bool = False
-    #: The code of a refusal that a first, unmeasured run reports together with its override
-    override: str = ""
+    #: Whether a first, unmeasured run is refused, and prints the override that the measured run needs
+    needs_override: bool = False
 
 
 def change_schedule(site: GuideSite) -> None:
@@ -45,7 +46,10 @@ def change_schedule(site: GuideSite) -> None:
 
 
 def deliver_backup(site: GuideSite) -> None:
-    site.deliver_scheduled(f"written at {site.world.now()}")
+    from playbench.sites import deliver_like_stored
+
+    site.wait(1800)
+    deliver_like_stored(site)
 
 
 def leave_old_deliveries(site: GuideSite) -> None:
@@ -61,60 +65,67 @@ def add_datacenters(site: GuideSite) -> None:
         site.hostvars.setdefault(name, {})["dsm_datacenter"] = "dc2" if name == "dc2-n1" else "dc1"
 
 
-def exchange_member(site: GuideSite) -> None:
-    site.exchange("dc3-n1")
-    site.enter_serial("dc3-n1")
+def exchange_hardware(site: GuideSite, name: str) -> None:
+    site.exchange(name)
+    site.enter_serial(name)
 
 
-def power_home_site(site: GuideSite, is_on: bool) -> None:
+def lose_home_site(site: GuideSite) -> None:
     for host in site.world.hosts.values():
-        if host.production:
-            host.alive = is_on
+        host.alive = not host.production
+
+
+def start_home_site(site: GuideSite) -> None:
+    for host in site.world.hosts.values():
+        host.alive = True
 
 
 def end_false_alarm(site: GuideSite) -> None:
-    power_home_site(site, is_on=True)
+    start_home_site(site)
     site.world.service = site.production
 
 
 #: The first day, the daily jobs, a disaster, and the day after
 GUIDE = (
-    Step("check_appliance", ""),
-    Step("create_recovery_account", "", event=lambda site: site.remove_recovery_account()),
-    Step("check_setup", ""),
-    Step("configure_backup", "", event=change_schedule),
-    Step("test_dr_node", "", CONFIRMED),
-    Step("prepare_dr_node", "", {**CONFIRMED, "dsm_backup_max_age": "12h"}),
-    Step("rehearse", ""),
-    Step("schedule_jobs", "", {"dsm_mail_to": "oncall@example.com"}),
-    Step("clean_sources:idle", ""),
-    Step("ship_backups", "", event=deliver_backup),
-    Step("verify_backups", ""),
-    Step("list_backups", ""),
-    Step("cluster_status", ""),
-    Step("report_readiness", "", {"dsm_fail_when": "not_ready"}),
-    Step("clean_sources", "", event=leave_old_deliveries),
-    Step("prune_backups", ""),
-    Step("fail_over", "", {**CONFIRMED, **OPENED}, lambda site: power_home_site(site, is_on=False), is_needed=True),
-    Step("expand_cluster", "", is_needed=True),
-    Step("discover", "", is_needed=True),
-    Step("save_former_production", "", event=lambda site: power_home_site(site, is_on=True)),
-    Step("fail_back", "", {**ATTESTED, **OPENED}, lambda site: power_home_site(site, is_on=True)),
+    Step("check_appliance", "are correct"),
+    Step("create_recovery_account", "restored cluster works", event=lambda site: site.remove_recovery_account()),
+    Step("check_setup", "Result: Nothing"),
+    Step("configure_backup", "now in effect", event=change_schedule),
+    Step("test_dr_node", "Passed on dr1", CONFIRMED),
+    Step("rehearse", "Passed on dr1"),
+    Step("schedule_jobs", "has these jobs", {"dsm_mail_to": "oncall@example.com"}),
+    Step("clean_sources:idle", "No backups were deleted"),
+    Step("ship_backups", "Found 1 new backup", event=deliver_backup),
+    Step("verify_backups", "match their checksums"),
+    Step("list_backups", "KEPT BECAUSE"),
+    Step("cluster_status", "OPERATIONAL"),
+    Step("report_readiness", "would restore", {"dsm_fail_when": "not_ready"}),
+    Step("clean_sources", "Deleted these backups", event=leave_old_deliveries),
+    Step("prune_backups", "Result: Deleted"),
+    Step("fail_over", "FAILOVER COMPLETE", {**CONFIRMED, **OPENED}, lose_home_site, is_needed=True),
+    Step("expand_cluster", "has 3 nodes", is_needed=True),
+    Step("discover", "lists the new production", is_needed=True),
+    Step("save_former_production", "as the final backup", event=start_home_site),
+    Step("fail_back", "FAILBACK COMPLETE", {**ATTESTED, **OPENED}, start_home_site),
 )
-#: The parts of ``examples/roles.yml``, for a disaster that turns out to be a false alarm
-ROLES = (
-    Step("roles:prepare", "", {**CONFIRMED, "dsm_backup_max_age": "12h"}),
-    Step("roles:ship", "", event=deliver_backup),
-    Step("roles:recover", "", {**CONFIRMED, **OPENED}, lambda site: power_home_site(site, is_on=False), is_needed=True),
-    Step("abort_recovery", "", {**ATTESTED, **CONFIRMED}, end_false_alarm, override="WAS_OPENED"),
-)
+#: Repairs while production is running
 REPAIRS = (
-    Step("recover_nodes", ""),
-    Step("replace_node", "", {"dsm_broken_node": "dc3-n1", "dsm_new_node": "dc3-n1"}, exchange_member),
-    Step("label_datacenters", "", event=add_datacenters),
+    Step("recover_nodes", "have rejoined"),
+    Step("prepare_dr_node", "dr1 is now prepared", CONFIRMED, lambda site: exchange_hardware(site, "dr1")),
+    Step("replace_node", "has been replaced", REPLACED, lambda site: exchange_hardware(site, "dc3-n1")),
+    Step("label_datacenters", "now match", event=add_datacenters),
+)
+#: The parts of ``examples/roles.yml``, in a disaster that turns out to be a false alarm
+ROLES = (
+    Step("roles:prepare", "join dr1 to production temporarily", CONFIRMED, lambda site: exchange_hardware(site, "dr1")),
+    Step("roles:ship", "changed: [store1]", event=deliver_backup),
+    Step("roles:recover", "changed: [spare2]", {**CONFIRMED, **OPENED}, lose_home_site, is_needed=True),
+    Step("abort_recovery", "RECOVERY ABORTED", {**ATTESTED, **CONFIRMED}, end_false_alarm, needs_override=True),
 )
 #: Each story begins with a new copy of the site.
-STORIES = (GUIDE, ROLES, REPAIRS)
+STORIES = (GUIDE, REPAIRS, ROLES)
+#: By site, the rows that run only on request. Each of 30 members would be wiped and joined in turn.
+TOO_SLOW = {"members": {"fail_back"}}
 STEP_NAMES = [step.name for story in STORIES for step in story]
 
 
@@ -129,7 +140,7 @@ def play_stories(
         steps = _cut_after_last_chosen(story, chosen)
         if not steps:
             continue
-        with copy_site(directory) as site:
+        with copy_site(directory) as site, share_payload_costs(site):
             _apply_settings(site, size)
             for step in steps:
                 if step.name not in chosen and not step.is_needed:
@@ -157,7 +168,7 @@ def _apply_settings(site: GuideSite, size: Size) -> None:
 def _play_step(site: GuideSite, step: Step, label: str, is_verbose: bool) -> Measurement | None:
     playbook, _colon, variant = step.name.partition(":")
     arguments = ["roles.yml", f"--tags={variant}"] if playbook == "roles" else [playbook]
-    if step.override:
+    if step.needs_override:
         refused, _cost = measure_playbook(site, *arguments, **step.variables)
         arguments += [f"--extra-vars={word}" for word in refused.summary.split() if word.startswith("dsm_accept=")][:1]
     played, cost = measure_playbook(site, *arguments, **step.variables)
@@ -165,9 +176,9 @@ def _play_step(site: GuideSite, step: Step, label: str, is_verbose: bool) -> Mea
         print(f"{label}, {step.name}: FAILED, or did not report {step.proof!r}", file=sys.stderr)
         print(played.output[-1500:], file=sys.stderr)
         return None
-    parts = {"controller": cost.controller, "hosts": cost.hosts}
     lines = [f"{label}, {step.name}: {cost.seconds:.1f} s, {cost.megabytes:.0f} MB"]
     if is_verbose:
+        parts = {"controller": cost.controller, "hosts": cost.hosts}
         parts.update(sorted(cost.modules.items(), key=lambda item: -item[1].seconds)[:5])
         lines += [f"  {name}: {usage.seconds:.1f} s, {usage.megabytes:.0f} MB" for name, usage in parts.items()]
         lines.append(f"  {played.summary[:400]}")
