@@ -146,6 +146,8 @@ def _fill_store(site: GuideSite, size: Size, tables: list[FileEntry]) -> None:
     with open(store.ledger.path, "ab") as log:
         aged = AgedStore(store, log, site.world.now())
         golden = manifest = aged.newest
+        # The earlier commit of a comparison may keep its files in a tuple.
+        pack_files = getattr(golden.files, "of", tuple)
         database = Path(store.data_path(golden.id), golden.files[0].path).read_bytes()
         for number in range(1, size.backups):
             aged.now += HOUR
@@ -166,7 +168,7 @@ def _fill_store(site: GuideSite, size: Size, tables: list[FileEntry]) -> None:
                 snapshot_started=None,
                 snapshot_source="unknown",
                 source={**golden.source, "path": f"{DELIVERED}/{delivery}", "key": hash_json(name)},
-                files=(first, *(replace(table, mtime=written) for table in tables)),
+                files=pack_files((first, *(replace(table, mtime=written) for table in tables))),
                 ledger={"sequence": aged.head.sequence, "hash": aged.head.hash},
             )
             data = Path(store.data_path(name))
