@@ -10,6 +10,7 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
+from ..filter import dsm
 from ..module_utils._base.reasons import parse_accepted_codes
 from ..modules import role_check
 from ..plugin_utils._common import reason_wording
@@ -19,6 +20,10 @@ from ..plugin_utils._settings import removed_options
 from ..plugin_utils._settings.role_needs import ROLE_NEEDS
 from ..plugin_utils._settings.setting_lookup import Settings
 from . import show
+
+#: Ansible loads an action plugin in its main process, and each later task inherits what the plugin has imported.
+#: Without this import, every task of a role would compile the filters again, which takes up to a second.
+INHERITED_FILTERS = dsm.FILTERS
 
 
 class ActionModule(ActionBase):
