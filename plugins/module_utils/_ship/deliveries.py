@@ -19,7 +19,7 @@ from .._base.reasons import split_by_acceptance
 from .._cluster.event_log import EventLog
 from .._sftp.ssh import TRANSIENT
 from .._store.archives.archive_check import OVER_LIMIT
-from .._store.backups.backup_time import MAX_SKEW, BackupTime, read_file_times
+from .._store.backups.backup_time import MAX_SKEW, BackupTime, read_file_times, read_manifest_time
 from .._store.ledger.events import ORIGIN
 from .._store.retention.free_space import add_headroom
 from . import source_clocks
@@ -70,7 +70,7 @@ class DeliveryCollector:
         self.listed: dict[Source, list[Delivery]] = {}
         #: the keys of new deliveries whose source has a newer one
         self.superseded: set[str] = set()
-        #: new deliveries whose timestamps come from a copy, keyed by source and name, with the name's date if usable
+        #: new deliveries whose timestamps come from a copy or an edit, by source and name, with their date if known
         self.copies: dict[tuple[Source, str], float | None] = {}
         #: the delivery of the backup that was started for this run
         self.requested: Delivery | None = None
@@ -112,6 +112,7 @@ class DeliveryCollector:
         self._report_missing_backups()
         selected: list[Delivery] = []
         for source in self.listed:
+            self._date_annotated_deliveries(source)
             self._find_copies(source)
             selected += self._selected(source)
         quiet = self._await_quiet(selected)
@@ -172,6 +173,19 @@ class DeliveryCollector:
     def _order(self, delivery: Delivery) -> tuple[float, list[tuple[str, int]]]:
         """Return a key that sorts deliveries from old to new."""
         return self.written(delivery).latest, copied_deliveries.build_natural_sort_key(delivery.name)
+
+    def _date_annotated_deliveries(self, source: Source) -> None:
+        """Keep the date of a stored backup if a note in its directory would put it ahead of a later delivery."""
+        for delivery in self.listed[source]:
+            stored = self.history.find_annotated_backup(delivery)
+            if stored is None:
+                continue
+            last_file = stored.files.newest_mtime
+            if any(
+                last_file < other.newest <= delivery.newest for other in self.listed[source] if other is not delivery
+            ):
+                self.copies[source, delivery.name] = read_manifest_time(stored).latest
+                self.run.notes.append(f"{delivery.name} has gained files, but keeps the date of backup {stored.id}.")
 
     def _find_copies(self, source: Source) -> None:
         """Record and warn about new deliveries whose timestamps appear to come from a copy operation."""

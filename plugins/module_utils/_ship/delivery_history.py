@@ -15,6 +15,7 @@ import typing as t
 from pathlib import Path
 
 from .._base.filesystem.disk import write_to_store
+from .._store.archives.sidecar_files import LARGEST_NOTE
 from .._store.backups.backup_status import BackupEntry, compute_entry_positions
 from .._store.backups.manifest import Manifest
 from .._store.ledger import ledger_state
@@ -216,6 +217,19 @@ class DeliveryHistory:
         if extent and self.is_deleted(extent.digest) and extent.covers(delivery):
             return self._past.find_pruned_content(extent.digest)
         return ""
+
+    def find_annotated_backup(self, delivery: Delivery) -> Manifest | None:
+        """Return the backup that this delivery was until a few small files, such as notes, were added to it."""
+        if len(delivery.items) < 2 or delivery.key in self.complete:
+            return None
+        files = {(item.path, item.attributes.size, item.attributes.mtime) for item in delivery.items}
+        for backup_id in self._past.list_shipped_from(delivery.source.endpoint.host, delivery.name):
+            manifest = self._by_id.get(backup_id)
+            if manifest is None or delivery.size - manifest.bytes > LARGEST_NOTE:
+                continue
+            if {(file.path, file.size, file.mtime) for file in manifest.files} < files:
+                return manifest
+        return None
 
     def add(self, manifest: Manifest) -> None:
         """Record a backup published by this run."""

@@ -104,6 +104,23 @@ def test_the_remains_of_a_stored_backup_are_skipped(shipped: Place, node: int) -
     assert len(list(shipped.store.glob("*/backups/*/data/*/dump.gz"))) == 3
 
 
+@pytest.mark.parametrize("names", [["notes.txt"], ["node1/why", "Zürich.md"]])
+def test_a_note_in_an_old_delivery_does_not_make_it_the_newest(shipped: Place, names: list[str]) -> None:
+    for age in (3 * HOUR, 2 * HOUR):
+        for name in names:
+            shipped.put(f"b1/{name}", b"checked %d" % age, age)
+        assert not shipped.ship().get("failed")
+    assert shipped.stored() == ["b1", "b2", "b1", "b1"]
+    (site,) = shipped.run("backup_info")["sites"]
+    assert site["newest"].startswith("00000002-")
+
+
+def test_a_small_late_part_of_the_last_delivery_dates_it(shipped: Place) -> None:
+    shipped.put("b2/schema.cql", b"CREATE TABLE keys", 2 * HOUR)
+    assert not shipped.ship().get("failed")
+    assert shipped.run("backup_info")["backups"][-1]["snapshot_started"] is None
+
+
 def test_the_remains_of_a_pruned_backup_are_skipped(shipped: Place) -> None:
     assert shipped.keep_one() == ["b2"]
     shipped.delete("b1/node1/dump.gz")
