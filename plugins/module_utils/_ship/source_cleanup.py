@@ -42,7 +42,10 @@ def plan_source_cleanup(
     oldest_first: Sequence[ShippedDelivery], options: Data, root: str, now: float
 ) -> Iterator[tuple[ShippedDelivery, list[Problem]]]:
     """Yield the backups from the host in ``options``, each with any reasons to keep it that need no list of files."""
-    mine = [backup for backup in oldest_first if backup.host == options["host"]]
+    from_host = [backup for backup in oldest_first if backup.host == options["host"]]
+    # A delivery that has changed was stored again. Only its last backup describes it, and counts towards ``keep``.
+    last_by_path = {backup.path: backup for backup in sorted(from_host, key=lambda backup: backup.id)}
+    mine = [backup for backup in from_host if last_by_path[backup.path] is backup]
     newer = sum(not backup.is_suspect for backup in mine)
     too_young = Problem("TOO_YOUNG", f"not older than {format_duration(options['older_than'])}")
     for backup in mine:

@@ -146,6 +146,21 @@ def test_only_deliveries_that_may_go_and_still_exist_need_their_file_lists(drop:
     assert not answer.result["changed"] and files(drop) == before
 
 
+@pytest.mark.parametrize("facts", [{}, {"verified": False}])
+def test_an_earlier_backup_never_deletes_from_a_delivery_that_is_kept(drop: Path, facts: dict[str, Any]) -> None:
+    first, other = deliver(drop, 1, directory=True), deliver(drop, 2)
+    stored_again = {**first, "id": "b3", **facts}
+    before = files(drop)
+    answer = clean(drop, [first, other, stored_again], keep=2)
+    assert files(drop) == before and set(reasons(answer)) == {"b2", "b3"}
+
+
+def test_a_delivery_whose_first_copy_was_damaged_goes(drop: Path) -> None:
+    damaged = deliver(drop, 1, verified=False)
+    answer = clean(drop, [damaged, {**damaged, "id": "b3", "verified": True}, deliver(drop, 2)])
+    assert answer.result["removed"] == ["b3"] and files(drop) == ["backup_2"]
+
+
 def test_a_link_on_the_way_leads_nowhere(drop: Path, tmp_path: Path) -> None:
     elsewhere = tmp_path / "elsewhere"
     elsewhere.mkdir()
