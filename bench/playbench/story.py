@@ -52,6 +52,12 @@ def deliver_backup(site: GuideSite) -> None:
     deliver_like_stored(site)
 
 
+def remove_deliveries(site: GuideSite) -> None:
+    """Remove the golden backup's delivery, which is old enough to be cleaned on the larger sites."""
+    for delivery in site.deliveries():
+        delivery.unlink()
+
+
 def leave_old_deliveries(site: GuideSite) -> None:
     from playbench.sites import restore_deliveries
 
@@ -94,7 +100,7 @@ GUIDE = (
     Step("test_dr_node", "Passed on dr1", CONFIRMED),
     Step("rehearse", "Passed on dr1"),
     Step("schedule_jobs", "has these jobs", {"dsm_mail_to": "oncall@example.com"}),
-    Step("clean_sources:idle", "No backups were deleted"),
+    Step("clean_sources:idle", "No backups were deleted", event=remove_deliveries),
     Step("ship_backups", "Found 1 new backup", event=deliver_backup),
     Step("verify_backups", "match their checksums"),
     Step("list_backups", "KEPT BECAUSE"),
