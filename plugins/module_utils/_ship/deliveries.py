@@ -180,10 +180,9 @@ class DeliveryCollector:
             stored = self.history.find_annotated_backup(delivery)
             if stored is None:
                 continue
-            last_file = stored.files.newest_mtime
-            if any(
-                last_file < other.newest <= delivery.newest for other in self.listed[source] if other is not delivery
-            ):
+            others = (other for other in self.listed[source] if other is not delivery)
+            overtakes_another = any(stored.files.newest_mtime < other.newest <= delivery.newest for other in others)
+            if overtakes_another:
                 self.copies[source, delivery.name] = read_manifest_time(stored).latest
                 self.run.notes.append(f"{delivery.name} has gained files, but keeps the date of backup {stored.id}.")
 
