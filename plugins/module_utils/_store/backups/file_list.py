@@ -63,8 +63,8 @@ class FileList(t.Sequence[FileEntry]):
 
     def list_rows(self) -> list[dict[str, t.Any]]:
         """Return the files as ``manifest.json`` lists them."""
-        rows = zip(*marshal.loads(self._packed))
-        return [{"path": path, "size": size, "mtime": mtime, "sha256": sha256} for path, size, mtime, sha256, _ in rows]
+        rows = zip(*marshal.loads(self._packed)[:4])
+        return [{"path": path, "size": size, "mtime": mtime, "sha256": sha256} for path, size, mtime, sha256 in rows]
 
     def map_core_hashes(self) -> dict[str, str]:
         """Map the path of each file, except checksum files and signatures, to its SHA-256."""
