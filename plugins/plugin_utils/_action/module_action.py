@@ -57,6 +57,8 @@ CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
 PROBES_ISOLATION = "__dsm_probes_isolation"
 #: The task probes for the status report, not for a plan. With REUSE, it skips endpoints known to be unreachable.
 PROBES_FOR_STATUS = "__dsm_probes_for_status"
+#: The task lists backups only for plans, which read the list from the cache.
+LISTS_FOR_PLANS = "__dsm_lists_for_plans"
 #: The task opens a new SSH connection instead of reusing a persistent one.
 NEW_LOGIN = "__dsm_new_login"
 #: The options in the row of the module get the variables of the node. It is true, or has the values that the role has
@@ -315,6 +317,11 @@ class ModuleAction(ActionBase):
         return result
 
     def _list_backups(self) -> Data:
+        """Omit the packed list if only plans need it, because Ansible searches every result for secrets."""
+        result = self._recall_or_list_backups()
+        return {**result, "packed": ""} if self._variable(LISTS_FOR_PLANS) else result
+
+    def _recall_or_list_backups(self) -> Data:
         """Return the list of backups. If the task allows it, a brief list is reused until the event log changes."""
         arguments = self._task.args
         question = ""

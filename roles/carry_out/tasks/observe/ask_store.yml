@@ -32,6 +32,7 @@
       failed_when: false
       when: carry_out_ledger.known | default(false)
       vars:
+        __dsm_lists_for_plans: true
         __dsm_reuse_seconds: "{{ 60 if carry_out_ledger.has_listed | default(false) else __carry_out_ask.reuse | default(0) }}"
       register: carry_out_catalogue
 
