@@ -21,5 +21,3 @@
       - {job: verify, calendar: '*-02-29 00:00:00'}
       - {job: prune, calendar: '*-02-29 00:00:00'}
     backup_store_timer_spread: 0
-    # Overrides dsm_store_wheelhouse from the command line of the stories, which lacks the packages of the timer jobs.
-    dsm_store_wheelhouse: "{{ lookup('ansible.builtin.env', 'KMSOPS_WHEELHOUSE_WITH_TIMERS') }}"
