@@ -16,6 +16,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
     format_utc_time,
     hash_json,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.file_list import FileList
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest import Manifest, dump_manifest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.manifest_entries import FileEntry
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import events, unchanged_verdicts
@@ -64,7 +65,7 @@ class AgedStore:
             sequence=int(name[:8]),
             published_at=format_utc_time(self.now),
             source={**source, "path": path, "key": key},
-            files=(file,),
+            files=FileList.of([file]),
             ledger={"sequence": self.head.sequence, "hash": self.head.hash},
             **facts,
         )
