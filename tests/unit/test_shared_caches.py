@@ -8,6 +8,9 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+from ansible.release import __version__ as ansible_version
+
 ROOT = Path(__file__).resolve().parents[2]
 #: Ansible discards the output of its workers, so the readings are logged in a file.
 LOG_READINGS = """
@@ -41,6 +44,7 @@ def play_and_log_readings(top: Path, watched: str, playbook: str) -> str:
     return (top / "log").read_text()
 
 
+@pytest.mark.skipif(ansible_version.startswith("2.16."), reason="ansible-core 2.16 ignores its cache for vars_files")
 def test_the_plays_of_a_playbook_share_one_reading_of_their_variables(tmp_path: Path) -> None:
     output = play_and_log_readings(tmp_path, "playbooks/vars/hosts.yml", "kmsops.fortanix_dsm.list_backups")
 
