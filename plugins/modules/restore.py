@@ -354,7 +354,6 @@ ARGUMENT_SPEC = {
 def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     """Restore a backup and wait for DSM. Do nothing if one of the candidates is already restored."""
     params = context.params
-    node_notes.update_notes(params["notes"], context.check_mode)
     restore.apply_appliance_settings(params, context.appliance)
     me = context.read_host_identity()
     reasons = context.check_confirmed_host(me)
@@ -369,6 +368,10 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     journal = restore.RestoreJournal(params["state_dir"])
     entry = journal.find_entry(fingerprint)
     ids = [candidate.id for candidate in candidates]
+    conflicts = restore_rules.check_restore_journal(entry, ids, [step["name"] for step in params["steps"]])
+    # The notes describe the restore in the journal, so a run that wants another restore must not replace them.
+    if not conflicts:
+        node_notes.update_notes(params["notes"], context.check_mode)
     if not reasons and entry is not None and entry["state"] == restore_states.RESTORED and entry["candidate"] in ids:
         return _build_outcome(
             journal, entry["candidate"], entry["candidate"], seconds=0.0, version=entry.get("version")
@@ -377,7 +380,7 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
     endpoint = client.ApiEndpoint(next(filter(None, addresses)), params["api_port"], params["api_host"])
     api = client.ApiClient(endpoint, params["ca_path"], ca_pem=params["ca_pem"])
     host = _read_restore_target(context, me, fingerprint, api)
-    reasons += restore_rules.check_restore_journal(entry, ids, [step["name"] for step in params["steps"]])
+    reasons += conflicts
     reasons += restore_rules.check_restore_target(host, peer_results.read_peer_results(params["testimony"]))
     is_recovery = (host.marker or {}).get("purpose") == "recovery"
     reasons += isolation_check.probe_isolation(params["isolation"], me.every_address, is_recovery)

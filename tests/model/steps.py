@@ -37,6 +37,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.cop
     needs_a_copy,
     needs_copy_before_restore,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.restore_rules import check_restore_journal
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.next_observation import (
     choose_canary_address,
 )
@@ -191,6 +192,8 @@ class Tasks:
         backup, host = self._copy(self._arguments), self._host()
         need(host.cluster, "the host has no cluster")
         goes_on = host.journal is not None and host.journal["fingerprint"] == host.cluster
+        if conflicts := check_restore_journal(host.journal if goes_on else None, [backup.name], ()):
+            raise Stopped(conflicts[0].code)
         self._change_host(note=Table(self._arguments["note"]))
         self._check_isolation()
         journal = Table(candidate=backup.name, state="steps_done", fingerprint=host.cluster, key_opens=None)

@@ -1159,6 +1159,14 @@ def test_keys_are_checked_on_the_host_that_restored_them(then: str, wants: str) 
     assert wrong(Known("", f"{unchecked}; {then}", [], wants)) == []
 
 
+def test_a_run_does_not_restore_over_the_backup_that_a_second_run_has_chosen() -> None:
+    world = tell(tell(beginning(), "prepare d1").world, "prepare d2").world
+    outcome = tell(world, "start_over d1 before now after create: fail_over d1 with backup 1").outcome
+    assert (outcome.why, outcome.findings) == ("ALREADY_RESTORED", ())
+    # The first backup is not the newest, so clients get it only after a question.
+    assert "NEWER_BACKUP" in {refusal.code for refusal in tell(outcome.world, "open d1").outcome.refusals}
+
+
 def test_a_move_that_plans_a_backup_while_both_sites_are_equal_is_found() -> None:
     never_equal = [mock.patch.object(MoveSides, "are_equal", False)]
     known = Known("", f"prepare d1; {AWAY} cut after back_up; {AWAY}", never_equal, "done")

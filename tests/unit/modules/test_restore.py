@@ -317,8 +317,10 @@ def test_a_journal_of_an_earlier_cluster_is_past(node: Restore) -> None:
 
 
 def test_a_restore_of_something_else_stands_in_the_way(node: Restore) -> None:
-    node.call()
-    assert codes(node.call(candidates=[node.candidate(id="b2")])) == ["ALREADY_RESTORED"]
+    note = node.state / "restore-note.json"
+    node.call(notes={note.name: "about b1"})
+    assert codes(node.call(candidates=[node.candidate(id="b2")], notes={note.name: "about b2"})) == ["ALREADY_RESTORED"]
+    assert note.read_text() == "about b1", "without the store, this note says which newer backups were passed over"
 
 
 def test_a_run_killed_between_steps_goes_on_with_the_next(node: Restore) -> None:
