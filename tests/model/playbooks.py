@@ -59,7 +59,10 @@ def run_command(world: World, pasted: Pasted) -> Outcome:
     goals = goals_of(command, observe(world), _read_groups(world))
     if refusals := _check_inventory(world, command, goals):
         return Outcome(world, "refused", refusals=refusals)
-    goals = [goal._replace(accept=goal.accept | pasted.accept, start_over=pasted.start_over) for goal in goals]
+    goals = [
+        goal._replace(accept=goal.accept | pasted.accept, start_over=goal.start_over or pasted.start_over)
+        for goal in goals
+    ]
     if command.playbook in WAITS or command.check:
         return Outcome(world.started(), "done")
     if command.playbook == "discover":

@@ -107,6 +107,27 @@ def test_a_used_manual_restore_is_not_wiped_in_a_loop_when_production_can_return
     assert walk(f"{story}; expand s1 with d1; follow advice and fail back").findings == ()
 
 
+@pytest.mark.parametrize(("lost", "starts_over"), [("a1,a2,a3", False), ("a1,a2,a3,s1", True)])
+def test_a_restored_cluster_without_a_quorum_gets_its_member_back_or_is_restored_again(lost, starts_over) -> None:
+    story = "prepare d1; fail_over d1; expand s1 with d1; s1 dies"
+    walked = walk(f"{story}; follow advice without {lost}")
+    assert walked.findings == () and walked.world.used()
+    commands = [move.way.command for move in walked.moves if move.way.command]
+    assert any("dsm_start_over" in command.variables for command in commands) == starts_over
+
+
+def test_members_of_a_replaced_cluster_are_only_started_apart_and_their_wipe_is_previewed() -> None:
+    story = (
+        "prepare d1; backup of a1; ship; power lost at A; fail_over d1; clients write to d1; power back at A; "
+        "clients led to a1; move to a1,a2,a3,d2,s1; production upgraded"
+    )
+    walked = walk(f"{story}; follow advice and fail back")
+    assert walked.findings == ()
+    steps = [(step.action, move.way) for move in walked.moves for step in move.way.first if "d2" in step.hosts]
+    assert Action.START not in [action for action, _way in steps]
+    assert next(way for action, way in steps if action is Action.START_APART).preview.check
+
+
 def test_a_site_that_was_never_prepared_has_nothing_to_restore() -> None:
     assert walk(f"write; A burns; {WITHOUT_A}").end is End.NOTHING_TO_RESTORE
 

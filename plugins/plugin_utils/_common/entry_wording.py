@@ -15,7 +15,11 @@ from ...module_utils._base.problems import Problem, Way, capitalise
 from .summary_fields import LABELS, Entry, SummaryFields
 from .terminal import format_terminal_text
 
-_PREVIEWS = {"fail_over": "call Fortanix support or preview a failover", "fail_back": "preview the failback"}
+_PREVIEWS = {
+    "fail_over": "call Fortanix support or preview a failover",
+    "fail_back": "preview the failback",
+    "prepare_dr_node": "preview its wipe and preparation as a DR node, and repeat the command without --check",
+}
 #: A preview changes nothing, so these steps wait until the operator has seen it.
 _AFTER_PREVIEW = (Action.KEEP_OFF, Action.POWER_OFF)
 

@@ -56,7 +56,7 @@ def plan_way(way: Way, situation: Situation) -> Way:
 def _list_started_recovery_hosts(way: Way, situation: Situation) -> tuple[str, ...]:
     """Return the hosts that ``way`` starts and that hold an unapproved recovery, according to the event log."""
     recovery = situation.site.store.recovery if situation.site.store else None
-    started = [host for step in way.first if step.action is Action.START for host in step.hosts]
+    started = [host for step in way.first if step.action in (Action.START, Action.START_APART) for host in step.hosts]
     holders = {*(recovery.members if recovery else ()), *situation.log.list_nodes_awaiting_restore()}
     # A host may be unreachable because the inventory gives it another node's address, so its own name counts too.
     return tuple(host for host in started if host in holders or situation.name_node(host) in holders)

@@ -59,7 +59,7 @@ def _list_goals(command: AnsibleCommand, site: Site, groups: Groups) -> list[Goa
 def _build_failover_goal(command: AnsibleCommand, host: str, site: Site, groups: Groups) -> Goal:
     choice = _parse_choice(_read_text(command, "dsm_backup_id"), site)
     if not command.variables.get("dsm_open_service"):
-        return Goal("fail_over", host, choice=choice)
+        return Goal("fail_over", host, choice=choice, start_over=bool(command.variables.get("dsm_start_over")))
     runs_on_member = not groups.dr_nodes and host in groups.nodes
     return Goal("open", host, choice=choice, may_restore=not runs_on_member)
 

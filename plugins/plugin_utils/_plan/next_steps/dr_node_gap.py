@@ -106,7 +106,11 @@ def _build_preparation_way(host: str, situation: Situation) -> Way:
     attested_by = YOUR_NAME if wipes_former_production else ""
     command = build_command("prepare_dr_node", dsm_confirm=host, dsm_attested_by=attested_by)
     verb = "wipe and prepare" if wipes_former_production else "prepare"
-    return Way(first=tuple(first), command=command, text=f"{verb} {host} as a DR node")
+    way = Way(first=tuple(first), command=command, text=f"{verb} {host} as a DR node")
+    if wipes_former_production and situation.is_unreachable(host):
+        # No run has seen what the host holds now, or which DSM version it runs.
+        return way._replace(preview=command._replace(check=True))
+    return way
 
 
 def _list_new_node_ways(unreachable: list[str], situation: Situation) -> list[Way]:

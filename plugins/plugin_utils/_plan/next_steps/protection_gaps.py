@@ -182,7 +182,9 @@ def _list_expansion_ways(situation: Situation) -> list[Way]:
     production = site.production_with_quorum()
     settled = production.permanent_members - _list_unfinished_joins(production, site) if production else frozenset()
     standby = dict.fromkeys([*situation.groups.spare_nodes, *situation.groups.dr_nodes])
-    candidates = [host for host in standby if situation.name_node(host) not in settled]
+    outsiders = [host for host in standby if situation.name_node(host) not in settled]
+    # Starting a member of a replaced cluster could revive that cluster. Its own work item says how to start it safely.
+    candidates = [host for host in outsiders if host in site.nodes or not situation.find_former_production(host)]
     if any(host in site.nodes for host in candidates):
         return [expand]
     if situation.overview.unjoined:

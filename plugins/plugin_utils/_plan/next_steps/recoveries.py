@@ -14,6 +14,7 @@ from dataclasses import replace
 
 from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
+from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way
 from ....module_utils._cluster.quorum import is_majority
@@ -21,6 +22,7 @@ from ..facts.backup_choice import choose_best_backup
 from ..facts.client_facts import explain_client_reach
 from ..facts.cluster_overview import ABANDONED, BEGUN, ClusterOverview
 from ..facts.site_facts import lacks_last_backup, list_read_only_survivors
+from ..site import NO_MAJORITY
 from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
 from .common_ways import (
@@ -292,9 +294,34 @@ def _build_work_during_outage(restored: ClusterOverview, situation: Situation, i
     elif is_use_unknown and not restored.is_isolated:
         cautions.append(f"If clients are using {restored.names}, do not start {old_nodes}.")
         ways = [approve._replace(condition=build_condition(When.CLIENTS_USE, restored)), finish]
+    if missing := _list_hosts_missing_for_quorum(restored, situation):
+        findings.append(f"It has no quorum without {format_hosts(missing)}.")
+        ways = _list_ways_without_quorum(restored, missing, situation)
     hosts = tuple(restored.hosts)
     forbids_start = restored.led or not can_return
     return build_work(Kind.OPEN_RECOVERY, Harm.NO_SERVICE, hosts, " ".join(findings), ways, cautions, forbids_start)
+
+
+def _list_hosts_missing_for_quorum(restored: ClusterOverview, situation: Situation) -> tuple[str, ...]:
+    """Return the unreachable members of a restored cluster whose reachable members do not form a majority."""
+    cluster = situation.site.clusters.get(restored.name)
+    if not cluster or cluster.state != NO_MAJORITY:
+        return ()
+    return tuple(filter(situation.is_unreachable, situation.name_hosts(cluster.missing)))
+
+
+def _list_ways_without_quorum(restored: ClusterOverview, missing: tuple[str, ...], situation: Situation) -> list[Way]:
+    """Return the options for a restored cluster that has lost its quorum: start its members, or restore again."""
+    start = Way(condition=Condition(When.MAY_RETURN, missing), first=(ManualStep(Action.START, missing),))
+    restore = build_restore_command(restored, situation)
+    start_over = Way(
+        condition=Condition(When.STAYS_DOWN, missing),
+        first=(ManualStep(Action.KEEP_OFF, missing),),
+        command=build_command("fail_over", **restore.variables, dsm_start_over="true", dsm_attested_by=YOUR_NAME),
+        text="wipe the restored cluster and restore again",
+        loss=_describe_wiped_writes(restored),
+    )
+    return [start, start_over]
 
 
 def _list_ways_while_used(restored: ClusterOverview, wipe: Way, situation: Situation) -> list[Way]:
