@@ -3,7 +3,7 @@
 ---
 namespace: kmsops
 name: fortanix_dsm
-version: 0.7.0
+version: 0.8.0
 readme: README.md
 authors:
   - The kmsops.fortanix_dsm contributors

@@ -23,7 +23,7 @@ dependencies:
     - openssl
   galaxy:
     collections:
-      - name: /build/collections/kmsops-fortanix_dsm-0.7.0.tar.gz
+      - name: /build/collections/kmsops-fortanix_dsm-0.8.0.tar.gz
         type: file
       # For a step in dsm_open_service_steps, remove the # from the lines that name it.
       # - {name: community.general, version: 14.1.0}  # nsupdate, haproxy
@@ -38,5 +38,5 @@ additional_build_steps:
     # AWX has no such setting for a job template, and lets no credential set it.
     - ENV ANSIBLE_DISPLAY_SKIPPED_HOSTS=false
 additional_build_files:
-  - src: kmsops-fortanix_dsm-0.7.0.tar.gz
+  - src: kmsops-fortanix_dsm-0.8.0.tar.gz
     dest: collections

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 #: Copied from galaxy.yml, which a module cannot read. A test checks that the two match.
-COLLECTION_VERSION = "0.7.0"
+COLLECTION_VERSION = "0.8.0"
 
 
 def describe_ansible_upgrade(oldest: str) -> str:
