@@ -14,6 +14,7 @@ Refusals that you can override:
   BACKUP_KEY_UNKNOWN:
   BACKUP_WAS_CHOSEN:
   BAD_SOURCE:
+  BEHIND: Run `replicate_backups`, and [schedule it](../options/second-store.md).
   BELOW_MINIMUM: >-
     Add nodes with `expand_cluster` first. If you are replacing a node, specify a new node that is not yet a member.
   CANARY_NOT_IN_BACKUP:
@@ -26,6 +27,7 @@ Refusals that you can override:
   CLIENTS_ELSEWHERE: >-
     Find out which cluster clients are using. If they are using a different cluster, [declare that cluster as
     production](safety.md#which-cluster-is-production).
+  CLOCK_SKEW: Correct the clock identified in the message, then take a new backup.
   COMMAND_NAMES_OTHER_HOST:
   CONFIG_DIFFERS:
   CONFIG_HAS_SERVICE_ADDRESS: >-
@@ -39,6 +41,7 @@ Refusals that you can override:
   CREATOR_SILENT:
   CRON_TIME_ZONE:
   DATACENTER_MISSING:
+  DIRECTORY_REUSED: Set `dsm_recovery_backup` to a separate destination. Until you do, readiness is *at risk*.
   DROP_USER_TAKEN: >-
     Give each cluster [its own account](backups.md#one-account-per-cluster). Override the refusal only if no other
     cluster uses the account.
@@ -49,6 +52,8 @@ Refusals that you can override:
   HOST_KEY_CHANGED: Verify the new fingerprint on that host's console, then run the printed command.
   HOST_KEYS_UNCHECKED: >-
     Give AWX [the host keys](../options/awx.md#ssh-host-keys).
+  INCOMPLETE:
+  INCONSISTENT:
   ISOLATION_STAYS: >-
     If a rehearsal left the node isolated, rerun the rehearsal, which cleans up the node first. If the cause is that
     `dsm_unisolate_argv` is not set, run the restore without `dsm_open_service`. Then remove the isolation manually and
@@ -81,6 +86,9 @@ Refusals that you can override:
     Save the current `ledger.jsonl`, then replace it with the newest copy that you have. Do not use the file from the
     second store, because each store keeps its own log. If no copy contains the missing events, repair [the event
     log](../troubleshooting.md#the-event-log-is-damaged).
+  LOST: >-
+    If you have a copy of the missing files, put them back. Otherwise, find out what deleted them, and run the printed
+    command to record the loss.
   MEMBERSHIP_CHANGING: Wait for the other run to finish. If that run was interrupted, rerun its command.
   MEMBERSHIP_UNKNOWN:
   MEMBER_SILENT: If you override the refusal, rerun `abort_recovery` when the node is reachable again.
@@ -96,6 +104,7 @@ Refusals that you can override:
   NOT_CONFINED:
   NOT_KEPT:
   NOT_READ:
+  NOT_REPLICATED:
   NOT_SERVING: >-
     Rerun the command to wait again for up to `dsm_start_timeout`. In a move or replacement, you can [continue without
     DSM on that node](moves.md#if-dsm-does-not-start-on-a-new-node).
@@ -112,6 +121,8 @@ Refusals that you can override:
   OPTION_REMOVED: With the override, the run ignores the option. Roles that delete backups do not accept the override.
   OTHER_BACKUP_RESTORED: >-
     Omit `dsm_backup_id` to keep the restored backup, or [start over](../failover.md#it-was-the-wrong-backup).
+  OTHER_LEDGER_BROKEN: If you override the refusal, backups are replicated, but events are not.
+  OTHER_LEDGER_ROLLED_BACK:
   OTHER_STORE: Mount the store's disk, or select the other store with `dsm_store_group`.
   PARTIAL_LABELS:
   PARTS_MISSING: >-
@@ -123,6 +134,7 @@ Refusals that you can override:
     There may have been a failover that this store did not record. Before you override the refusal, check whether
     clients are using that node. If they are, an override will cause their writes to be lost.
   PRODUCTION_RESTORED:
+  PROVENANCE:
   REDIRECTS_AWAY: Set [`dsm_home_service_steps`](moves.md#which-steps-redirect-clients).
   REDIRECT_FAILED:
   REHEARSAL_NOT_ALLOWED: >-
@@ -133,6 +145,7 @@ Refusals that you can override:
   REPLACED_DATA: Use a DR node that was prepared for the current production cluster.
   RETENTION_UNCLEAR:
   RETIRED_MEMBER: Run `save_former_production` first, then give your name with `dsm_attested_by`.
+  RING_NOT_SHOWN:
   RING_UNKNOWN:
   SAME_DATACENTER:
   SCP_PROTOCOL: >-
@@ -151,8 +164,10 @@ Refusals that you can override:
     Point the service name to another address. In a failover, you can override the refusal instead if the name was
     redirected before the restore and the isolation is keeping clients out. You cannot override the refusal if the node
     would be wiped.
+  SERVICE_UNREACHABLE: Override the refusal only if a client can log in.
   SHARED_DIRECTORY: >-
     Give the restored cluster [its own directory](backups.md#confine-the-account-of-a-recovery), or take a new backup.
+  SHRUNK:
   SOURCE_EMPTY:
   SOURCE_SKIPPED: >-
     If production now delivers its backups to that location, run `ship_backups` once with the `SHARED_DIRECTORY`
@@ -161,10 +176,12 @@ Refusals that you can override:
   STALE: >-
     Run `ship_backups`, which ships any waiting backups or reports why there are none. In a disaster, continue with
     `fail_over`.
+  STILL_FAILED:
   STORE_FILE_SYSTEM:
   STORE_FULL: >-
     Enlarge the file system, or remove other files from it. If you run `prune_backups` with this override, it deletes
     good backups to [make room](retention.md#a-full-store) for one new backup.
+  STORE_NOT_WRITABLE: You can override this refusal only after the run has finished its steps.
   STORE_TOO_SMALL:
   STORE_UNREADABLE: >-
     Use the second store with `-e dsm_store_group=dsm_second_store`. If you override the refusal instead, rerun the
@@ -187,10 +204,14 @@ Refusals that you can override:
   UNFINISHED_PART:
   UNLABELLED:
   UNPACKS_TOO_LARGE:
+  UNRECORDED:
+  UNSEEN:
   UNVERIFIED: Run `verify_backups`.
   VARIABLE_TYPE: >-
     Write the value as shown in [Variables](variables.md). If the value is meant as text, put quotes around numbers and
     around words such as `NO`.
+  VARIABLE_UNKNOWN: >-
+    See [Mistyped names](variables.md#mistyped-names).
   VERSION: Install the correct DSM version on the DR node, or use another DR node. See [Upgrades](upgrades.md).
   VERSION_UNKNOWN: >-
     Set `dsm_version_argv` to a command that prints an empty node's DSM version, or compare the versions yourself.
@@ -210,8 +231,6 @@ Other refusals and errors:
     If `API_STATUS` reports HTTP status 401, correct `dsm_api_key`. For the other codes, check the address, route and
     firewall mentioned in the message.
   ARCHIVED:
-  BEHIND: Run `replicate_backups`, and [schedule it](../options/second-store.md).
-  CLOCK_SKEW: Correct the clock identified in the message, then take a new backup.
   CONFIRM_MISMATCH: >-
     Check that this is the right machine. If so, [set `dsm_node_name`](../options/existing-inventory.md#names-of-hosts).
   CORRUPT: >-
@@ -223,7 +242,6 @@ Other refusals and errors:
   HOST_UNREACHABLE: >-
     Repair the connection. If the host that runs your commands has been lost, specify another host in
     `dsm_control_host`.
-  INCONSISTENT:
   INVENTORY_OUTDATED:
   KEY_ROTATED: >-
     Use a DR node that was prepared after the rotation. If production is operational, prepare this node again.
@@ -233,9 +251,6 @@ Other refusals and errors:
   LEFTOVER: Check that this is the right host, then wipe it with the `cluster_reset` module. Never reset it manually.
   LISTED_TWICE: Delete or rename one of the two objects.
   LOCKED:
-  LOST: >-
-    If you have a copy of the missing files, put them back. Otherwise, find out what deleted them, and run the printed
-    command to record the loss.
   MASTER_KEY: >-
     Run `ship_backups` after a scheduled backup, then run `rehearse`. Alternatively, use
     [`dsm_attested`](readiness.md#where-each-fact-comes-from) to declare that the node can decrypt these backups.
@@ -265,8 +280,6 @@ Other refusals and errors:
     `fail_over`. If the store reaches a DR node at another address or port, set `dr_restore_push_address` and
     `dr_restore_push_port`.
   TRUNCATED: Check the delivery host's disk, and take a new backup.
-  VARIABLE_UNKNOWN: >-
-    See [Mistyped names](variables.md#mistyped-names).
   VARIABLE_UNREADABLE: >-
     Define the missing variable, or pass the setting with `-e`. If the value is in a vault, add `--ask-vault-pass`. If
     the vault password is lost, pass each secret with `-e`, or pass empty values: `-e vault_dsm_api_key= -e
