@@ -571,6 +571,7 @@ releases:
           could then delete files from a delivery that it reported as kept.
         - The status offered no runnable command if a restored cluster lost its quorum before approval, and could advise starting
           members of a replaced cluster.
+        - '``replace_node`` could redirect clients to production without a question although a later recovery had newer data.'
         - '``label_datacenters`` ran the remaining commands in ``dsm_relabel_steps`` after one had failed.'
       major_changes:
         - The status, the readiness summary and the HTML report show the same problems and steps. Each override is printed

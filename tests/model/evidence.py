@@ -16,7 +16,11 @@ def is_led_unseen(world: World, store: str, production: str, reads_canary: bool)
 
     :param reads_canary: the goal writes a canary value, and reads it through the service name
     """
-    if production not in world.clusters or world.service <= world.clusters[production].members:
+    if production not in world.clusters:
+        return False
+    # A load balancer may use only members that are down.
+    is_cut_off_by_balancer = BALANCER in world.traits and not world.used()
+    if world.service <= world.clusters[production].members and not is_cut_off_by_balancer:
         return False
     if BALANCER not in world.traits:
         # The other site has a load balancer at these addresses.

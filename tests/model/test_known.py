@@ -18,7 +18,7 @@ from model import events, shipping, steps, story, truths
 from model.answers import Tried, observation, observe
 from model.harm import Finding
 from model.protection import unprotected
-from model.search import choosing_at_random, insist
+from model.search import choosing_at_random, go_on, insist
 from model.story import forget, tell
 from model.world import (
     BALANCER,
@@ -1100,6 +1100,24 @@ GROWN_AT_HOME = (
             ),
             "done",
         ),
+        # No run can see that the only node behind a load balancer is down.
+        (
+            (
+                f"{BALANCER}; prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; expand s1 with "
+                "d1; expand d2 with d1; the load balancer does not answer runs; database of d1 restarts; replace "
+                "a3 by d2"
+            ),
+            "done",
+        ),
+        # A replacement would send clients to production, while a later recovery has newer data.
+        (
+            (
+                f"{BALANCER}; prepare d1; prepare d2; write; backup of a1; ship; power lost at A; open d1 before 2"
+                " accepting IS_IT_OFF:c1; power back at A; clients led to a1; power lost at A; start_over d2; "
+                "replace a3 by s1 accepting IS_IT_OFF:c1"
+            ),
+            "refused NEWER_RECOVERY:d2",
+        ),
         # A second run makes both sites equal just before a backup.
         (
             (
@@ -1165,6 +1183,17 @@ def test_a_run_does_not_restore_over_the_backup_that_a_second_run_has_chosen() -
     assert (outcome.why, outcome.findings) == ("ALREADY_RESTORED", ())
     # The first backup is not the newest, so clients get it only after a question.
     assert "NEWER_BACKUP" in {refusal.code for refusal in tell(outcome.world, "open d1").outcome.refusals}
+
+
+def test_a_rehearsal_that_was_declared_production_keeps_its_emptied_member_on_record() -> None:
+    line = (
+        "prepare d1; ship; rehearse d1 with s1,d2 cut after join d2; clients led to d2; A burns; d2 burns; "
+        "declare d1 accepting CLIENTS_ELSEWHERE:d1"
+    )
+    world = beginning()
+    for text in line.split("; "):
+        world = tell(world, text).world
+    assert list(go_on(world)) == []
 
 
 def test_a_move_that_plans_a_backup_while_both_sites_are_equal_is_found() -> None:

@@ -125,12 +125,15 @@ def _plan_client_note(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     Only a canary value shows where a load balancer sends clients. The status does not write a canary value, so it
     relies on this record.
     """
-    if not site.is_balanced or site.service_is_assumed or not cluster.purpose or goal.did(REDIRECT):
+    if not site.is_balanced or site.service_is_assumed or not cluster.purpose:
         return None
+    # A redirection writes the record on its own host only. An earlier one may have failed on another member.
+    has_redirected = goal.did(REDIRECT)
     for host in site.hosts_with(cluster.name):
-        if site.nodes[host].is_redirecting:
+        is_recorded = has_redirected and host == goal.host
+        if site.nodes[host].is_redirecting and not is_recorded:
             return Step(NOTE_CLIENTS, host)
-    return None if cluster.was_opened else Step(NOTE_CLIENTS, goal.host)
+    return None if cluster.was_opened or has_redirected else Step(NOTE_CLIENTS, goal.host)
 
 
 def _choose_next_generation(cluster: Cluster | None, site: Site) -> int:

@@ -133,7 +133,8 @@ class ObservedCluster:
     def build_cluster(self) -> Cluster:
         """Return the cluster as the planner sees it."""
         cluster = self._with_quorum(self._view) if self._view else self._without_quorum()
-        if self._purpose() == REHEARSAL and not self._log.is_called_off(self._name):
+        is_rehearsal = self._purpose() == REHEARSAL and not self._generation()
+        if is_rehearsal and not self._log.is_called_off(self._name):
             cluster = self._without_wiped_nodes(cluster)
         restore = self._restore()
         return cluster._replace(

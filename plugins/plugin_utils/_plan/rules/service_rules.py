@@ -240,7 +240,8 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
             continue
         # A recovery that was meant to replace this cluster is older, unless both derive from the previous production.
         backup = site.find_backup_with(content)
-        is_alternative = goal.traits.is_failover and backup is not None and backup.cluster != cluster.name
+        gains_clients = goal.traits.is_failover or not serves_clients(cluster, site)
+        is_alternative = gains_clients and backup is not None and backup.cluster != cluster.name
         if other.replaces >= cluster.generation and not is_alternative:
             continue
 
