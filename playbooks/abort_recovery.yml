@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: follow
-    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_store_group] }}"
+    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_store_group] + ([] if __dsm_named_dr_host else [__dsm_dr_nodes_group]) }}"
     dsm_needed_variables:
       dsm_address: ["{{ __dsm_dr_host }}"]
     dsm_runs_on: ["{{ __dsm_dr_host }}"]

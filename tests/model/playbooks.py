@@ -119,7 +119,7 @@ def _check_inventory(world: World, command: AnsibleCommand, goals: list[Goal]) -
     named = [goal.host for goal in goals if goal.host]
     if unknown := [host for host in named if host not in world.inventory]:
         return (_refuse("HOST_UNKNOWN", unknown[0]),)
-    if command.playbook == "abort_recovery" and not world.listed.dr_nodes:
+    if command.playbook == "abort_recovery" and not world.listed.dr_nodes and "dsm_dr_host" not in command.variables:
         return (_refuse("GROUP_EMPTY", "dsm_dr_nodes"),)
     if command.playbook not in HOST_GROUPS or "dsm_dr_host" in command.variables:
         return ()

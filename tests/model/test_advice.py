@@ -310,6 +310,43 @@ MISADVISED = {
         f"{FAILED_OVER}; expand s1 with d1; power back at A; join at a1,a2,a3 accepting RETIRED_MEMBER; follow advice; "
         "move to a1,a2,d2; fail_over d1 after 2: d1 burns; follow advice and fail back without a1,a2,a3,d1"
     ),
+    "a redirection that failed on another member": (
+        f"{BALANCER}; prepare d1; ship; power lost at A; {REDIRECT_FAILS}; open d1 accepting IS_IT_OFF:c1; replace"
+        " a3 by s1 accepting IS_IT_OFF:c1,NOT_SERVING:s1; follow advice and fail back without a1,a2,a3"
+    ),
+    "a small production cluster that the inventory does not list": (
+        "prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; power back at A; join at a1,a2,a3 "
+        "accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3; move to a1,a2,a3; rehearse d1 after 2: "
+        "d1 dies; replace a3 by a2 accepting BELOW_MINIMUM:c2 after 2: the job template keeps what is accepted; "
+        "inventory without A; follow advice"
+    ),
+    "clients on a wider rehearsal's cluster during an outage": (
+        "prepare d1; rehearse d1 with s1,d2 cut after join d2; clients led to d1; follow advice without a1,a2,a3"
+    ),
+    "clients on a rehearsal's cluster during an outage": (
+        "prepare d1; rehearse d1 cut after check_keys; clients led to d1; follow advice without a1,a2,a3"
+    ),
+    "an unfinished failover that would block a preparation": (
+        f"prepare d1; ship; power lost at A; {REDIRECT_FAILS}; open d1 accepting IS_IT_OFF:c1; power back at A; no"
+        " command to redirect clients; power lost at A; follow advice"
+    ),
+    "an empty dsm_nodes and a store that has missed the failover": (
+        "prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; store not mounted; declare d1 "
+        "accepting OTHER_STORE:c2; inventory without A; follow advice"
+    ),
+    "an outage of both sites after clients have moved": (
+        "prepare d1; power lost at A; fail_over d1; clients write to d1; power lost at the site of the store; "
+        "follow advice and fail back"
+    ),
+    "a recovery on a member while there is no DR node": (
+        "prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; expand d2 with d1; production "
+        "upgraded; A burns; power back at A; upgrade A; join at a1,a2,a3; inventory without d1 and s1; follow "
+        "advice; DSM starts later than a run waits; start_over d2; follow advice and fail back"
+    ),
+    "a full store that would block the last backup": (
+        "DSM needs minutes to start; prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; power "
+        "back at A; power lost at A; power back at A; a3 dies; store full; follow advice and fail back"
+    ),
 }
 
 

@@ -26,6 +26,15 @@ def test_a_recovery_is_called_off_once_production_is_back(recovered: Site) -> No
     assert (prepared.code, prepared.ran("cluster_join", "cluster_reset")) == (0, []), prepared.output
 
 
+def test_a_named_host_needs_no_group_of_dr_nodes(recovered: Site) -> None:
+    recovered.bring_production_back()
+    recovered.groups["dsm_spare_nodes"] = ["dr1"]
+    recovered.groups["dsm_dr_nodes"] = []
+    played = recovered.play("abort_recovery", dsm_dr_host="dr1", **CALLED_OFF)
+    assert played.code == 0, played.output
+    assert recovered.cluster_on("dr1") == ""
+
+
 @pytest.mark.core
 def test_the_name_of_another_dr_node_cancels_nothing_and_is_not_green(recovered: Site) -> None:
     recovered.bring_production_back()

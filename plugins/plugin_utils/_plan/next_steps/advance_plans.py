@@ -15,10 +15,11 @@ from ....module_utils._base.manual_steps import Action, ManualStep, When
 from ....module_utils._base.problems import Problem, Way
 from ....module_utils._cluster.parsers import versions
 from ..facts.site_facts import predict_power_loss
-from ..plan_types import Goal, Refusal
+from ..plan_types import Goal, Refusal, Rule, Step
 from ..planner import build_plan
-from ..rules import remedies
+from ..rules import remedies, store_rules
 from ..site import NONE, Site
+from ..steps.store_steps import BACK_UP
 from .command_goals import goals_of
 from .situation import Situation
 from .work import Groups
@@ -29,6 +30,11 @@ NEED_CURRENT_INVENTORY = frozenset({"configure_backup", "prepare_dr_node", "rehe
 _JOINING_PLAYBOOKS = frozenset({"expand_cluster", "fail_back", "move_production", "prepare_dr_node", "replace_node"})
 #: The state of a host is unknown until it responds, so nothing can be planned after these actions.
 _UNPREDICTABLE = frozenset({Action.START, Action.START_APART, Action.ADD_HOST, Action.REPAIR, Action.WAIT})
+#: The rules of a playbook that do not depend on the hosts that it works on
+_STANDING_RULES: dict[str, tuple[Rule, ...]] = {
+    "prepare_dr_node": (store_rules.store_is_writable, store_rules.cluster_has_a_destination),
+    "save_former_production": (store_rules.store_is_writable,),
+}
 
 
 def plan_way(way: Way, situation: Situation) -> Way:
@@ -45,12 +51,20 @@ def plan_way(way: Way, situation: Situation) -> Way:
         # because without the join, that status may tell the operator to power them off again.
         return Way(condition=way.condition, first=(ManualStep(Action.START, holders),))
     if any(step.action in _UNPREDICTABLE for step in way.first):
-        return _add_expected_installations(way, situation)
+        return _add_expected_installations(way, situation)._replace(blocked=_list_standing_blockers(way, situation))
     refusals = _list_hard_refusals(way, situation)
     if installations := _list_installations(refusals):
         way = _add_first_steps(way, installations)
         refusals = _list_hard_refusals(way, situation)
     return way._replace(blocked=tuple(dict.fromkeys(map(_build_blocker, refusals))))
+
+
+def _list_standing_blockers(way: Way, situation: Situation) -> tuple[Problem, ...]:
+    """Return the refusals that would make it pointless to start a replaced cluster's hosts, which is a risk."""
+    starts_former_hosts = any(step.action is Action.START_APART for step in way.first)
+    rules = _STANDING_RULES.get(way.command.playbook, ()) if way.command and starts_former_hosts else ()
+    step = Step(BACK_UP, cluster=situation.production.name)
+    return tuple(_build_blocker(refusal) for rule in rules for refusal in rule(Goal("ship"), step, situation.site))
 
 
 def _list_started_recovery_hosts(way: Way, situation: Situation) -> tuple[str, ...]:

@@ -19,6 +19,7 @@ from ..facts.cluster_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, Cl
 from ..plan_types import Goal
 from ..planner import build_plan
 from ..rules import remedies
+from ..site import Stage
 from .absent_dr_nodes import has_wrong_address, list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
 from .common_ways import (
@@ -66,7 +67,7 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
     if offers_failover:
         ways += list_failover_ways(situation)
     has_dr_node = any(host in site.nodes for host in situation.groups.dr_nodes)
-    if site.nodes and not has_dr_node and situation.groups.store and not site.store:
+    if not has_dr_node and situation.groups.store and not site.store:
         # Only the store can show that production has moved, or that a responding host can decrypt a backup.
         ways.append(Way(first=(ManualStep(Action.START, (situation.groups.store,)),)))
     finding = f"{capitalise(situation.production_name)} is not operational."
@@ -239,8 +240,23 @@ def find_misdirected_clients(situation: Situation) -> Work | None:
     if situation.production.works:
         return replace(work, ways=(redirect,))
     if remedies.FIND_CLIENTS in ways:
-        return replace(work, cautions=("Before you start any node, find out which cluster clients are using.",))
+        caution = "Before you start any node, find out which cluster clients are using."
+        keeping_ways = _list_ways_to_keep_rehearsal(situation)
+        harm = Harm.TWO_CLUSTERS if keeping_ways else work.harm
+        return replace(work, harm=harm, cautions=(caution,), ways=keeping_ways)
     return None
+
+
+def _list_ways_to_keep_rehearsal(situation: Situation) -> tuple[Way, ...]:
+    """Return the way to keep a rehearsal's cluster that an operator has put into service during an outage."""
+    site = situation.site
+    loss = f"You will lose everything that exists only on {join_hosts(situation.production_hosts)}."
+    named = [cluster for cluster in site.clusters.values() if cluster.has_quorum and site.service & cluster.up]
+    return tuple(
+        build_going_back_way(Condition(When.USED_AND_KEPT, tuple(site.hosts_with(cluster.name))), situation, loss)
+        for cluster in named
+        if cluster.stage is Stage.REHEARSAL
+    )
 
 
 def find_down_members(situation: Situation, handled: frozenset[str]) -> Work | None:

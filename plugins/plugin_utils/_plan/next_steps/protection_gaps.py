@@ -179,6 +179,9 @@ def _list_expansion_ways(situation: Situation) -> list[Way]:
     """Return the options for expanding a restored cluster."""
     site = situation.site
     expand = Way(command=build_command("expand_cluster"), text="add nodes")
+    if situation.has_node_groups and not any(map(situation.is_listed, situation.production_hosts)):
+        # The status also queries recorded hosts, but ``expand_cluster`` sees production only through the inventory.
+        return [Way(first=(ManualStep(Action.LIST_AS_PRODUCTION, situation.production_hosts),))]
     production = site.production_with_quorum()
     settled = production.permanent_members - _list_unfinished_joins(production, site) if production else frozenset()
     standby = dict.fromkeys([*situation.groups.spare_nodes, *situation.groups.dr_nodes])
@@ -216,8 +219,10 @@ def find_outdated_inventory(situation: Situation) -> Work | None:
         return None
     *first, _update = list_inventory_steps(situation)
     way = Way(first=tuple(first), command=build_command("discover"), text="update the inventory")
-    if situation.has_moved and not situation.groups.nodes:
-        # ``discover`` refuses to run while ``dsm_nodes`` is empty.
+    record = situation.log.generation(situation.production.name)
+    has_recorded_failover = bool(record.get("backup") or record.get("since")) and not situation.has_moved
+    if not situation.groups.nodes and not has_recorded_failover:
+        # Only after a failover can ``discover`` fill an empty ``dsm_nodes`` from the event log.
         way = Way(first=(*first, ManualStep(Action.LIST_AS_PRODUCTION, situation.production_hosts)))
     finding = (
         f"The inventory is outdated: dsm_nodes does not list production ({format_hosts(situation.production_hosts)})."
