@@ -85,6 +85,8 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
     summary = build_plan_summary(run, planned, answer)
     summary = summary._replace(warning=[*summary.warning, *choice_warnings])
     return {
+        # The callback reads this key. If Ansible masks several keys alike, it can find only the first of them.
+        "summary": _build_run_summary(run, seen, planned, summary),
         "steps": [_describe_step(step) for step in planned.steps],
         "refusals": [_serialize_refusal(refusal, seen.today) for refusal in planned.refusals],
         "reached": not planned.steps and not planned.refusals,
@@ -102,7 +104,6 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
         "news": news,
         "round": plan_next_round(run, planned, chores, after, position),
         "answer": answer,
-        "summary": _build_run_summary(run, seen, planned, summary),
         **_build_messages(run, planned, summary),
         **_build_task_values(run, planned),
     }
