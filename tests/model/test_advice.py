@@ -310,6 +310,7 @@ MISADVISED = {
         f"{FAILED_OVER}; expand s1 with d1; power back at A; join at a1,a2,a3 accepting RETIRED_MEMBER; follow advice; "
         "move to a1,a2,d2; fail_over d1 after 2: d1 burns; follow advice and fail back without a1,a2,a3,d1"
     ),
+    "two unreachable DR nodes, of which one is prepared": f"prepare d2; d2 dies; {WITHOUT_A},d1",
     "a redirection that failed on another member": (
         f"{BALANCER}; prepare d1; ship; power lost at A; {REDIRECT_FAILS}; open d1 accepting IS_IT_OFF:c1; replace"
         " a3 by s1 accepting IS_IT_OFF:c1,NOT_SERVING:s1; follow advice and fail back without a1,a2,a3"

@@ -153,9 +153,12 @@ def _build_best_failover_way(candidates: list[str], situation: Situation) -> Way
         return Way(condition=condition, first=(ManualStep(Action.REPAIR, detail=support),))
     ways = {host: build_previewed_failover_way(host, situation) for host in candidates}
 
-    def rank(host: str) -> tuple[bool, int, bool]:
+    prepared_absent = list_absent_dr_nodes(situation)
+
+    def rank(host: str) -> tuple[bool, int, bool, bool]:
         # An unreachable DR node may be prepared, unlike a reachable one that can decrypt nothing.
-        return not ways[host].blocked, _rank_backup(host, situation), situation.is_unreachable(host)
+        is_unreachable = situation.is_unreachable(host)
+        return not ways[host].blocked, _rank_backup(host, situation), is_unreachable, host in prepared_absent
 
     if not situation.site.backups:
         return ways[max(candidates, key=lambda host: host in situation.site.nodes)]
