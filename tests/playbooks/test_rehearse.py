@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import time
 from typing import Any
 
 import pytest
@@ -119,7 +120,8 @@ def test_a_drill_is_recorded_with_its_times_and_what_it_proved(prepared: Site) -
 @pytest.mark.slow(reason="a rehearsal for each scenario")
 def test_the_scenarios_of_the_examples(prepared: Site) -> None:
     for path in sorted((ROOT / "examples" / "scenarios").iterdir()):
-        more = {"dsm_backup_id": "before:2999-01-01T00:00:00Z"} if path.stem == "corrupted" else {}
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
+        more = {"dsm_backup_id": f"before:{now}"} if path.stem == "corrupted" else {}
         played = prepared.play("rehearse", f"--extra-vars=@{path}", dsm_rehearsal_host="dr1", **more)
         assert played.code == 0, played.output
         records = sorted(prepared.file("store1", STORE).glob("*/drills/*.json"), key=lambda one: one.stat().st_mtime)
