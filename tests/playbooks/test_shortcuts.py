@@ -8,6 +8,7 @@ import json
 import re
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -77,7 +78,8 @@ def play_disaster(site: GuideSite) -> dict[str, object]:
         "calls": [(call.module, call.host, sorted(call.args), call.check) for run in runs for call in run.calls],
         "files": sorted(level(f"{path} {path.stat().st_mode:o}") for path in (site.top / "hosts").rglob("*")),
         "events": level(log.read_text()).splitlines(),
-        "hosts": [level(repr(host)) for host in site.world.hosts.values()],
+        # Endpoints are probed by several threads, so the firewall counts them in any order.
+        "hosts": [level(repr(replace(host, blocked=sorted(host.blocked)))) for host in site.world.hosts.values()],
         "cluster": (list(serving.nodes), list(serving.keys), serving.sealed_for, serving.backup),
     }
 
