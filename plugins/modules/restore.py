@@ -376,9 +376,7 @@ def restore_backup(context: module.ModuleContext) -> module.ModuleOutcome:
         return _build_outcome(
             journal, entry["candidate"], entry["candidate"], seconds=0.0, version=entry.get("version")
         )
-    addresses = [params["api_address"], *params["expected_addresses"], *me.addresses, "127.0.0.1"]
-    endpoint = client.ApiEndpoint(next(filter(None, addresses)), params["api_port"], params["api_host"])
-    api = client.ApiClient(endpoint, params["ca_path"], ca_pem=params["ca_pem"])
+    api = restore.build_restored_api_client(params, me.addresses)
     host = _read_restore_target(context, me, fingerprint, api)
     reasons += conflicts
     reasons += restore_rules.check_restore_target(host, peer_results.read_peer_results(params["testimony"]))

@@ -13,7 +13,7 @@ import time
 from typing import Any, Mapping, NamedTuple, Sequence
 
 from .._api import health
-from .._api.client import ApiClient
+from .._api.client import ApiClient, ApiEndpoint
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, list_error_reasons
 from .._base.filesystem.atomic_write import read_json, write_json
 from .._base.filesystem.disk import read_in_chunks
@@ -288,6 +288,13 @@ class MasterKeyError(DsmError):
         super().__init__(
             f"The master key in backup {backup} cannot be decrypted on this node: {why}.", key_opens=False, **details
         )
+
+
+def build_restored_api_client(params: Mapping[str, Any], own_addresses: Sequence[str]) -> ApiClient:
+    """Return a client for the DSM API on this node."""
+    addresses = [params["api_address"], *params["expected_addresses"], *own_addresses, "127.0.0.1"]
+    endpoint = ApiEndpoint(next(filter(None, addresses)), params["api_port"], params["api_host"])
+    return ApiClient(endpoint, params["ca_path"], ca_pem=params["ca_pem"])
 
 
 def await_service(api: ApiClient, timeout: float, fingerprint: str) -> float:
