@@ -344,6 +344,10 @@ MISADVISED = {
         "upgraded; A burns; power back at A; upgrade A; join at a1,a2,a3; inventory without d1 and s1; follow "
         "advice; DSM starts later than a run waits; start_over d2; follow advice and fail back"
     ),
+    "a stranger on the last host that could join a restored cluster": (
+        f"prepare d1; the join command fails after the node has entered the ring; somebody uses d2; {WITHOUT_A}"
+    ),
+    "a stranger on one standby host, and another that is lost": f"prepare d1; somebody uses d2; {WITHOUT_A},s1",
     "a full store that would block the last backup": (
         "DSM needs minutes to start; prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; power "
         "back at A; power lost at A; power back at A; a3 dies; store full; follow advice and fail back"
@@ -370,6 +374,18 @@ def test_the_store_learns_that_production_has_returned_to_the_former_cluster(ret
     walked = walk(f"{used}; {return_to_a}; follow advice")
     assert (walked.end, walked.findings) == (End.PROTECTED, ())
     assert walked.world.stores["store"].log.state.accepted_fingerprint == "c1"
+
+
+@pytest.mark.parametrize(
+    ("losses", "is_mentioned"), [("s1 dies", True), ("s1 dies; d2 dies", True), ("s1 dies; d1 dies; d2 dies", False)]
+)
+def test_a_restore_on_a_survivor_is_the_last_resort_if_a_site_is_lost_during_a_move(losses, is_mentioned):
+    moving = f"{FAILED_OVER}; {GROWN}; join at a1,a2,a3 accepting RETIRED_MEMBER; lead to a1,a2,a3"
+    (outage,) = [
+        work for work in follower.list_open_work(play(f"{moving}; A burns; {losses}")) if work.code == "OUTAGE"
+    ]
+    details = " ".join(step.detail for way in outage.ways for step in way.first)
+    assert ("wipe one surviving member" in details) == is_mentioned
 
 
 @pytest.mark.parametrize("fault", ["store full", "store becomes read-only", "store dies"])

@@ -147,10 +147,7 @@ def _list_last_resort_ways(dr_nodes: list[str], situation: Situation) -> list[Wa
 
 def _build_best_failover_way(candidates: list[str], situation: Situation) -> Way:
     if not candidates:
-        support = "call Fortanix support, because the inventory has no DR node that could take over"
-        unreachable = tuple(filter(situation.is_unreachable, situation.production_hosts))
-        condition = Condition(When.STAYS_DOWN, unreachable or situation.production_hosts)
-        return Way(condition=condition, first=(ManualStep(Action.REPAIR, detail=support),))
+        return _build_support_way(situation)
     ways = {host: build_previewed_failover_way(host, situation) for host in candidates}
 
     prepared_absent = list_absent_dr_nodes(situation)
@@ -163,6 +160,20 @@ def _build_best_failover_way(candidates: list[str], situation: Situation) -> Way
     if not situation.site.backups:
         return ways[max(candidates, key=lambda host: host in situation.site.nodes)]
     return ways[max(candidates, key=rank)]
+
+
+def _build_support_way(situation: Situation) -> Way:
+    """Return the advice for an outage without a DR node. During a move, the DR nodes may all be members."""
+    hosts = situation.production_hosts
+    support = "call Fortanix support, because the inventory has no DR node that could take over"
+    has_survivor = any(host in situation.site.nodes for host in hosts)
+    if situation.site.move and has_survivor:
+        support += (
+            ". As a last resort, you can wipe one surviving member and restore a backup on it "
+            "(see docs/reference/moves.md#special-cases-of-a-failback)"
+        )
+    condition = Condition(When.STAYS_DOWN, tuple(filter(situation.is_unreachable, hosts)) or hosts)
+    return Way(condition=condition, first=(ManualStep(Action.REPAIR, detail=support),))
 
 
 def _list_unlisted_standby_hosts(situation: Situation) -> list[str]:

@@ -20,7 +20,7 @@ from ..facts.missing_backups import BackupCause, BackupObstacle, find_backup_obs
 from ..facts.site_facts import find_current_recovery
 from ..messages.backup_wording import explain_backup_obstacle
 from ..rules.shared_refusals import REPAIR_STORE_DISK
-from ..site import Cluster, Site
+from ..site import Cluster, Site, Stage
 from .advance_plans import list_inventory_steps
 from .common_ways import NEW_HOST, build_fixing_way, build_going_back_way, build_replace_command
 from .situation import Situation
@@ -185,7 +185,9 @@ def _list_expansion_ways(situation: Situation) -> list[Way]:
     production = site.production_with_quorum()
     settled = production.permanent_members - _list_unfinished_joins(production, site) if production else frozenset()
     standby = dict.fromkeys([*situation.groups.spare_nodes, *situation.groups.dr_nodes])
-    outsiders = [host for host in standby if situation.name_node(host) not in settled]
+    # No playbook wipes a cluster that it does not know, so the hosts of such a cluster cannot join.
+    usable = [host for host in standby if not _holds_foreign_cluster(host, site)]
+    outsiders = [host for host in usable if situation.name_node(host) not in settled]
     # Starting a member of a replaced cluster could revive that cluster. Its own work item says how to start it safely.
     candidates = [host for host in outsiders if host in site.nodes or not situation.find_former_production(host)]
     if any(host in site.nodes for host in candidates):
@@ -198,6 +200,11 @@ def _list_expansion_ways(situation: Situation) -> list[Way]:
     hosts = tuple(sorted(candidates))
     start = ManualStep(Action.START, hosts)
     return [expand._replace(condition=Condition(When.MAY_RETURN, hosts), first=(start,)), with_new_host]
+
+
+def _holds_foreign_cluster(host: str, site: Site) -> bool:
+    cluster = site.cluster_on(host)
+    return cluster is not None and cluster.stage is Stage.FOREIGN and not site.is_production(cluster)
 
 
 def _build_joining_way(situation: Situation) -> Way:
