@@ -388,6 +388,28 @@ def test_a_restore_on_a_survivor_is_the_last_resort_if_a_site_is_lost_during_a_m
     assert ("wipe one surviving member" in details) == is_mentioned
 
 
+@pytest.mark.parametrize(
+    "losses",
+    [
+        "follow advice without d1",
+        "power back at A; follow advice without d1,d2,s1",
+        "power back at A; salvage; power lost at A; follow advice without d1,a3",
+    ],
+)
+def test_the_advice_keeps_the_writes_of_a_lost_restored_cluster(losses):
+    story = f"{FAILED_OVER}; write; backup of d1; ship"
+    written = play(story).clusters["c2"].data
+    walked = walk(f"{story}; d1 burns; {losses}")
+    assert walked.findings == ()
+    assert written <= walked.world.clusters[walked.world.used()].data
+
+
+def test_the_advice_upgrades_a_dr_node_that_cannot_report_its_version_before_it_joins():
+    world = play("prepare d1; empty hosts tell no release; production upgraded")
+    (gap,) = [work for work in follower.list_open_work(world) if work.code == "NO_DR_NODE"]
+    assert [step.action for step in gap.ways[-1].first] == [Action.INSTALL]
+
+
 @pytest.mark.parametrize("fault", ["store full", "store becomes read-only", "store dies"])
 def test_a_running_cluster_that_the_store_cannot_record_yet_is_not_an_outage(fault: str) -> None:
     world = play(f"{BALANCER}; {fault}; somebody uses d2")

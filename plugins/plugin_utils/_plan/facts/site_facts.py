@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._cluster.quorum import is_majority
-from ..site import NO_MAJORITY, NONE, RECOVERY, STARTING, UNKNOWN, Cluster, Site, Stage
+from ..site import NO_MAJORITY, NONE, RECOVERY, STARTING, UNKNOWN, Cluster, ProductionGeneration, Site, Stage
 from .backup_choice import list_backups_newest_first
 
 # -- clients -----------------------------------------------------------------------------------------------------------
@@ -162,6 +162,19 @@ def lacks_last_backup(cluster: Cluster, site: Site) -> bool:
     return is_former_production(cluster, site) and not has_last_backup(cluster, site)
 
 
+def awaits_saving(former: ProductionGeneration, site: Site) -> bool:
+    """Return whether a former production cluster has no verified final backup, but could still take one."""
+    is_saved = any(backup.cluster == former.cluster and backup.is_last and backup.verified for backup in site.backups)
+    can_form_majority = is_majority(len(former.members - site.nodes_without(former.cluster)), len(former.members))
+    return not is_saved and can_form_majority
+
+
+def holds_foreign_last_backup(cluster: Cluster | None, site: Site) -> bool:
+    """Return whether a cluster was restored from the final backup of a cluster other than production."""
+    backup = site.find_backup_with(cluster.restored) if cluster else None
+    return backup is not None and backup.is_last and backup.cluster != site.production().cluster
+
+
 def list_known_members(cluster: Cluster, site: Site) -> frozenset[str]:
     """Return a cluster's members, including any in the event log.
 
@@ -183,6 +196,11 @@ def can_serve_again(cluster: Cluster, site: Site, dead: frozenset[str] = NONE) -
 def list_running_clusters(site: Site) -> list[str]:
     """Return the clusters that may be delivering backups."""
     return [cluster.name for cluster in site.clusters.values() if cluster.state != NO_MAJORITY]
+
+
+def has_production_backup(site: Site) -> bool:
+    """Return whether the store has a backup of the current production cluster that is not known to be damaged."""
+    return any(backup.cluster == site.production().cluster and not backup.is_damaged for backup in site.backups)
 
 
 def store_takes_backups(site: Site) -> bool:

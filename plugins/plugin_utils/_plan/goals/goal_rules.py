@@ -22,6 +22,7 @@ from ..facts.goal_facts import find_broken_member, find_move_sides, is_given_up,
 from ..facts.site_facts import (
     find_current_recovery,
     find_replaced_production,
+    has_production_backup,
     is_abandoned,
     list_recovery_hosts,
     serves_clients,
@@ -106,6 +107,9 @@ def _list_ways_without_dr_node(host: str, goal: Goal, site: Site) -> list[Way]:
     production = site.production()
     has_replaced_another = production.generation > 1 and host in production.members
     if has_replaced_another and not site.production_cluster():
+        if has_production_backup(site):
+            restore = f"if {host} is permanently lost, check whether a former production node can restore its backup"
+            return [Way(restore, build_command("cluster_status"))]
         go_back = (
             f"if {host} is permanently lost, only the former production cluster remains, without any client writes "
             "since the failover. Start that cluster's nodes, point the service name to them, and record it as "

@@ -11,8 +11,9 @@ from ....module_utils._base.manual_steps import Action, Condition, ManualStep, W
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way
-from ....module_utils._cluster.quorum import is_majority
+from ....module_utils._cluster.parsers import versions
 from ..facts.backup_choice import choose_best_backup, should_decrypt
+from ..facts.site_facts import awaits_saving
 from ..goals.standby_goals import explain_needed_preparation
 from ..plan_types import Goal
 from .advance_plans import plan_way
@@ -101,6 +102,7 @@ def _build_preparation_way(host: str, situation: Situation) -> Way:
     wipes_former_production = situation.find_former_production(host) is not None
     if situation.is_unreachable(host):
         first.append(ManualStep(Action.START_APART if wipes_former_production else Action.START, (host,)))
+    first += _list_upgrade_steps(host, situation)
     if host not in _list_dr_nodes(situation):
         first.append(ManualStep(Action.ADD_TO_GROUP, (host,), "dsm_dr_nodes"))
     attested_by = YOUR_NAME if wipes_former_production else ""
@@ -111,6 +113,15 @@ def _build_preparation_way(host: str, situation: Situation) -> Way:
         # No run has seen what the host holds now, or which DSM version it runs.
         return way._replace(preview=command._replace(check=True))
     return way
+
+
+def _list_upgrade_steps(host: str, situation: Situation) -> list[ManualStep]:
+    """Return the upgrade of a host that last ran another DSM version. A run would notice only after the join."""
+    node = situation.site.nodes.get(host)
+    production = situation.site.production_with_quorum()
+    if not node or not production or not versions.releases_differ(node.release, production.release):
+        return []
+    return [ManualStep(Action.INSTALL, (host,), production.release)]
 
 
 def _list_new_node_ways(unreachable: list[str], situation: Situation) -> list[Way]:
@@ -146,14 +157,9 @@ def _build_returning_way(host: str, situation: Situation) -> Way:
 
 def _build_saving_way(home: list[str], situation: Situation) -> Way | None:
     """Return the steps to save the keys on the powered-off home site before any of its hosts is wiped."""
-    site = situation.site
     unreachable = tuple(filter(situation.is_unreachable, home))
     former = situation.find_former_production(unreachable[0]) if unreachable else None
-    if not former:
-        return None
-    is_saved = any(backup.cluster == former.cluster and backup.is_last and backup.verified for backup in site.backups)
-    can_form_majority = is_majority(len(former.members - site.nodes_without(former.cluster)), len(former.members))
-    if is_saved or not can_form_majority:
+    if not former or not awaits_saving(former, situation.site):
         return None
     start = ManualStep(Action.START_APART, unreachable)
     save = build_command("save_former_production")

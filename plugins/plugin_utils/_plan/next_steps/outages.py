@@ -30,6 +30,7 @@ from .common_ways import (
     identify_host,
     join_hosts,
 )
+from .former_members import list_ways_on_former_member
 from .recoveries import build_failover_way
 from .replaced_cluster import CLIENTS_UNKNOWN
 from .situation import Situation
@@ -65,7 +66,9 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
         )
     ways = [build_restart_way(unreachable, when) if unreachable else _build_repair_way(hosts)]
     if offers_failover:
-        ways += list_failover_ways(situation)
+        failovers, on_former_member = list_failover_ways(situation), list_ways_on_former_member(situation)
+        may_have_dr_node = bool(list_absent_dr_nodes(situation))
+        ways += [*failovers, *on_former_member] if may_have_dr_node else [*on_former_member, *failovers]
     has_dr_node = any(host in site.nodes for host in situation.groups.dr_nodes)
     if not has_dr_node and situation.groups.store and not site.store:
         # Only the store can show that production has moved, or that a responding host can decrypt a backup.

@@ -30,6 +30,7 @@ from .common_ways import (
     join_hosts,
 )
 from .dr_node_gap import find_missing_dr_node
+from .former_members import list_ways_on_former_member
 from .inventory_needs import list_steps_to_query
 from .situation import Situation
 from .work import Kind, Work, build_work, list_hosts
@@ -166,7 +167,7 @@ def _list_ways_during_outage(old: ClusterOverview, situation: Situation) -> list
     condition = build_condition(When.KEEP_CLUSTER, old)
     go_back = build_going_back_way(condition, situation, _describe_production_loss(situation))
     go_back = go_back._replace(first=(build_dns_step(old.hosts, situation), *go_back.first))
-    return [go_back, Way(first=(build_power_off_step(old),))]
+    return [*list_ways_on_former_member(situation), go_back, Way(first=(build_power_off_step(old),))]
 
 
 def _list_ways_before_saving(old: ClusterOverview, situation: Situation) -> list[Way]:
