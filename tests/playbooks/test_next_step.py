@@ -11,9 +11,15 @@ DAY = 86400
 STILL_A_MEMBER = "dr1 is still a member of production and counts towards its quorum."
 
 
+def find_command(played: Played, part: str) -> str:
+    commands = [line.strip() for line in played.summary_lines if line.strip().startswith("ansible-playbook ")]
+    matching = [command for command in commands if part in command]
+    assert matching, played.summary
+    return matching[0].replace("YOUR-NAME", "Ada")
+
+
 def first_command(played: Played) -> str:
-    lines = (line.strip() for line in played.summary_lines)
-    return next(line for line in lines if line.startswith("ansible-playbook ")).replace("YOUR-NAME", "Ada")
+    return find_command(played, "")
 
 
 def test_a_failed_preparation_and_the_status_lead_the_guest_out_of_production(site: GuideSite) -> None:
@@ -66,3 +72,26 @@ def test_keys_of_a_saved_former_production_are_restored_with_its_other_nodes_off
     assert prepared.paste(accepting).code == 0
     assert "late key" in prepared.world.clusters[prepared.cluster_on("dc1-n1")].keys
     assert prepared.served_by() == prepared.cluster_on("dr1")
+
+    status = prepared.play("cluster_status")
+    assert ".abort_recovery " in first_command(status) and "dsm_open_service" not in status.summary, status.summary
+
+
+def test_the_status_recovers_the_keys_of_a_lost_restored_cluster_on_a_former_member(prepared: GuideSite) -> None:
+    prepared.lose_production()
+    assert prepared.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada").code == 0
+    assert prepared.write("new key")
+    assert prepared.play("ship_backups", dsm_backup_now=True).code == 0
+    prepared.world.hosts["dr1"].alive = False
+    prepared.bring_production_back()
+
+    status = prepared.play("cluster_status")
+    saved = prepared.paste(find_command(status, ".save_former_production"))
+    assert "emove dc1-n1 from dsm_nodes" in saved.field("Next"), saved.summary
+    prepared.world.hosts["dc2-n1"].alive = prepared.world.hosts["dc3-n1"].alive = False
+    prepared.groups.update(dsm_nodes=["dc2-n1", "dc3-n1"], dsm_dr_nodes=["dr1", "dc1-n1"])
+
+    refused = prepared.paste(find_command(saved, ".fail_over "))
+    restored = prepared.paste(find_command(refused, "dsm_accept="))
+    assert restored.code == 0, restored.summary
+    assert "new key" in prepared.world.clusters[prepared.cluster_on("dc1-n1")].keys

@@ -413,6 +413,13 @@ TABLE = [
         lost(empty_recovery()),
     ),
     Row("REPLACED_DATA", OLDER_DATA, "former production", OPEN, lost(recovery(), backups=[backup(of="old")])),
+    Row(
+        "REPLACED_DATA",
+        OLDER_DATA,
+        "former production",
+        OPEN._replace(choice=BackupChoice(content="b1")),
+        lost(recovery(), backups=[backup(of="old", is_last=True)]),
+    ),
     Row("NEWER_BACKUP", OLDER_DATA, "backup-2", OPEN, lost(recovery(keys_proved=True), backups=TWO_BACKUPS)),
     Row(
         "NEWER_BACKUP",

@@ -13,6 +13,7 @@ from ....module_utils._base.problems import Problem, Way
 from ..._common.entry_wording import format_entry
 from ..._common.summary_fields import Entry, SummaryFields
 from ..facts.goal_facts import MoveSides, find_move_sides, split_members_for_move
+from ..facts.site_facts import holds_foreign_last_backup
 from ..plan_types import Goal, Plan, join_names
 from ..planner import predict_site
 from ..site import Site
@@ -174,9 +175,7 @@ def _build_finished_move(goal: Goal) -> SummaryFields:
 
 def _describe_restored_last_backup(host: str, site: Site) -> SummaryFields:
     """Return the result if a former cluster's final backup was restored while the current production is running."""
-    cluster = site.cluster_on(host)
-    backup = site.find_backup_with(cluster.restored) if cluster else None
-    if not backup or not backup.is_last or not site.production_with_quorum():
+    if not holds_foreign_last_backup(site.cluster_on(host), site) or not site.production_with_quorum():
         return SummaryFields()
     wipe = build_command("abort_recovery", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
     return SummaryFields(

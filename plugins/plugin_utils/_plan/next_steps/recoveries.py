@@ -21,7 +21,7 @@ from ....module_utils._cluster.quorum import is_majority
 from ..facts.backup_choice import choose_best_backup
 from ..facts.client_facts import explain_client_reach
 from ..facts.cluster_overview import ABANDONED, BEGUN, ClusterOverview
-from ..facts.site_facts import lacks_last_backup, list_read_only_survivors
+from ..facts.site_facts import holds_foreign_last_backup, lacks_last_backup, list_read_only_survivors
 from ..site import NO_MAJORITY
 from .absent_dr_nodes import list_absent_dr_nodes, list_steps_to_reach
 from .advance_plans import plan_way
@@ -344,8 +344,11 @@ def _list_ways_while_used(restored: ClusterOverview, wipe: Way, situation: Situa
 def _list_ways_beside_production(restored: ClusterOverview, wipe: Way, situation: Situation) -> list[Way]:
     """Return the options when production is operational.
 
-    If an operator chose the backup, switching to the restored cluster is listed first.
+    If an operator chose the backup, switching to the restored cluster is listed first. Another cluster's final backup
+    is restored to retrieve keys, so no switch is offered to that.
     """
+    if holds_foreign_last_backup(situation.site.clusters.get(restored.name), situation.site):
+        return [wipe._replace(text=f"use the keys that you need on {restored.names}, then wipe that cluster")]
     switch = Way(
         condition=Condition(When.UNUSABLE, situation.production_hosts),
         first=_list_fencing_steps(situation),
@@ -387,7 +390,7 @@ def _list_fencing_steps(situation: Situation) -> tuple[ManualStep, ...]:
 
 
 def _describe_lost_writes(situation: Situation) -> str:
-    return f"You will lose everything written to {join_hosts(situation.production_hosts)} since the restored backup."
+    return f"You will lose everything on {join_hosts(situation.production_hosts)} that is not in the restored backup."
 
 
 def _describe_choice(restored: ClusterOverview) -> list[str]:

@@ -194,8 +194,9 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     backup = site.find_backup_with(cluster.restored)
     if not backup or backup.cluster == production:
         return
-    # An operator who requests an earlier backup expects to lose later data.
-    if goal.choice.is_given:
+    # An operator who requests an earlier backup expects to lose later data. Another cluster's final backup is not an
+    # earlier state of production: it may be the newest backup, and still lack all of production's own keys.
+    if goal.choice.is_given and not backup.is_last:
         return
     why = (
         f"{step.host} holds data from a former production cluster, so anything written to the later production "
