@@ -18,10 +18,7 @@ _UNITS = {WEEK: "w|weeks?", DAY: "d|days?", HOUR: "h|hours?", MINUTE: "m|min|min
 _WITH_UNITS = "".join(rf"(?:([0-9]+(?:\.[0-9]+)?) *(?:{spellings}) *)?" for spellings in _UNITS.values())
 #: Text that is safe to quote in a message. Anything else may be a misplaced secret.
 _QUOTABLE = r"[-+0-9.,: ]{1,12}(?:[A-Za-z]{1,7}[0-9., ]{0,4}){0,2}"
-_REMEDY = (
-    "specify a number of seconds, or a number followed by a lower-case unit: s, m (minutes), h, d or w, as in 90m "
-    "or 30d"
-)
+_REMEDY = "specify a number followed by a lower-case unit: s, min, h, d or w, as in 90min or 30d"
 
 
 def parse_duration(value: t.Any) -> int | float | None:
