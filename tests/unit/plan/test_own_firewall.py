@@ -101,3 +101,14 @@ def test_an_unfinished_redirection_is_repeated(has_parts: bool, accepted: str, i
     seen = site(recovery(keys_proved=True), service="d1", redirection_has_parts=has_parts)
     goal = Goal("open", "d1", accept=frozenset({accepted}))
     assert steps(goal, with_host(seen, "d1", is_redirecting=True)).count("redirect") == is_repeated
+
+
+@pytest.mark.parametrize(("has_store", "expected"), [(True, ["p1", "p2", "p3"]), (False, ["p1", "p2", "p3", "s1"])])
+def test_the_former_members_leave_the_service_even_without_a_store(has_store: bool, expected: list[str]) -> None:
+    seen = site(recovery("d1 d2"), silent="p1 p2 p3 s1 d2")
+    reports: Any = {"ledger": {}, "cluster_info": {}}
+    opening = ObservedRun(
+        Goal("open", "d1"), seen if has_store else seen._replace(store=None), [], reports, RunSettings()
+    )
+    leaving = node_lists.build_redirection_nodes(opening, Step(REDIRECT, "d1", nodes=frozenset({"d1"})))["leaving"]
+    assert [node["name"] for node in leaving] == expected

@@ -55,10 +55,12 @@ def build_redirection_nodes(run: ObservedRun, step: Step) -> StepNodes:
     The source nodes are either other members of the same cluster or the former production nodes.
     """
     cluster = run.site.cluster_on(step.host)
-    leaving = cluster.members if cluster else NONE
+    members = leaving = cluster.members if cluster else NONE
     if run.goal.kind == "open":
         former = next((one for one in run.site.accepted() if not cluster or one.cluster != cluster.name), None)
-        leaving = (former.members if former else NONE) | run.site.listed_as_production
+        known = (former.members if former else NONE) | run.site.listed_as_production
+        # Without the store, nothing may identify the former members. They are among the hosts that do not respond.
+        leaving = known or (run.site.silent - members)
     return StepNodes(
         nodes=_list_nodes(run, step.nodes),
         leaving=_list_nodes(run, leaving - step.nodes),
