@@ -23,6 +23,7 @@ IN_CI = (
     "day: delivery-host off",
     "day: backup-job off",
     "disaster: store damaged",
+    "day: store requiretty",
     "day: newest-backup damaged",
     "day: api-key changed",
     "day: certificate changed",

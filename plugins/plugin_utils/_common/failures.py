@@ -80,4 +80,5 @@ def merge_failures(failures: t.Sequence[Failure]) -> Failure:
 def list_failed_items(result: Data) -> list[Data]:
     """Return the results of a loop's failed items."""
     items = [one for one in result.get("results") or () if isinstance(one, t.Mapping)]
-    return [one for one in items if one.get("failed") or one.get("unreachable")]
+    # ansible-core 2.22 omits ``failed`` from the items that it passes to a callback.
+    return [one for one in items if one.get("failed", "exception" in one) or one.get("unreachable")]
