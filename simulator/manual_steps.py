@@ -176,7 +176,7 @@ REQUESTS = (
     Request(rf"find out why DSM is not running on {HOSTS}", _REPAIR_DATABASE),
     Request(r"find out why the new node's database is down", _REPAIR_DATABASE),
     Request(rf"repair the disk of {HOSTS}", _do_to_hosts(_free_disk, "freed space on {}")),
-    Request(r"repair the store's disk", _do(failures.free_store, "repaired the store's disk")),
+    Request(r"repair the (backup )?store's disk", _do(failures.free_store, "repaired the store's disk")),
     Request(r"free space on the delivery host", _do(partial(failures.free_disk, LANDING), "freed delivery space")),
     Request(
         rf"(for {HOSTS}: )?this is a different machine, [^.]*\. If its hardware was replaced, correct the inventory",
@@ -196,6 +196,7 @@ REQUESTS = (
     Request(r"kubeadm certs check-expiration", _do(failures.renew_kubeadm_certificates, "renewed the certificates")),
     Request(r"fix the error, then rerun", _REPAIR_REDIRECTION),
     Request(r"correct the problem", _REPAIR_REDIRECTION),
+    Request(r"check the DNS record or the load balancer", _REPAIR_REDIRECTION),
 )
 _POWER_STEPS = {"START": _START, "START_APART": _START, "POWER_OFF": _power_off, "KEEP_OFF": _power_off}
 _OTHER_STEPS = {"POINT_DNS": _point_service_name, "INSTALL": _install_release, "ADD_TO_GROUP": _add_to_group}

@@ -322,8 +322,7 @@ def _build_not_serving_error(api: ApiClient, answer: health.HealthAnswer, timeou
             "The restore commands succeeded, but the result could not be checked because the service on "
             f"{api.endpoint.label} did not present a trusted certificate.",
             answer.reasons[0].code if answer.reasons else "API_CERTIFICATE",
-            f"{answer.remedy or 'Check the DSM API certificate.'} Then rerun; completed steps will not be repeated. "
-            "You do not need to reset this host.",
+            "Make sure that the certificate is trusted. You do not need to reset this host.",
             answer.reasons,
             last_state=answer.as_dict(),
         )

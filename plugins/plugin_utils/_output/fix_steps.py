@@ -64,6 +64,27 @@ def move_fixes_to_steps(fields: SummaryFields, overridden: t.Sequence[str] = ())
     )
 
 
+def shorten_obstacles(fields: SummaryFields, inaccessible: t.Container[str]) -> SummaryFields:
+    """Remove from each step's obstacles what the summary has already said.
+
+    :param inaccessible: the hosts for which an error or a warning states why they could not be queried
+    """
+    given: list[Entry] = []
+
+    def shorten(obstacle: Problem) -> Problem:
+        ways = tuple(way for way in obstacle.ways if way not in given)
+        given.extend(ways)
+        is_explained = obstacle.code == "NODE_UNREADABLE" and obstacle.subject in inaccessible
+        message = f"{obstacle.subject} could not be queried" if is_explained else obstacle.message
+        return replace(obstacle, message=message, ways=ways)
+
+    steps: list[Entry] = []
+    for step in fields.next:
+        steps.append(step._replace(blocked=tuple(map(shorten, step.blocked))) if isinstance(step, Way) else step)
+        given.append(step)
+    return fields._replace(next=steps)
+
+
 def _is_override(entry: Entry) -> bool:
     return isinstance(entry, Way) and entry.is_override
 

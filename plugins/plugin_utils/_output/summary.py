@@ -16,7 +16,7 @@ from .._common.entry_wording import format_fields, word_entry
 from .._common.pasteable_commands import format_pasteable_command
 from .._common.summary_fields import BAD, CAUTION, GOOD, LABELS, Entry, SummaryFields, list_commands, list_entry_ways
 from . import failure_fields
-from .fix_steps import move_fixes_to_steps
+from .fix_steps import move_fixes_to_steps, shorten_obstacles
 from .next_steps import add_next_steps, choose_step_after_interruption, list_back_out_steps
 from .reported_fields import find_plan_result, merge_reported_fields
 from .run_notes import RunNotes
@@ -66,6 +66,7 @@ def build_run_summary(run: RunNotes, failed: t.Collection[str]) -> RunSummary:
     fields = add_unreachable_hosts(run, failed, fields, lost_hosts)
     fields = move_fixes_to_steps(fields, failure.overridden)
     fields = advise_checking_controller(run, add_next_steps(run, fields, is_summarised))
+    fields = shorten_obstacles(fields, run.inaccessible)
     if any(MASK in text for text in format_fields(fields)):
         fields = fields.extended(SummaryFields(warning=[_MASKED_WORDS]))
     return RunSummary(fields, lay_out_fields(run, fields), run)

@@ -23,7 +23,7 @@ def add_unreachable_hosts(
     :param expected: hosts that are known to be lost, and are not reported
     """
     reported = _list_reported_hosts(fields)
-    problems = _describe_inaccessible_hosts(run, failed, reported)
+    problems = _describe_inaccessible_hosts(run, failed, reported | _list_refused_hosts(run, fields))
     problems += _describe_silent_hosts(run, () if _is_offline(run) else failed, {*reported, *expected})
     return fields.extended(SummaryFields(error=problems) if fields.severity == BAD else SummaryFields(warning=problems))
 
@@ -44,6 +44,12 @@ def _list_reported_hosts(fields: SummaryFields) -> set[str]:
     problems = [entry for entry in (*fields.error, *fields.warning) if isinstance(entry, Problem)]
     stating_cause = [problem for problem in problems if problem.code in ("", host_access.UNREACHABLE)]
     return {host for problem in stating_cause for host in problem.subject.split(",")}
+
+
+def _list_refused_hosts(run: RunNotes, fields: SummaryFields) -> set[str]:
+    """Return the inaccessible hosts whose cause is already quoted in a refusal."""
+    problems = [entry for entry in fields.error if isinstance(entry, Problem) and entry.subject in run.inaccessible]
+    return {problem.subject for problem in problems if run.inaccessible[problem.subject].message in problem.message}
 
 
 def _describe_inaccessible_hosts(

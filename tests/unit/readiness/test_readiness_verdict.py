@@ -577,7 +577,7 @@ def test_a_fix_for_a_host_names_that_host() -> None:
 
     joins = {name: [refusal("ANY")] for name in ("spare1", "spare2")}
     assert find_fix("TOO_FEW_SPARES", host(lost={"joins": joins}), *SPARES).startswith("For spare1, spare2: change it.")
-    assert find_fix("TOO_FEW_SPARES", host(), StandbyHost("spare1", "spare")).startswith("For spare1: start the host.")
+    assert find_fix("TOO_FEW_SPARES", host(), StandbyHost("spare1", "spare")).startswith("For spare1: start spare1.")
     assert find_fix("ANY", refused({**refusal("ANY"), "subject": "dr1"}), *SPARES) == "For dr1: change it."
     assert find_fix("ANY", refused(refusal("ANY")), *SPARES) == "Change it."
 

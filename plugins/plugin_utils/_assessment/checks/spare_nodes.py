@@ -37,7 +37,7 @@ def _find_obstacle(known: ReadinessInput, spare: StandbyHost) -> Problem | None:
         # The summary states the cause in its list of such hosts.
         return Problem("HOST_UNREACHABLE", f"{spare.name} could not be queried", spare.remedy)
     if not spare.state:
-        return Problem("HOST_UNREACHABLE", f"{spare.name} is not responding", "start the host")
+        return Problem("HOST_UNREACHABLE", f"{spare.name} is not responding", f"start {spare.name}")
     refusals = known.chosen.host.list_join_refusals(spare) if known.chosen else []
     return next(iter(refusals), None)
 

@@ -54,7 +54,7 @@ def _check_software(given: Result, host: str, python: Result) -> t.Iterator[Prob
     complaint = host_access.recognise_complaint(f"{python.get('stderr') or ''}\n{python.get('stdout') or ''}")
     if python.get("rc") != 0 and complaint:
         if not _is_refused_by_caller(given, host):
-            yield Problem(complaint.code, complaint.message, complaint.ways, subject=host)
+            yield Problem(complaint.code, complaint.describe(host), complaint.ways, subject=host)
     elif python.get("rc") != 0:
         remedy = f"install Python {needed} or newer on the host, or set ansible_python_interpreter"
         yield Problem("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)

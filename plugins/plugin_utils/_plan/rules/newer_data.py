@@ -243,6 +243,8 @@ def _advise_looking_elsewhere(loss: UnapprovedLoss) -> Fix:
         "no newer backup is left to try here. Check whether the old site or a second store has one, or whether "
         "another DR node can restore one"
     )
+    if not loss.newer:
+        advice += ". DSM's backup job or the shipping may have stopped before the outage"
     # After a long outage, the newest backup is old although little data was lost. The disaster time shows that.
     is_measured_until_now = loss.age is not None and loss.age.until is None
     if is_measured_until_now:
