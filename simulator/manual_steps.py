@@ -182,7 +182,7 @@ REQUESTS = (
         rf"(for {HOSTS}: )?this is a different machine, [^.]*\. If its hardware was replaced, correct the inventory",
         _do_to_hosts(_enter_serial, "entered the serial number of {}"),
     ),
-    Request(r"check DSM's backup job", _REPAIR_BACKUP_JOB),
+    Request(r"check (the path, )?DSM's backup job", _REPAIR_BACKUP_JOB),
     Request(r"check the backup job", _REPAIR_BACKUP_JOB),
     Request(r"delete the empty backup", _do(failures.delete_empty_backups, "deleted the empty backup")),
     Request(r"check the path of the source", _do(failures.create_delivery_account, "created the delivery directory")),
