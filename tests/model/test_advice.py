@@ -348,6 +348,10 @@ MISADVISED = {
         f"prepare d1; the join command fails after the node has entered the ring; somebody uses d2; {WITHOUT_A}"
     ),
     "a stranger on one standby host, and another that is lost": f"prepare d1; somebody uses d2; {WITHOUT_A},s1",
+    "a former production cluster with members at both sites": (
+        "prepare d1; backup of a1; ship; power lost at A; fail_over d1; clients write to d1; power back at A; "
+        "clients led to a1; move to a1,a2,a3,d2,s1; replace a3 by d2; follow advice and fail back"
+    ),
     "a full store that would block the last backup": (
         "DSM needs minutes to start; prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; power "
         "back at A; power lost at A; power back at A; a3 dies; store full; follow advice and fail back"

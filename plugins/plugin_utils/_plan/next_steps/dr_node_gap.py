@@ -157,10 +157,12 @@ def _build_returning_way(host: str, situation: Situation) -> Way:
 
 def _build_saving_way(home: list[str], situation: Situation) -> Way | None:
     """Return the steps to save the keys on the powered-off home site before any of its hosts is wiped."""
-    unreachable = tuple(filter(situation.is_unreachable, home))
-    former = situation.find_former_production(unreachable[0]) if unreachable else None
+    home_host = next(filter(situation.is_unreachable, home), "")
+    former = situation.find_former_production(home_host) if home_host else None
     if not former or not awaits_saving(former, situation.site):
         return None
+    # The cluster may need members outside the home site for its quorum.
+    unreachable = tuple(filter(situation.is_unreachable, situation.list_remaining_hosts(former)))
     start = ManualStep(Action.START_APART, unreachable)
     save = build_command("save_former_production")
     return Way(

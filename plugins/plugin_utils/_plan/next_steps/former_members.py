@@ -27,7 +27,7 @@ def list_ways_on_former_member(situation: Situation) -> list[Way]:
     former = generations[1]
     if any(choose_best_backup(site, node) for node in site.nodes.values() if node.cluster != former.cluster):
         return []
-    holders = situation.name_hosts(former.members - site.nodes_without(former.cluster) - site.production().members)
+    holders = situation.list_remaining_hosts(former)
     if not holders:
         return []
     build_way = _build_saving_way if awaits_saving(former, site) else _build_failover_way

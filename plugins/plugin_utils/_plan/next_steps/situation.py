@@ -88,6 +88,11 @@ class Situation:
                 return former
         return None
 
+    def list_remaining_hosts(self, former: ProductionGeneration) -> tuple[str, ...]:
+        """Return the hosts that may still hold a former production cluster's data."""
+        gone = self.site.nodes_without(former.cluster) | self.site.production().members
+        return self.name_hosts(former.members - gone)
+
     def name_node(self, host: str) -> str:
         node = self.site.nodes.get(host)
         return node.name if node else self._identities.name_node_of_host(host)
