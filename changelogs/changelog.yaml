@@ -428,7 +428,7 @@ releases:
           than the target when the run starts.'
         - '**The readiness verdict is stricter**, so that *ready* means that a recovery would work. If your verdict changes,
           follow the fixes that ``report_readiness`` prints. A site is now *not ready* unless a reachable DR node can decrypt
-          the newest backup, and *at risk* if the store will be full within a week.'
+          the newest backup (with one exception), and *at risk* if the store will be full within a week.'
         - '**If your inventory does not set ``dsm_fail_when``** (``discover`` sets it), ``report_readiness`` and the module''s
           ``fails`` result now treat any risk as a failure. You then receive a mail, and no heartbeat is sent. To tolerate
           risks, set ``dsm_fail_when: not_ready``.'
@@ -488,6 +488,8 @@ releases:
         - '**Scripts that abort or start over** stop with ``WRITES_MISSING`` if the final backup fails or cannot be taken,
           instead of wiping the clients'' writes. Fix the backup, or add the printed token to ``dsm_accept``. ``abort_recovery``
           also fails if the store could not record that an approved recovery was cancelled. Rerun it once the store is writable.'
+        - '**Scripts that open another cluster''s final backup to clients** stop with ``REPLACED_DATA`` even if ``dsm_backup_id``
+          names that backup, because it lacks production''s own keys. To continue, add the printed token to ``dsm_accept``.'
         - '**Scripts that retry a failed join** stop with ``JOIN_HALF_DONE`` while DSM is not working on that node, instead
           of counting it as a member. To remove the node, wipe it and join it again, add ``-e dsm_accept=JOIN_HALF_DONE:NODE``.'
         - '**Scripts that read a summary** will find an error''s fix under ``Next``, and its override under ``Override``.
@@ -571,7 +573,13 @@ releases:
           could then delete files from a delivery that it reported as kept.
         - The status offered no runnable command if a restored cluster lost its quorum before approval, and could advise starting
           members of a replaced cluster.
+        - If the restored cluster was lost, the advice was to return to the former cluster, although a former member could
+          restore a backup with the newer keys.
+        - While keys were being retrieved from another cluster's final backup, the status offered to replace production with
+          that backup.
+        - A failover without the backup store did not list the old nodes among those to remove from DNS or the load balancer.
         - '``replace_node`` could redirect clients to production without a question although a later recovery had newer data.'
+        - Under ansible-core 2.22, the summary of a failed loop gave neither the cause nor the fix.
         - '``label_datacenters`` ran the remaining commands in ``dsm_relabel_steps`` after one had failed.'
       major_changes:
         - The status, the readiness summary and the HTML report show the same problems and steps. Each override is printed
@@ -775,4 +783,4 @@ releases:
         - '``create_recovery_account`` refuses a password that is the name of a vault variable, which happens if the braces
           are omitted.'
         - An AWX job could send secrets to a host whose SSH key had not been checked.
-    release_date: '2027-01-08'
+    release_date: '2027-01-09'
