@@ -73,6 +73,8 @@ def messages() -> str:
     texts = [describe_redirection("dr1", "192.0.2.1"), *ManualStep(Action.POWER_OFF, ("dr1",), "", ("dr1",)).shell]
     for path in ROOT.glob("plugins/*_utils/**/*.py"):
         texts += list_message_strings(ast.parse(path.read_text("utf-8")))
+    for path in ROOT.glob("roles/carry_out/tasks/**/*.yml"):
+        texts += path.read_text("utf-8").splitlines()
     return "\n".join(" ".join(text.split()) for text in texts)
 
 

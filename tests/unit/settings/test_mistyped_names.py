@@ -114,7 +114,8 @@ def test_only_a_mistyped_decision_counts_in_a_playbook(check):
 
     assert check_play(dsm_backupid=BEFORE) and check_play(dsm_open_servce=True) and check_play(dsm_backup=ID)
     assert check_play(backup_id=ID, back_out=True, dsm_store_pth="/srv") == []
-    assert check_play(dsm_restore_point=BEFORE, dsm_backup_id="{{ dsm_restore_point }}") == []
+    # A task's context has already rendered dsm_backup_id: "{{ dsm_restore_point }}".
+    assert check_play(dsm_restore_point=BEFORE, dsm_backup_id=BEFORE) == []
 
 
 def test_only_a_mistyped_choice_counts_in_the_inventory(check):
