@@ -13,7 +13,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.valu
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples/inventory"
 #: The lines of the last release's example that the current example lacks
-DROPPED = {"dsm_fail_when": "at_risk"}
+DROPPED = {}
 
 
 def test_the_settings_of_the_released_example_are_valid() -> None:
