@@ -138,10 +138,11 @@ def _build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
     if not goal.traits.is_failover:
         return goal
     is_chosen_by_command = seen.has_backup_id or goal.choice.is_given
-    ignored = inventory_choices.find_ignored_backup(seen.inventory.choices)
+    ignored = inventory_choices.find_choice(seen.inventory.choices, inventory_choices.BACKUP)
     if ignored and not is_chosen_by_command:
         goal = goal._replace(ignored_backup=ignored.value)
-    return goal
+    has_approver_line = bool(inventory_choices.find_choice(seen.inventory.choices, inventory_choices.APPROVER))
+    return goal._replace(approver_is_ignored=has_approver_line and not goal.accepted_by_person)
 
 
 def _name_other_store_group(seen: PlannerInput) -> str:

@@ -77,6 +77,7 @@ class Goal(t.NamedTuple):
     prepared_after: int = 0  # backups up to this number do not count as a preparation
     start_over: bool = False  # abandon the recovery on the host and start a new one
     accepted_by_person: bool = True  # dsm_accepted_by is set
+    approver_is_ignored: bool = False  # only the inventory sets dsm_accepted_by
     wanted_size: int = 3  # the number of members that a cluster needs to survive the loss of one
     only_if_served: bool = False  # the run is automatic, so it changes nothing unless clients have arrived
     asks_gate: bool = False  # check the gate now, so that no operator approves a redirection that it would refuse

@@ -22,7 +22,7 @@ from .goals.result_rules import check_result
 from .notes import plan_notes
 from .plan_types import ACCEPTED_BY_TOKEN, Goal, Plan, Refusal, Step
 from .rules import remedies
-from .rules.choice_rules import check_backup_choice
+from .rules.choice_rules import check_choices
 from .rules.host_rules import has_the_expected_hostname, is_the_right_host
 from .rules.join_rules import same_release
 from .rules.newer_data import warn_of_newer_data
@@ -146,7 +146,7 @@ def _plan_steps(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
 
     :param only_while_equal: end the plan as soon as the two sites of a move have different numbers of members
     """
-    against_the_goal = [*check_goal(goal, site), *check_backup_choice(goal, site), *goal_can_read_settings(goal, site)]
+    against_the_goal = [*check_goal(goal, site), *check_choices(goal, site), *goal_can_read_settings(goal, site)]
     draft = _PlanDraft(against_the_goal, plan_notes.list_site_notes(goal, site))
     step = choose_next_step(goal, site) if draft.has_steps(goal) else None
     if not step:

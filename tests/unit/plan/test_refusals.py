@@ -331,6 +331,7 @@ TABLE = [
     Row("STORE_UNREADABLE", HARD, "is not responding", REHEARSE, running(store=None, staged=(backup(staged_on="d1"),))),
     Row("NO_BACKUP", HARD, "has no backup", FAIL_OVER, lost(backups=[])),
     Row("NO_BACKUP", DELAY, "expected to decrypt", FAIL_OVER, lost(backups=[backup(opens_on="n1")])),
+    Row("CHOICE_IN_INVENTORY", HARD, "can approve", OPEN._replace(approver_is_ignored=True), lost()),
     Row("CHOICE_IN_INVENTORY", HARD, "only the command", FAIL_OVER._replace(ignored_backup="backup-1"), lost()),
     Row(
         "BACKUP_TIME_INVALID",

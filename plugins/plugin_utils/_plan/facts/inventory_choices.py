@@ -16,6 +16,7 @@ from ....module_utils._base.settings.variables import COMMAND_ONLY
 
 CODE = "CHOICE_IN_INVENTORY"
 BACKUP = "dsm_backup_id"
+APPROVER = "dsm_accepted_by"
 
 
 class InventoryChoice(t.NamedTuple):
@@ -31,6 +32,8 @@ class InventoryChoice(t.NamedTuple):
     def as_reason(self) -> Problem:
         if self.name == BACKUP:
             message = f"the inventory sets {self.name}, so a failover stops until its command chooses a backup"
+        elif self.name == APPROVER:
+            message = f"the inventory sets {self.name}, so a failover admits no clients until its command gives a name"
         else:
             message = f"the inventory sets {self.name}, which has no effect there"
         return Problem(CODE, message, self.remedy)
@@ -56,6 +59,6 @@ def warn_of_inventory_choices(choices: t.Iterable[InventoryChoice]) -> list[str]
     return list(dict.fromkeys(warnings))
 
 
-def find_ignored_backup(choices: t.Iterable[InventoryChoice]) -> InventoryChoice | None:
-    """Return the inventory's ``dsm_backup_id``, if there is one."""
-    return next((choice for choice in choices if choice.name == BACKUP), None)
+def find_choice(choices: t.Iterable[InventoryChoice], name: str) -> InventoryChoice | None:
+    """Return the inventory's line for a variable, if there is one."""
+    return next((choice for choice in choices if choice.name == name), None)

@@ -2,19 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Rules for the choice of a backup, which must hold before any step is planned. No side effects."""
+"""Rules for the choices in a command, which must hold before any step is planned. No side effects."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.output.playbook_commands import build_rerun
+from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_rerun
 from ....module_utils._base.parsers.entered_times import TIME_FORM
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
 from ..facts.backup_requests import asks_for_older_backup, check_backup_request
 from ..facts.goal_facts import is_said_to_be_restored
-from ..facts.inventory_choices import BACKUP
+from ..facts.inventory_choices import APPROVER, BACKUP
 from ..facts.site_facts import serves_clients
 from ..plan_types import Goal, Refusal
 from ..site import Site
@@ -23,9 +23,14 @@ from ..site import Site
 CLOCK_TOLERANCE = 300
 
 
-def check_backup_choice(goal: Goal, site: Site) -> list[Refusal]:
+def check_choices(goal: Goal, site: Site) -> list[Refusal]:
     """Return the refusals of all rules in this file."""
-    rules = (command_chooses_the_backup, restore_point_is_in_the_past, kept_cluster_has_the_chosen_backup)
+    rules = (
+        command_chooses_the_backup,
+        command_names_the_approver,
+        restore_point_is_in_the_past,
+        kept_cluster_has_the_chosen_backup,
+    )
     return [refusal for rule in rules for refusal in rule(goal, site)]
 
 
@@ -52,6 +57,25 @@ def command_chooses_the_backup(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         why = f"the inventory sets {BACKUP}, but only the command can choose a backup"
         remedy = [newest]
     yield Refusal("CHOICE_IN_INVENTORY", BACKUP, why, remedy)
+
+
+def command_names_the_approver(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """If only the inventory names an approver, clients are not admitted.
+
+    The operator expects an approval, and without one the cluster would serve clients but make no backups.
+    """
+    if goal.kind != "open" or not goal.approver_is_ignored:
+        return
+    cluster = site.cluster_on(goal.host)
+    is_approved = cluster is not None and bool(cluster.generation) and site.is_production(cluster)
+    if is_approved and not goal.start_over:
+        return
+    why = (
+        f"the inventory sets {APPROVER}, but only the command can approve a cluster. "
+        "A cluster that is not approved makes no backups"
+    )
+    remedy = Way("to approve the cluster in your name", build_rerun(dsm_accepted_by=YOUR_NAME))
+    yield Refusal("CHOICE_IN_INVENTORY", APPROVER, why, remedy)
 
 
 def restore_point_is_in_the_past(goal: Goal, site: Site) -> t.Iterator[Refusal]:

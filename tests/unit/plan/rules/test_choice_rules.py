@@ -8,7 +8,7 @@ from plan_sites import backup, cases, list_reruns, recovery, site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import BackupChoice, Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.choice_rules import check_backup_choice
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.choice_rules import check_choices
 
 OLD = "00000001-20260101T000000Z"
 
@@ -25,7 +25,7 @@ OLD = "00000001-20260101T000000Z"
 )
 def test_a_restore_point_in_the_future(kind, time, codes):
     goal = Goal(kind, "d1", choice=BackupChoice(before_time=f"1970-01-01T{time}Z"))
-    assert [refusal.code for refusal in check_backup_choice(goal, site(empty="d1", now=0))] == codes
+    assert [refusal.code for refusal in check_choices(goal, site(empty="d1", now=0))] == codes
 
 
 @cases(
@@ -47,5 +47,13 @@ def test_a_backup_in_the_inventory_stops_the_run_before_its_first_step(ignored, 
 def test_a_failover_that_serves_clients_is_finished_without_a_choice():
     serving = site(recovery(was_opened=True), service="d1")
     goal = Goal("open", "d1", ignored_backup=OLD)
-    assert check_backup_choice(goal, serving) == []
-    assert check_backup_choice(goal._replace(start_over=True), serving)
+    assert check_choices(goal, serving) == []
+    assert check_choices(goal._replace(start_over=True), serving)
+
+
+def test_an_approver_in_the_inventory_stops_only_a_run_that_would_approve_a_cluster():
+    goal = Goal("open", "d1", accepted_by_person=False, approver_is_ignored=True)
+    for unapproved in (site(backups=[backup()], empty="d1"), site(recovery())):
+        (refusal,) = check_choices(goal, unapproved)
+        assert refusal.code == "CHOICE_IN_INVENTORY" and list_reruns(refusal) == [{"dsm_accepted_by": "YOUR-NAME"}]
+        assert check_choices(goal._replace(kind="fail_over"), unapproved) == []
