@@ -36,6 +36,7 @@ action_groups:
     - kmsops.fortanix_dsm.delivery_trial
     - kmsops.fortanix_dsm.drill
     - kmsops.fortanix_dsm.evidence
+    - kmsops.fortanix_dsm.goal_check
     - kmsops.fortanix_dsm.ledger
     - kmsops.fortanix_dsm.plan
     - kmsops.fortanix_dsm.recovery_account

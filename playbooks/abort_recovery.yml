@@ -26,3 +26,6 @@
     - name: Wipe the restored cluster and return its nodes to standby
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.abort_recovery
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

@@ -38,3 +38,6 @@
         result: "DECLARED. Production is now the cluster on {{ carry_out_plan.members | join(', ') }}."
       no_log: false
       when: carry_out_plan.reached
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

@@ -37,6 +37,11 @@
           ansible.builtin.set_fact:
             __dsm_expansion_problem: "{{ ansible_failed_result | kmsops.fortanix_dsm._read_step_failure(ansible_failed_task | default({})) }}"
 
+        - name: Leave it to the next play to judge this failure
+          kmsops.fortanix_dsm.goal_check:
+            remaining: ''
+          no_log: false
+
 - name: Check the size of the restored cluster
   hosts: "{{ __dsm_spare_nodes_group }}:{{ __dsm_dr_nodes_group }}"
   strategy: ansible.builtin.linear
@@ -46,3 +51,6 @@
   tasks:
     - name: Fail if the cluster is too small
       ansible.builtin.import_tasks: private/tasks/check_cluster_size.yml
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

@@ -48,3 +48,6 @@
       always:
         - name: Sign this run's events and report, even after a failure
           ansible.builtin.import_tasks: private/tasks/sign_recovery.yml
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

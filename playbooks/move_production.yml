@@ -7,6 +7,7 @@
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
     dsm_needed_variables:
       dsm_address: "{{ __dsm_destination.hosts }}"
+    __dsm_decides_hosts: true
 
 - name: Check the destination of the move
   hosts: localhost:all
@@ -49,3 +50,6 @@
 
     - name: Show the result and sign the events
       ansible.builtin.import_tasks: private/tasks/report_move.yml
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

@@ -42,3 +42,6 @@
     - name: Join the node, take a golden backup, remove and wipe the node
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.dr_node
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

@@ -32,3 +32,6 @@
       always:
         - name: Sign this run's events and report, even after a failure
           ansible.builtin.import_tasks: private/tasks/sign_rehearsal.yml
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

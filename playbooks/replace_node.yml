@@ -9,6 +9,7 @@
     dsm_needed_variables:
       dsm_address: ["{{ __dsm_new_node }}"]
     dsm_runs_on: ["{{ __dsm_new_node }}"]
+    __dsm_decides_hosts: true
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
@@ -24,3 +25,6 @@
     - name: Remove the broken node and join the new one
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.replace_node
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

@@ -38,3 +38,6 @@
         result: "{{ carry_out_plan.answer }}"
       no_log: false
       when: carry_out_plan.answer | length > 0
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

@@ -25,10 +25,12 @@
   tasks:
     - name: Test the node and clean up
       vars:
-        carry_out_goal: {goal: test_node, ended: "{{ __dsm_test_problem is defined }}"}
+        carry_out_goal:
+          goal: test_node
+          ended: "{{ __dsm_test_problem is defined }}"
+          run: "test-{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
         carry_out_hosts: "{{ __dsm_nodes }}"
         carry_out_preflight: {confirm: true, hosts: "{{ __dsm_dr_nodes }}"}
-        __carry_out_run: "test-{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
       block:
         - name: Isolate the node, create and inspect a cluster, then wipe the node
           ansible.builtin.include_role:
@@ -40,3 +42,6 @@
 
     - name: Report the failure, or compare the findings with the assumptions
       ansible.builtin.import_tasks: private/tasks/report_node_test.yml
+
+- name: Check that the run has reached its goal
+  ansible.builtin.import_playbook: private/check_goal.yml

@@ -32,7 +32,9 @@
       no_log: false
       when: __dsm_problems | length > 0
       vars:
-        __dsm_problems: "{{ hostvars.localhost.__dsm_selection.problems | kmsops.fortanix_dsm._from_host + [__dsm_excluded] | selectattr('refuse') | list }}"
+        __dsm_problems: >-
+          {{ hostvars.localhost.__dsm_selection.problems | kmsops.fortanix_dsm._from_host + [__dsm_excluded] | selectattr('refuse') | list
+             + __dsm_decides_hosts | default(false) | kmsops.fortanix_dsm._list_internals_mismatches }}
         __dsm_excluded:
           refuse: "{{ __dsm_on_controller | default(false) and hostvars.localhost.inventory_hostname not in ansible_play_hosts_all }}"
           code: HOST_NOT_IN_LIMIT

@@ -13,15 +13,32 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action.command import ActionModule as CommandAction
 
 from ..module_utils._base.filesystem import text_encoding
-from ..plugin_utils._action import ssh_arguments
+from ..plugin_utils._action import call_registry, ssh_arguments
 
 
 class ActionModule(CommandAction):
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        known = task_vars or {}
+        if denial := call_registry.check_permission(self._task, known, "lenient_command"):
+            return call_registry.build_denial_result(denial)
+        if not self._task.args.pop("is_change", False):
+            return self._run_command(tmp, known)
+        # No plan can observe the effect of a site's command, so the role must not continue after its failure.
+        try:
+            result = self._run_command(tmp, known)
+        except AnsibleError:
+            call_registry.withdraw_permission(known["inventory_hostname"])
+            raise
+        if result.get("failed") or result.get("rc"):
+            call_registry.withdraw_permission(known["inventory_hostname"])
+        return result
+
+    def _run_command(self, tmp: t.Any, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         ssh_arguments.add_ssh_arguments(self._connection, ssh_arguments.KEEP_ALIVE)
         ssh_arguments.allow_time_for_jump_host(self._connection)
         result: dict[str, t.Any] = super().run(tmp, task_vars)

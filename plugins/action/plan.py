@@ -16,6 +16,7 @@ from ..module_utils._base.module import ModuleContext, ModuleOutcome, build_modu
 from ..module_utils._base.problems import Problem
 from ..module_utils._base.reasons import parse_accepted_codes
 from ..modules import plan
+from ..plugin_utils._action import call_registry, permissions
 from ..plugin_utils._action.observation_cache import ObservationCache
 from ..plugin_utils._action.planner_observations import (
     choose_observation_window,
@@ -34,6 +35,8 @@ from ..plugin_utils._plan.planner_input import PlannerInput
 from ..plugin_utils._settings.duration_settings import require_valid_step_durations
 from ..plugin_utils._settings.setting_lookup import Settings
 
+#: A task variable: the run only collects the plan's refusals.
+_IS_NOT_FOLLOWED = "__dsm_plan_is_not_followed"
 _REQUIRED_IF = [("goal", goal, [traits.needs]) for goal, traits in GOAL_TRAITS.items() if traits.needs]
 
 
@@ -70,6 +73,16 @@ def run_planner(context: ModuleContext, seen: PlannerInput) -> ModuleOutcome:
     return ModuleOutcome(False, **build_plan_result(params, seen))
 
 
+def permit_next_step(host: str, params: t.Mapping[str, t.Any], next_step: t.Mapping[str, t.Any]) -> None:
+    """Permit the role call on a host to carry out a plan's next step. Refuse if the call itself has been refused."""
+    begins_clean_up = params["ended"] and not params["after"]
+    call = call_registry.read_call(host).after_plan(next_step.get("name", ""), begins_clean_up)
+    if call.is_withdrawn:
+        refuse_unless_accepted([permissions.explain_denial(call, "no step was planned")], (), "The role has stopped.")
+    call_registry.write_call(host, call)
+    call_registry.write_remaining_work(host, "" if call.is_preview else next_step.get("told", ""))
+
+
 class ActionModule(ActionBase):
     TRANSFERS_FILES = False
     _requires_connection = False
@@ -77,9 +90,10 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
+        known = task_vars or {}
+        is_followed = self._is_followed_by_role(known)
         try:
             params = _validate_options(self._task.args)
-            known = task_vars or {}
             settings = Settings(known, self._templar.template)
             is_first_plan = not params["after"]
             if is_first_plan and params["goal"] != "status":
@@ -97,8 +111,11 @@ class ActionModule(ActionBase):
             typed = self._task.get_variable_manager().extra_vars
             observations = collect_planner_input(context, known, settings, window=window, places=places, typed=typed)
             expect_new_store(observations, params["goal"], known)
-            result.update(build_module_result(run_planner(context, observations), context))
-            if known.get("__dsm_plan_is_not_followed"):
+            planned = build_module_result(run_planner(context, observations), context)
+            if is_followed:
+                permit_next_step(known["inventory_hostname"], params, planned["next"])
+            result.update(planned)
+            if known.get(_IS_NOT_FOLLOWED):
                 result["summary"] = {}
             for after in (result["progress"], result["round"]["after"]):
                 after["window"] = list(window)
@@ -106,4 +123,13 @@ class ActionModule(ActionBase):
             ObservationCache().put("plan", "", result["next"])
         except DsmError as error:
             result.update(error.as_result(), failed=True, changed=False)
+            if is_followed:
+                call_registry.withdraw_permission(known["inventory_hostname"])
         return result
+
+    def _is_followed_by_role(self, task_vars: t.Mapping[str, t.Any]) -> bool:
+        """Return whether a role carries out this plan, instead of only reporting it."""
+        traits = GOAL_TRAITS.get(self._task.args.get("goal"))
+        if traits is None or not traits.is_carried_out or task_vars.get(_IS_NOT_FOLLOWED):
+            return False
+        return call_registry.is_role_task(self._task, task_vars)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Implements the ``refuse`` module: fails the task if any reasons are given."""
+"""Implements the ``refuse`` module: fails the task, and withdraws the role's permission, if reasons are given."""
 
 from __future__ import annotations
 
@@ -11,7 +11,11 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 from ..modules import refuse
+from ..plugin_utils._action import call_registry
 from ..plugin_utils._common.reason_wording import build_refusal_result
+
+#: A task variable: the step is optional, so the next plan decides whether the role continues after a failure.
+STEP_MAY_FAIL = "__dsm_step_may_fail"
 
 
 def build_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
@@ -33,5 +37,11 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
+        known = task_vars or {}
         refused = build_result(self._task.args)
+        if refused["reasons"] and not known.get(STEP_MAY_FAIL):
+            # Ansible applies the result of such a task to every host of the batch.
+            hosts = known["ansible_play_batch"] if self._task.run_once else [known["inventory_hostname"]]
+            for host in hosts:
+                call_registry.withdraw_permission(host)
         return {**result, "changed": False, "failed": bool(refused["reasons"]), **refused}

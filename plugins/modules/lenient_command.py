@@ -12,6 +12,8 @@ version_added: 0.5.0
 description:
   - Runs M(ansible.builtin.command), with the same options and results.
   - Output bytes that are not valid UTF-8 are decoded as Latin-1.
+  - With the additional option C(is_change), a role runs the program only while it may make changes. A failure then
+    withdraws that permission.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
 attributes:

@@ -11,15 +11,20 @@ short_description: (Private) Check how a role is called
 version_added: 0.8.0
 description:
   - Fails if a role is given an option that a variable has replaced. Roles that must not stop print a warning instead.
-  - Also fails if a role that must change one node at a time would run on several hosts at once.
+  - Also fails if the role's arguments are invalid, or if a keyword of the caller would make the role unsafe.
+  - Otherwise, permits this call of the role to make changes until something refuses it.
   - Always runs on the controller.
 options:
   role:
     description: The name of the role, without the name of the collection.
     type: str
     required: true
+  entry_point:
+    description: The task file that the caller has started, without C(.yml).
+    type: str
+    default: main
   only_warn:
-    description: Whether the role continues in any case.
+    description: Whether the role continues in any case, because this entry point changes nothing.
     type: bool
     default: false
 extends_documentation_fragment:
@@ -35,6 +40,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+is_preview:
+  description: Whether C(--check) or the C(check_mode) keyword applies to this call.
+  returned: always
+  type: bool
 msg:
   description: The reasons for the refusal, or the warnings.
   returned: if there are any
@@ -43,7 +52,11 @@ msg:
 
 from ..module_utils._base.module import refuse_without_action, run_module
 
-ARGUMENT_SPEC = {"role": {"type": "str", "required": True}, "only_warn": {"type": "bool", "default": False}}
+ARGUMENT_SPEC = {
+    "role": {"type": "str", "required": True},
+    "entry_point": {"type": "str", "default": "main"},
+    "only_warn": {"type": "bool", "default": False},
+}
 
 
 def main() -> None:

@@ -98,7 +98,7 @@ def test_action_groups_name_modules_that_exist() -> None:
 
 
 def test_the_table_of_the_action_fits_the_options_of_a_module(name: str) -> None:
-    if name in ("plan", "refuse", "role_check", "show"):
+    if name in ("goal_check", "plan", "refuse", "role_check", "show"):
         assert name not in module_table.MODULES
         return
     handling = module_table.MODULES[name]

@@ -147,3 +147,17 @@ def test_a_disaster_time_in_the_inventory_does_not_excuse_old_data(prepared: Gui
 
     played = prepared.play("fail_over", dsm_disaster_at=lost_at, **OPENING)
     assert played.code == 0 and prepared.served_by(), played.output
+
+
+def test_an_approver_in_the_inventory_admits_no_clients(recovered: GuideSite) -> None:
+    recovered.variables["dsm_accepted_by"] = "Ada"
+    stopped = recovered.play("fail_over", dsm_confirm="dr1", dsm_open_service=True)
+    assert stopped.data.codes("error") == ["CHOICE_IN_INVENTORY"], stopped.output
+    assert recovered.world.hosts["dr1"].isolated and not recovered.served_by()
+    assert stopped.command_with("dsm_accepted_by=")
+
+
+def test_a_role_option_in_the_inventory_does_not_turn_a_failover_into_a_rehearsal(recovered: GuideSite) -> None:
+    recovered.variables["dr_restore_drill"] = True
+    played = recovered.play("fail_over", dsm_confirm="dr1")
+    assert played.code == 0 and "inventory sets dr_restore_drill" in played.summary, played.output

@@ -7,7 +7,7 @@
     __dsm_test_problem: "{{ ansible_failed_result | kmsops.fortanix_dsm._read_step_failure(ansible_failed_task | default({})) }}"
 
 - name: Clean up after the failure
-  when: carry_out_plan.done | default([]) | length > 0 or carry_out_created is defined
+  when: carry_out_plan.done | default([]) | length > 0 or carry_out_created | default({}) | length > 0
   block:
     - name: Wipe the node and remove its network isolation
       ansible.builtin.include_role:

@@ -30,6 +30,7 @@
         name: kmsops.fortanix_dsm.evidence
       vars:
         evidence_checksums: "{{ __dsm_page.checksums }}"
+        __evidence_store_may_be_down: true
       when:
         - "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
         - __dsm_page.checksums is defined

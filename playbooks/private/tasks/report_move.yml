@@ -6,7 +6,7 @@
   kmsops.fortanix_dsm.show:
     details: "{{ carry_out_plan.answer }}"
   no_log: false
-  when: __dsm_awaits_approval is not defined
+  when: not __dsm_awaits_approval
 
 - name: Sign this run's events
   ansible.builtin.include_role:

@@ -31,7 +31,7 @@ from .._output import transfer_progress
 from .._output.masked_secrets import mask_secrets
 from .._settings import controller_files, duration_settings
 from .._settings.setting_lookup import Settings
-from . import controller_probe, observation_reuse, ssh_arguments, status_probes
+from . import call_registry, controller_probe, observation_reuse, ssh_arguments, status_probes
 from .module_table import MODULES, ModuleHandling, ModuleKind
 from .observation_cache import MAX_AGE, ObservationCache
 from .read_back import build_read_back_options, forget_node_state, keep_node_state, take_node_state
@@ -89,6 +89,8 @@ class ModuleAction(ActionBase):
         self._module = self._resolve_module()
         self._handling = MODULES[self._module]
         self._host = str(self._task.delegate_to or self._vars.get("inventory_hostname") or "")
+        if denial := call_registry.check_permission(self._task, self._vars, self._module):
+            return {**result, **call_registry.build_denial_result(denial)}
         self._task.args, unclear = duration_settings.convert_duration_options(
             self._task.args, self._vars, self._handling.retention_ages
         )

@@ -17,6 +17,10 @@ except ImportError:
     _mask_registered = None
 
 
+def is_masking_available() -> bool:
+    return _mask_registered is not None
+
+
 def mask_secrets(text: str) -> str:
     """Return the text with secrets masked, as Ansible would print it."""
     return _mask_registered(text) if _mask_registered else text

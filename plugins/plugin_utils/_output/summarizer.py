@@ -43,6 +43,7 @@ ON_CONTROLLER = (
     "assert",
     "debug",
     "fail",
+    "goal_check",
     "group_by",
     "include_role",
     "include_tasks",

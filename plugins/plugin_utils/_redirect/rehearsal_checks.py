@@ -21,9 +21,16 @@ Data = t.Mapping[str, t.Any]
 VARIABLE = "dsm_rehearsal_checks"
 
 
-def validate_rehearsal_checks(steps: t.Any, inventories: t.Sequence[str]) -> list[dict[str, t.Any]]:
-    """Return a preflight check for each reason why a step could not run."""
+def validate_rehearsal_checks(
+    steps: t.Any, inventories: t.Sequence[str], redirection: t.Any = ()
+) -> list[dict[str, t.Any]]:
+    """Return a preflight check for each reason why a step could not run.
+
+    :param redirection: ``dsm_open_service_steps``. The rehearsal's test reports all other problems with them.
+    """
     reasons = _check_steps(steps, inventories) if steps else []
+    of_redirection = task_files.check_task_files("dsm_open_service_steps", redirection, inventories)
+    reasons += [reason for reason in of_redirection if reason.code == "STEPS_END_RUN"]
     return [{**reason.as_dict(), "refuse": True} for reason in reasons]
 
 

@@ -41,6 +41,9 @@ _COPIES_OF_KIT = "site/.task-files.json"
 _OF_CORE = {"ansible.builtin", "ansible.legacy"}
 _BLOCKS = ("block", "rescue", "always")
 _INCLUDE = re.compile(r"(ansible\.(builtin|legacy)\.)?(include|import)_tasks")
+_META = re.compile(r"(ansible\.(builtin|legacy)\.)?meta")
+#: These ``meta`` tasks also skip the remaining steps of the role that includes the file, and its clean-up.
+_ENDING = re.compile(r"\bend_(?:batch|host|play|role)\b")
 #: The argument of an include in the form ``file=NAME``, with or without quotes
 _FILE_ARGUMENT = re.compile(r"""(?:^|\s)file=(?:"([^"]*)"|'([^']*)'|(\S+))""")
 #: Modules of ansible-core that check mode skips
@@ -59,6 +62,8 @@ class TaskFileContents(t.NamedTuple):
     files: list[str]
     #: as its tasks name them
     modules: list[str]
+    #: the name of a file, and a ``meta`` task in it that ends the run early
+    endings: list[tuple[str, str]]
 
 
 def find_task_file(name: t.Any, inventories: t.Iterable[str] = ()) -> str:
@@ -94,17 +99,20 @@ def scan_task_file(path: str) -> TaskFileContents:
     """Read a task file and the files that it includes. Raises :class:`UnusableTaskFileError`."""
     files = [path]
     modules: list[str] = []
+    endings: list[tuple[str, str]] = []
     unread = [path]
     while unread:
         file = unread.pop(0)
         for task in _walk_tasks(load_task_file(file)):
             for module, arguments in _list_actions(task):
                 modules.append(module)
+                if _META.fullmatch(module):
+                    endings += [(file, ending) for ending in _ENDING.findall(str(arguments))]
                 included = _find_included_file(file, arguments) if _INCLUDE.fullmatch(module) else ""
                 if included and included not in files:
                     files.append(included)
                     unread.append(included)
-    return TaskFileContents(files, list(dict.fromkeys(modules)))
+    return TaskFileContents(files, list(dict.fromkeys(modules)), list(dict.fromkeys(endings)))
 
 
 def list_task_actions(path: str) -> list[tuple[str, t.Any]]:
@@ -147,7 +155,9 @@ def _list_actions(task: Data) -> t.Iterator[tuple[str, t.Any]]:
     for key, value in task.items():
         if key in ("action", "local_action"):
             named = value.get("module", "") if isinstance(value, dict) else str(value)
-            yield from ((module, {}) for module in named.split()[:1] if "{{" not in module)
+            for module in named.split()[:1]:
+                if "{{" not in module:
+                    yield module, value if _META.fullmatch(module) else {}
         elif key not in (*Task.fattributes, "async", "<<") and not key.startswith("with_"):
             yield key, value
 
@@ -178,11 +188,11 @@ def check_task_files(variable: str, value: t.Any, inventories: t.Sequence[str]) 
 
 def _check_file(variable: str, path: str, instead: str) -> list[Problem]:
     try:
-        modules = scan_task_file(path).modules
+        contents = scan_task_file(path)
     except UnusableTaskFileError as error:
         return Problems.of("STEPS_INVALID", f"{variable}: {error}", f"specify an Ansible task file, or {instead}")
     missing, removed = [], Problems()
-    for module in modules:
+    for module in contents.modules:
         try:
             if not _is_known_module(module):
                 missing.append(module)
@@ -190,7 +200,13 @@ def _check_file(variable: str, path: str, instead: str) -> list[Problem]:
             said = " ".join(str(error).split()).rstrip(".")
             message = f"{variable}: {os.path.basename(path)} uses {module}, which Ansible rejects: {said}"
             removed.add("STEPS_INVALID", message, "replace that module")
-    return [*removed, *_explain_missing_modules(variable, path, missing)]
+    endings = [_explain_ending(variable, file, ending) for file, ending in contents.endings]
+    return [*removed, *_explain_missing_modules(variable, path, missing), *endings]
+
+
+def _explain_ending(variable: str, path: str, ending: str) -> Problem:
+    message = f"{variable}: {os.path.basename(path)} uses meta: {ending}, which would skip the run's remaining steps"
+    return Problem("STEPS_END_RUN", message, "remove that task, and put the tasks that it skips in a block with when")
 
 
 def _explain_missing_modules(variable: str, path: str, missing: t.Sequence[str]) -> list[Problem]:

@@ -11,13 +11,15 @@ import typing as t
 
 from ...module_utils._base.settings import variables
 from .._plan.facts.inventory_choices import BACKUP, InventoryChoice
-from . import host_variables, value_origins
+from . import host_variables, role_options, value_origins
 
+#: All variables and role options that have no effect in the inventory
+DECISIONS = (*variables.COMMAND_ONLY, *role_options.DECISIONS)
 _OFF = ("0", "false", "no", "off", "n", "f")
 
 
 def list_inventory_decisions(
-    hostvars: t.Any, hosts: t.Iterable[str], names: t.Sequence[str] = variables.COMMAND_ONLY
+    hostvars: t.Any, hosts: t.Iterable[str], names: t.Sequence[str] = DECISIONS
 ) -> list[InventoryChoice]:
     """Return each decision that the inventory sets for any of these hosts, unless it only repeats the default."""
     found = []
@@ -40,14 +42,22 @@ def _is_choice(variable: str, value: str) -> bool:
     text = value.strip().lower()
     if variable == BACKUP:
         return text not in ("", "latest")
-    is_switched_off = variables.BY_NAME[variable].type == "bool" and text in _OFF
-    return bool(text) and not is_switched_off
+    repeats_default = text in _OFF and _is_off_by_default(variable)
+    return bool(text) and not repeats_default
+
+
+def _is_off_by_default(name: str) -> bool:
+    if name in variables.BY_NAME:
+        return variables.BY_NAME[name].type == "bool"
+    return role_options.read_option_spec(name).get("default") is False
 
 
 def _read_text(known: t.Mapping[str, t.Any], name: str) -> str | None:
     """Return a variable as text, which is empty if the variable is not set. Return None if it is unreadable."""
     with contextlib.suppress(*host_variables.FAILURES):
         value = host_variables.evaluate_value(known[name]) if name in known else ""
+        if isinstance(value, bool):
+            return str(value)
         if isinstance(value, list):
             value = ",".join(map(str, value))
         return str(value or "").strip()

@@ -32,6 +32,8 @@ class RoleNeeds(t.NamedTuple):
     changes_node: bool = False
     #: Whether the role changes a cluster's members or their databases, which must happen for one node at a time
     is_serial: bool = False
+    #: Whether the role changes a cluster's configuration
+    configures_cluster: bool = False
     deletes_backups: bool = False
     #: Shipping and reports must continue despite a mistyped option, or a removed option in the inventory.
     must_continue: bool = False
@@ -41,7 +43,7 @@ _SOURCES = "dsm_backup_sources_group"
 _NODES = "dsm_nodes_group"
 ROLE_NEEDS = {
     "abort_recovery": RoleNeeds("follow", changes_node=True),
-    "backup_config": RoleNeeds("refuse"),
+    "backup_config": RoleNeeds("refuse", configures_cluster=True),
     "backup_parts": RoleNeeds("follow"),
     "backup_prune": RoleNeeds("refuse", deletes_backups=True),
     "backup_replicate": RoleNeeds(
@@ -83,3 +85,11 @@ ROLE_NEEDS = {
         "refuse", required=RequiredOption("source_clean_sources", _SOURCES, "dsm_backup_source"), deletes_backups=True
     ),
 }
+
+
+def can_do_harm(role: str) -> bool:
+    """Return whether a role can change a cluster or delete backups. The private role ``carry_out`` can do both."""
+    if role not in ROLE_NEEDS:
+        return True
+    needs = ROLE_NEEDS[role]
+    return needs.changes_node or needs.is_serial or needs.configures_cluster or needs.deletes_backups

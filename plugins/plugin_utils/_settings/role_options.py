@@ -12,7 +12,7 @@ import typing as t
 import jinja2
 from ansible.module_utils.common.yaml import yaml_load
 
-from . import host_variables, setting_lookup, typed_values
+from . import host_variables, setting_lookup, typed_values, value_origins
 
 _ROLES = pathlib.Path(__file__).parents[3] / "roles"
 #: The options that ``carry_out`` takes from the role that calls it, without the name of that role
@@ -21,6 +21,18 @@ OPTIONS_OF_CALLERS = (
     *("staging", "host_key_file", "push_address", "push_port", "push_user"),
     *("forbidden_paths", "isolate_become", "minimum_size"),
     *("backup_wait", "join_timeout", "prove_timeout", "remove_timeout", "timeout"),
+)
+#: The options that make a decision for one run. Like the ``dsm_`` decisions, they have no effect in the inventory.
+DECISIONS = (
+    "backup_config_apply",
+    "backup_replicate_new_cluster",
+    "backup_ship_golden_for",
+    "backup_verify_ids",
+    "backup_verify_report_only",
+    "dr_node_rejoin",
+    "dr_restore_drill",
+    "dr_restore_inventory_outdated",
+    "join_node_accept",
 )
 #: Other roles that restore a backup. The ``dr_restore`` options apply to them, so a rehearsal matches a real recovery.
 _RESTORING = ("open_service", "rehearsal")
@@ -36,17 +48,35 @@ def read_caller_options(context: t.Any, role: str) -> dict[str, t.Any]:
     return {suffixes[name]: value for name, value in host_variables.evaluate_variables(given, given).items()}
 
 
+def read_option_specs(role: str, entry_point: str = "main") -> dict[str, t.Any]:
+    """Return the options that a role declares."""
+    specs = yaml_load((_ROLES / role / "meta/argument_specs.yml").read_bytes())["argument_specs"]
+    return dict(specs[entry_point].get("options", {}))
+
+
+def read_option_spec(name: str) -> dict[str, t.Any]:
+    """Return the declaration of one option, whose name begins with its role's name."""
+    role = next(path.name for path in _ROLES.iterdir() if name.startswith(f"{path.name}_"))
+    return dict(read_option_specs(role)[name])
+
+
 @setting_lookup.reads_undefined
 @jinja2.pass_context
-def read_typed_option(context: t.Any, name: str) -> int | float | bool:
-    """Convert a numeric or boolean role option to its declared type: ``'dr_node_rejoin' | ..._option``.
+def read_typed_option(context: t.Any, name: str, default: object = None) -> t.Any:
+    """Return a role option, as in ``'dr_node_rejoin' | ..._option``. A decision in the inventory counts as unset.
 
-    Ansible validates role options, but does not convert them.
+    Numbers and booleans are converted to their declared type, because Ansible only validates them.
+
+    :param default: replaces the declared default, if that depends on the run
     """
-    role = next(path for path in _ROLES.iterdir() if name.startswith(f"{path.name}_"))
-    declared = yaml_load((role / "meta/argument_specs.yml").read_bytes())["argument_specs"]["main"]["options"][name]
-    value = context.get(name)
+    declared = read_option_spec(name)
+    is_ignored = name in DECISIONS and value_origins.task_has_inventory_value(
+        context["hostvars"], context["inventory_hostname"], name
+    )
+    value = None if is_ignored else context.get(name)
     if value is None:
-        value = declared.get("default", 0)
+        value = declared.get("default", 0) if default is None else default
+    if declared["type"] not in typed_values.TYPES:
+        return value
     with setting_lookup.refuse_in_template():
         return typed_values.parse_typed_value(name, declared["type"], value)

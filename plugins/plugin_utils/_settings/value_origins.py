@@ -5,52 +5,106 @@
 """Determines whether a variable's value comes from the inventory, or from ``-e`` or the playbook.
 
 Ansible merges all sources of a variable and has no public interface that reports the origin of a value. This is the
-only file that uses its private attributes to tell the sources apart.
+only file that uses its private attributes to tell the sources apart. If they are not as expected, every value in
+``hostvars`` counts as a line in the inventory, so no decision takes effect. ``ansible_internals.py`` then stops the
+runs that need one.
 """
 
 from __future__ import annotations
 
 import contextlib
 import functools
+import importlib
 import typing as t
-
-from ansible.executor.process import worker
-from ansible.vars.hostvars import HostVars
-from ansible.vars.manager import VariableManager
 
 from ...module_utils._base.settings.variables import COMMAND_ONLY
 from . import host_variables
 
 Variables = t.Mapping[str, t.Any]
+#: What Python raises if a private module, attribute or parameter has been renamed
+_CHANGED = (ImportError, AttributeError, TypeError)
+
+
+class _Sources(t.NamedTuple):
+    """Ansible's separate sources of variables."""
+
+    manager: t.Any
+    inventory: t.Any
+    loader: t.Any
+    extra_vars: Variables
+    #: By host: the results of ``set_fact`` and ``register``, and of ``include_vars``
+    facts: t.Mapping[str, Variables]
+    included: t.Mapping[str, Variables]
+
+
+def _find_sources(hostvars: t.Any) -> _Sources | None:
+    """Return the sources behind ``hostvars``, or None if Ansible does not keep them where the tested releases do."""
+    with contextlib.suppress(*_CHANGED):
+        if isinstance(hostvars, importlib.import_module("ansible.vars.hostvars").HostVars):
+            manager = hostvars._variable_manager
+            return _Sources(
+                manager,
+                hostvars._inventory,
+                hostvars._loader,
+                manager.extra_vars,
+                manager._nonpersistent_fact_cache,
+                manager._vars_cache,
+            )
+    return None
+
+
+def _find_running_task() -> t.Any:
+    """Return the task of this worker process, or None. The main process has none."""
+    with contextlib.suppress(*_CHANGED):
+        return importlib.import_module("ansible.executor.process.worker").current_worker._task
+    return None
+
+
+def _build_inventory_hostvars(hostvars: t.Any) -> t.Mapping[str, Variables] | None:
+    """Return a second ``hostvars`` without facts and ``-e`` values, or None if Ansible does not allow that."""
+    sources = _find_sources(hostvars)
+    if sources is None:
+        return None
+    with contextlib.suppress(*_CHANGED):
+        manager = type(sources.manager)(loader=sources.loader, inventory=sources.inventory)
+        manager._extra_vars = {}
+        if not manager.extra_vars:
+            without_run = type(hostvars)(inventory=sources.inventory, variable_manager=manager, loader=sources.loader)
+            return t.cast(t.Mapping[str, Variables], without_run)
+    return None
+
+
+def are_origins_known(hostvars: t.Any) -> bool:
+    """Return whether this file can tell all sources of the running task's variables apart."""
+    return _build_inventory_hostvars(hostvars) is not None and _find_running_task() is not None
 
 
 def read_inventory_variables(hostvars: t.Any, host: str) -> Variables:
-    """Return a host's inventory variables. ``hostvars`` also contains facts and ``-e`` values, which may hide them."""
-    manager = VariableManager(loader=hostvars._loader, inventory=hostvars._inventory)
-    manager._extra_vars = {}
-    without_run = HostVars(inventory=hostvars._inventory, variable_manager=manager, loader=hostvars._loader)
-    return t.cast(Variables, without_run[host])
+    """Return a host's inventory variables. ``hostvars`` also contains facts and ``-e`` values, which may hide them.
 
-
-def is_typed(hostvars: t.Any, name: str) -> bool:
-    """Return whether a variable was given with ``-e``. AWX passes its own variables and survey answers in this way."""
-    return isinstance(hostvars, HostVars) and name in hostvars._variable_manager.extra_vars
+    The result is only used for reports, and is empty if the origins are unknown.
+    """
+    without_run = _build_inventory_hostvars(hostvars)
+    return {} if without_run is None else without_run[host]
 
 
 def list_typed_names(hostvars: t.Any) -> list[str]:
-    """Return the names of all variables that were given with ``-e``."""
-    return [str(name) for name in hostvars._variable_manager.extra_vars]
+    """Return the names of the variables that were given with ``-e``, which includes AWX's own and survey answers."""
+    sources = _find_sources(hostvars)
+    return [] if sources is None else [str(name) for name in sources.extra_vars]
 
 
 def is_inventory_value(hostvars: t.Any, host: str, name: str) -> bool:
-    """Return whether ``hostvars[host][name]`` comes from the inventory."""
-    if not isinstance(hostvars, HostVars) or is_typed(hostvars, name):
-        return False
+    """Return whether ``hostvars[host][name]`` comes from the inventory, or may do so."""
     if host not in hostvars or name not in hostvars[host]:
         return False
-    manager = hostvars._variable_manager
-    is_fact = name in manager._nonpersistent_fact_cache.get(host, ())
-    is_included = name in manager._vars_cache.get(host, ())
+    sources = _find_sources(hostvars)
+    if sources is None:
+        return True
+    if name in sources.extra_vars:
+        return False
+    is_fact = name in sources.facts.get(host, ())
+    is_included = name in sources.included.get(host, ())
     return not is_fact and not is_included
 
 
@@ -61,15 +115,15 @@ def task_has_inventory_value(hostvars: t.Any, host: str, name: str) -> bool:
 
 def is_set_by_playbook(hostvars: t.Any, host: str, name: str) -> bool:
     """Return whether the play, a role call or the task overrides a host's variable, even with the same value."""
-    if worker.current_worker is None or not isinstance(hostvars, HostVars):
+    sources = _find_sources(hostvars)
+    task = _find_running_task()
+    if sources is None or task is None:
         return False
-    task = worker.current_worker._task
-    manager = hostvars._variable_manager
-    of_playbook = _read_playbook_variables(manager, task)
+    of_playbook = _read_playbook_variables(sources.manager, task)
     if name not in of_playbook:
         return False
     # The playbook's value may be a role default, over which the inventory takes precedence.
-    of_task = manager.get_vars(play=task.get_play(), task=task, host=hostvars._inventory.get_host(host))
+    of_task = sources.manager.get_vars(play=task.get_play(), task=task, host=sources.inventory.get_host(host))
     with contextlib.suppress(*host_variables.FAILURES):
         return bool(of_playbook[name] == of_task[name])
     return False
@@ -77,13 +131,15 @@ def is_set_by_playbook(hostvars: t.Any, host: str, name: str) -> bool:
 
 def list_playbook_names(hostvars: t.Any) -> list[str]:
     """Return the names of the running task's variables that belong to no host, such as those of its play."""
-    if worker.current_worker is None or not isinstance(hostvars, HostVars):
+    sources = _find_sources(hostvars)
+    task = _find_running_task()
+    if sources is None or task is None:
         return []
-    return [str(name) for name in _read_playbook_variables(hostvars._variable_manager, worker.current_worker._task)]
+    return [str(name) for name in _read_playbook_variables(sources.manager, task)]
 
 
 @functools.lru_cache(maxsize=1)
-def _read_playbook_variables(manager: VariableManager, task: t.Any) -> Variables:
+def _read_playbook_variables(manager: t.Any, task: t.Any) -> Variables:
     return t.cast(Variables, manager.get_vars(play=task.get_play(), task=task))
 
 

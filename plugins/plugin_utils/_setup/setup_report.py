@@ -43,6 +43,7 @@ from .._settings import (
     inventory_lines,
     removed_options,
     schedule_targets,
+    tested_releases,
 )
 from .._shipping import store_routes
 from . import config_selection, recovery_account
@@ -184,6 +185,7 @@ def build_setup_report(
     scp_notes, scp_risks = _judge_scp_protocol(setup, known)
     notes += scp_notes
     notes += host_text.list_unpatched_ansible_notes()
+    notes += tested_releases.list_untested_ansible_notes()
     reasons = [
         *_check_inventory(hostvars, groups, setup.names),
         *_check_groups(setup),

@@ -30,5 +30,5 @@ argument_specs:
         description:
           - Whether to apply the modified file to the cluster. Applying the file replaces the cluster's configuration, so enable this option on
             only one node.
-          - By default, only the first host of the batch applies its file.
+          - By default, only the first host that runs the role in each batch applies its file.
         type: bool

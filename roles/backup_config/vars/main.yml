@@ -11,4 +11,7 @@ __backup_config_sources: "{{ groups[__backup_config_sources_group] | default([])
 __backup_config_codes: >-
   {{ [__backup_config_accept] | select | flatten(levels=1)
      + 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._list_codes_to_accept(__backup_config_sources) }}
-__backup_config_nodes: "{{ 'nodes' | kmsops.fortanix_dsm._site if inventory_hostname in 'nodes' | kmsops.fortanix_dsm._site else ansible_play_batch }}"
+__backup_config_nodes: "{{ 'nodes' | kmsops.fortanix_dsm._site if inventory_hostname in 'nodes' | kmsops.fortanix_dsm._site else __backup_config_hosts }}"
+__backup_config_hosts: "{{ ansible_play_batch | kmsops.fortanix_dsm._list_calling_hosts }}"
+__backup_config_is_first: "{{ not 'backup_config' | kmsops.fortanix_dsm._is_called_directly or inventory_hostname == __backup_config_hosts | first }}"
+__backup_config_applies: "{{ 'backup_config_apply' | kmsops.fortanix_dsm._option(__backup_config_is_first) }}"

@@ -1,60 +1,66 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Check how the role is called
-  kmsops.fortanix_dsm.role_check:
-    role: backup_replicate
-  no_log: false
+- name: Replicate backups to a second store and repair damaged copies
+  # The caller's keywords must not cancel a refusal.
+  ignore_errors: false
+  ignore_unreachable: false
+  block:
+    - name: Check how the role is called
+      kmsops.fortanix_dsm.role_check:
+        role: backup_replicate
+      no_log: false
+      register: __dsm_call
 
-- name: Check the inventory, unless a playbook of the collection has done so
-  ansible.builtin.include_role:
-    name: kmsops.fortanix_dsm.site_check
-    rolespec_validate: false
-  vars:
-    site_check_role: backup_replicate
-  when: "'backup_replicate' | kmsops.fortanix_dsm._is_called_directly"
+    - name: Check the inventory, unless a playbook of the collection has done so
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.site_check
+        rolespec_validate: false
+      vars:
+        site_check_role: backup_replicate
+      when: "'backup_replicate' | kmsops.fortanix_dsm._is_called_directly"
 
-- name: Fail if the bandwidth limit is invalid
-  kmsops.fortanix_dsm.refuse:
-    reasons: "{{ __backup_replicate_limit_problems }}"
-  no_log: false
-  when: __backup_replicate_limit_problems | length > 0
+    - name: Fail if the bandwidth limit is invalid
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __backup_replicate_limit_problems }}"
+      no_log: false
+      when: __backup_replicate_limit_problems | length > 0
 
-- name: Replicate backups from the other store and repair damaged copies
-  kmsops.fortanix_dsm.backup_replicate:
-    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
-    state: "{{ 'dsm_replicate_state' | kmsops.fortanix_dsm._setting }}"
-    cluster_id: "{{ (__backup_replicate_cluster_id | length > 0) | ternary(__backup_replicate_cluster_id, omit) }}"
-    new_cluster: "{{ backup_replicate_new_cluster }}"
-    other:
-      name: "{{ backup_replicate_other.name | default(omit) }}"
-      host: "{{ backup_replicate_other.address | default(omit) }}"
-      port: "{{ backup_replicate_other.port | default(omit) }}"
-      user: "{{ backup_replicate_other.user | default(omit) }}"
-      path: "{{ backup_replicate_other.path }}"
-      key_file: "{{ 'dsm_store_key_file' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
-      known_hosts: "{{ backup_replicate_known_hosts }}"
-    workers: "{{ backup_replicate_workers }}"
-    rate_limit: "{{ __backup_replicate_limit | kmsops.fortanix_dsm._parse_bandwidth_limit | default(omit, true) }}"
-    store_group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
-    if_locked: queue
-    accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
-    run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
-  delegate_to: "{{ backup_replicate_store }}"
-  vars:
-    ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
-  # In check mode, the result cannot be predicted if the store is not set up yet.
-  when: >-
-    not (ansible_check_mode and (hostvars[backup_replicate_store].backup_store_plan | default([])) | length > 0)
-  register: __backup_replicate_result
+    - name: Replicate backups from the other store and repair damaged copies
+      kmsops.fortanix_dsm.backup_replicate:
+        store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
+        state: "{{ 'dsm_replicate_state' | kmsops.fortanix_dsm._setting }}"
+        cluster_id: "{{ (__backup_replicate_cluster_id | length > 0) | ternary(__backup_replicate_cluster_id, omit) }}"
+        new_cluster: "{{ 'backup_replicate_new_cluster' | kmsops.fortanix_dsm._option }}"
+        other:
+          name: "{{ backup_replicate_other.name | default(omit) }}"
+          host: "{{ backup_replicate_other.address | default(omit) }}"
+          port: "{{ backup_replicate_other.port | default(omit) }}"
+          user: "{{ backup_replicate_other.user | default(omit) }}"
+          path: "{{ backup_replicate_other.path }}"
+          key_file: "{{ 'dsm_store_key_file' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
+          known_hosts: "{{ backup_replicate_known_hosts }}"
+        workers: "{{ backup_replicate_workers }}"
+        rate_limit: "{{ __backup_replicate_limit | kmsops.fortanix_dsm._parse_bandwidth_limit | default(omit, true) }}"
+        store_group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
+        if_locked: queue
+        accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
+        run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
+      delegate_to: "{{ backup_replicate_store }}"
+      vars:
+        ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
+      # In check mode, the result cannot be predicted if the store is not set up yet.
+      when: >-
+        not (__dsm_call.is_preview and (hostvars[backup_replicate_store].backup_store_plan | default([])) | length > 0)
+      register: __backup_replicate_result
 
-- name: Show the replicated backups and each site's newest backup
-  kmsops.fortanix_dsm.show:
-    result: "{{ [] if ansible_check_mode else 'Replication to ' ~ backup_replicate_store ~ ' has finished.' }}"
-    backups: "{{ __backup_replicate_result | kmsops.fortanix_dsm._format_replication_report }}"
-  no_log: false
-  when: __backup_replicate_result is not skipped
+    - name: Show the replicated backups and each site's newest backup
+      kmsops.fortanix_dsm.show:
+        result: "{{ [] if __dsm_call.is_preview else 'Replication to ' ~ backup_replicate_store ~ ' has finished.' }}"
+        backups: "{{ __backup_replicate_result | kmsops.fortanix_dsm._format_replication_report }}"
+      no_log: false
+      when: __backup_replicate_result is not skipped
 
-- name: Return the newest backup of each site
-  ansible.builtin.set_fact:
-    backup_replicate_sites: "{{ __backup_replicate_result.sites | default([]) }}"
+    - name: Return the newest backup of each site
+      ansible.builtin.set_fact:
+        backup_replicate_sites: "{{ __backup_replicate_result.sites | default([]) }}"

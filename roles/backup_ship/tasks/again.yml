@@ -26,6 +26,6 @@
 
 - name: Take, ship and verify another backup
   ansible.builtin.include_tasks:
-    file: main.yml
+    file: ship.yml
   vars:
     __backup_ship_is_repeated: true

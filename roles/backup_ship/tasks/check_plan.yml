@@ -13,4 +13,4 @@
   kmsops.fortanix_dsm.show:
     plan: "{{ __dsm_planned.lines }}"
   no_log: false
-  when: ansible_check_mode and __dsm_planned.steps | length > 0
+  when: __dsm_call.is_preview and __dsm_planned.steps | length > 0

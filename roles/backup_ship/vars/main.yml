@@ -43,12 +43,12 @@ __backup_ship_hashing: >-
        backup_ship_sources, __backup_ship_from.managed, __backup_ship_hashed.results | default([])) }}
 # In check mode, the result cannot be predicted if the real run would first set up the store or start a backup.
 __backup_ship_ahead: >-
-  {{ ansible_check_mode and (__backup_ship_now | bool
+  {{ __dsm_call.is_preview and (__backup_ship_now | bool
      or (hostvars[backup_ship_store].backup_store_plan | default([]) | kmsops.fortanix_dsm._from_host
          | difference(['no_drop_box', 'timers', 'no_timers'])) | length > 0) }}
 __backup_ship_report: >-
   {{ __backup_ship_result | kmsops.fortanix_dsm._build_shipment_report(
-       backup_ship_golden_for, __backup_ship_started.snapshot_started | default(''), __backup_ship_seen.version | default(''),
+       __backup_ship_golden_for, __backup_ship_started.snapshot_started | default(''), __backup_ship_seen.version | default(''),
        __backup_ship_around.nodes | default({}), __backup_ship_hash_problems | default([])) }}
 # Two backups resolve any doubt about which cluster made them. A scheduled start in between can invalidate up to two more.
 __backup_ship_most_attempts: 4
@@ -57,6 +57,7 @@ __backup_ship_limit: "{{ 'dsm_bandwidth_limit' | kmsops.fortanix_dsm._setting(ba
 __backup_ship_limit_problems: "{{ {'dsm_bandwidth_limit': __backup_ship_limit} | kmsops.fortanix_dsm._check_variable_values }}"
 # Never wait for the store's lock while clients are waiting for a failover. A timer job has no members to query.
 __backup_ship_is_urgent: "{{ __backup_ship_before_failover | default(false) or (__backup_ship_members | length > 0 and witnesses_member | length == 0) }}"
-__backup_ship_may_wait: "{{ not (__backup_ship_is_urgent | bool or ansible_check_mode) }}"
+__backup_ship_may_wait: "{{ not (__backup_ship_is_urgent | bool or __dsm_call.is_preview) }}"
 # A backup started by this run waits for the lock even if a scheduled shipment is already queued.
 __backup_ship_way_to_wait: "{{ __backup_ship_now | bool | ternary('wait', 'queue') }}"
+__backup_ship_golden_for: "{{ 'backup_ship_golden_for' | kmsops.fortanix_dsm._option }}"

@@ -18,4 +18,6 @@
 
 - name: Continue with the new plan
   ansible.builtin.include_tasks: next_round.yml
-  when: carry_out_plan.round.files | length > 0
+  when:
+    - carry_out_plan.round.files | length > 0
+    - inventory_hostname | kmsops.fortanix_dsm._may_change

@@ -9,13 +9,18 @@
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     id: "{{ carry_out_reported.drill.id }}"
     state: redirected
-    problem: "{{ __carry_out_trial_record | default('the run ended during the test, perhaps because a host was unreachable.') }}"
+    problem: "{{ __carry_out_trial_record }}"
     findings:
       warnings: "{{ __carry_out_all_findings.warnings | kmsops.fortanix_dsm._format_reasons }}"
       untried: "{{ __carry_out_all_findings.untried }}"
       ttl: "{{ __carry_out_all_findings.ttl }}"
       checksums: "{{ carry_out_plan.around.redirections }}"
   delegate_to: "{{ __carry_out_store_host }}"
+
+- name: Note that the test has begun, in case a task file ends the play
+  kmsops.fortanix_dsm.goal_check:
+    remaining: Finish the test of client redirection
+  no_log: false
 
 - name: Test the redirection without moving any clients
   block:
@@ -63,6 +68,11 @@
         __carry_out_trial_fixes: "{{ __carry_out_task_fixes }}"
         # A task's output may contain secrets, and records are shared.
         __carry_out_trial_record: "the task '{{ (ansible_failed_task | default({})).name | default('without a name', true) }}' has failed"
+
+- name: Note that the test has finished
+  kmsops.fortanix_dsm.goal_check:
+    remaining: ''
+  no_log: false
 
 - name: Record whether the redirection would work
   kmsops.fortanix_dsm.drill: *record

@@ -23,4 +23,5 @@ __cluster_status_own: "{{ {'dsm_api_host' | kmsops.fortanix_dsm._setting: __clus
 # Other hosts that have responded in this run. They send no health checks, but show that the controller is online.
 __cluster_status_bystanders: "{{ dict(__cluster_status_responding | default([]) | product([{'endpoints': []}])) }}"
 __cluster_status_others: >-
-  {{ dict(ansible_play_hosts_all | zip(ansible_play_hosts_all | map('extract', hostvars, '__cluster_status_again'))) | kmsops.fortanix_dsm._from_host }}
+  {{ dict(__cluster_status_hosts | zip(__cluster_status_hosts | map('extract', hostvars, '__cluster_status_again'))) | kmsops.fortanix_dsm._from_host }}
+__cluster_status_hosts: "{{ ansible_play_hosts_all | kmsops.fortanix_dsm._list_calling_hosts }}"

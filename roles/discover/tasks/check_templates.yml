@@ -1,52 +1,57 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Check how the role is called
-  kmsops.fortanix_dsm.role_check:
-    role: discover
-  no_log: false
+- name: Check the site's commands
+  # The caller's keywords must not cancel a refusal.
+  ignore_errors: false
+  ignore_unreachable: false
+  block:
+    - name: Check how the role is called
+      kmsops.fortanix_dsm.role_check:
+        role: discover
+      no_log: false
 
-- name: Check the programs that run on this host
-  ansible.builtin.command:
-    argv: [sh, -c, command -v -- "$1", sh, "{{ __discover_program }}"]
-    stdin: ''
-  changed_when: false
-  failed_when: false
-  check_mode: false
-  loop: "{{ __discover_commands.here }}"
-  loop_control:
-    loop_var: __discover_program
-  register: __discover_local
+    - name: Check the programs that run on this host
+      ansible.builtin.command:
+        argv: [sh, -c, command -v -- "$1", sh, "{{ __discover_program }}"]
+        stdin: ''
+      changed_when: false
+      failed_when: false
+      check_mode: false
+      loop: "{{ __discover_commands.here }}"
+      loop_control:
+        loop_var: __discover_program
+      register: __discover_local
 
-- name: Check the programs that isolate nodes and redirect clients
-  ansible.builtin.command:
-    argv: [sh, -c, command -v -- "$1", sh, "{{ __discover_program }}"]
-    stdin: ''
-  delegate_to: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}"
-  become: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
-  vars: {ansible_become: null}
-  run_once: true
-  changed_when: false
-  failed_when: false
-  check_mode: false
-  loop: "{{ __discover_commands.controller }}"
-  loop_control:
-    loop_var: __discover_program
-  register: __discover_controller
+    - name: Check the programs that isolate nodes and redirect clients
+      ansible.builtin.command:
+        argv: [sh, -c, command -v -- "$1", sh, "{{ __discover_program }}"]
+        stdin: ''
+      delegate_to: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}"
+      become: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
+      vars: {ansible_become: null}
+      run_once: true
+      changed_when: false
+      failed_when: false
+      check_mode: false
+      loop: "{{ __discover_commands.controller }}"
+      loop_control:
+        loop_var: __discover_program
+      register: __discover_controller
 
-- name: Show the commands that only later steps need
-  kmsops.fortanix_dsm.show:
-    warning: "{{ __discover_commands.for_later }}"
-  no_log: false
-  when: __discover_commands.for_later | length > 0
+    - name: Show the commands that only later steps need
+      kmsops.fortanix_dsm.show:
+        warning: "{{ __discover_commands.for_later }}"
+      no_log: false
+      when: __discover_commands.for_later | length > 0
 
-- name: Fail if a command is invalid
-  kmsops.fortanix_dsm.refuse:
-    reasons: "{{ __discover_commands.blocking }}"
-  no_log: false
-  when: __discover_commands.blocking | length > 0
+    - name: Fail if a command is invalid
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __discover_commands.blocking }}"
+      no_log: false
+      when: __discover_commands.blocking | length > 0
 
-- name: Show the result
-  kmsops.fortanix_dsm.show:
-    result: "{{ inventory_hostname }}: all programs exist, and all placeholders are valid."
-  no_log: false
+    - name: Show the result
+      kmsops.fortanix_dsm.show:
+        result: "{{ inventory_hostname }}: all programs exist, and all placeholders are valid."
+      no_log: false

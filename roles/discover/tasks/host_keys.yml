@@ -18,7 +18,7 @@
   kmsops.fortanix_dsm.lenient_command: *read
   delegate_to: "{{ __discover_other }}"
   run_once: true
-  loop: "{{ (__discover_written.others + __discover_more_hosts | default([])) | difference(ansible_play_hosts_all + ['localhost']) | sort }}"
+  loop: "{{ (__discover_written.others + __discover_more_hosts | default([])) | difference(__discover_hosts + ['localhost']) | sort }}"
   loop_control:
     loop_var: __discover_other
   become: "{{ __discover_other | kmsops.fortanix_dsm._become(hostvars) }}"
@@ -57,7 +57,7 @@
       ansible.builtin.set_fact:
         __discover_keys: >-
           {{ hostvars | kmsops.fortanix_dsm._build_known_hosts_file(
-               ansible_play_hosts_all, __discover_other_keys.results | default([]), __discover_known_keys, __discover_keys_path,
+               __discover_hosts, __discover_other_keys.results | default([]), __discover_known_keys, __discover_keys_path,
                'dsm_accept' | kmsops.fortanix_dsm._setting) }}
 
     - name: Create the directory for the known keys  # noqa: risky-file-permissions
@@ -76,7 +76,7 @@
       when:
         - __discover_keys.differs
         # In check mode, the directory may not exist yet.
-        - not ansible_check_mode or __discover_keys_directory is not changed
+        - not __dsm_call.is_preview or __discover_keys_directory is not changed
 
     - name: Show the hosts whose key does not match the known keys
       kmsops.fortanix_dsm.show:

@@ -43,7 +43,7 @@
   run_once: true
   vars:
     __discover_written_cfg: >-
-      {{ ansible_check_mode | ternary('Would write', 'Wrote') }} ansible.cfg: playbooks run from this directory will show steps. Add -v to see all tasks.
+      {{ __dsm_call.is_preview | ternary('Would write', 'Wrote') }} ansible.cfg: playbooks run from this directory will show steps. Add -v to see all tasks.
     __discover_line_for_cfg:
       - "To see steps instead of tasks, add this under [defaults] in {{ ansible_config_file | default('your ansible.cfg', true) }}:"
       - "stdout_callback = kmsops.fortanix_dsm.steps"

@@ -45,7 +45,8 @@ __discover_keys_path: "{{ __discover_written.directory }}/group_vars/known_hosts
 # The results of all hosts, and the inventory that is generated from them.
 __discover_found: >-
   {{ hostvars | kmsops.fortanix_dsm._plan_inventory_files(
-       ansible_play_hosts_all, discover_groups, __discover_config_path, others=__discover_others.results | default([]),
+       __discover_hosts, discover_groups, __discover_config_path, others=__discover_others.results | default([]),
        appliance=__discover_appliance.block, gaps=__discover_appliance.gaps,
        directory=__discover_directory, output=__discover_output_path, present=__discover_texts.results | default([]),
        production=__discover_production_hosts, outdated=discover_inventory_outdated, host=__discover_files_host, wanted=discover_new_groups) }}
+__discover_hosts: "{{ ansible_play_hosts_all | kmsops.fortanix_dsm._list_calling_hosts }}"

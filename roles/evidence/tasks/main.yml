@@ -1,52 +1,59 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Check how the role is called
-  kmsops.fortanix_dsm.role_check:
-    role: evidence
-  no_log: false
-
 - name: Sign the event log and reports
-  when: "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
+  # The caller's keywords must not cancel a refusal.
+  ignore_errors: false
+  ignore_unreachable: "{{ __evidence_store_may_be_down | default(false) }}"
+  any_errors_fatal: false
   block:
-    - name: Prepare the statement to sign
-      kmsops.fortanix_dsm.evidence:
-        store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(evidence_store) }}"
-        cluster_id: "{{ (__evidence_cluster_id | length > 0) | ternary(__evidence_cluster_id, omit) }}"
-        # The head of the event log at the start of the run. Later events belong to this run. If it is unknown, none do.
-        began: "{{ ('head' in __evidence_log) | ternary(__evidence_log.head | default({}, true), omit) }}"
-        reports: "{{ evidence_reports }}"
-        checksums: "{{ evidence_checksums }}"
-      delegate_to: "{{ evidence_store }}"
-      vars:
-        __evidence_log: "{{ (hostvars.localhost | default({})).__dsm_event_log | default({}) | kmsops.fortanix_dsm._from_host }}"
-      register: __evidence_found
-
-    - name: Sign the statement on the controller
-      kmsops.fortanix_dsm.evidence:
-        state: signed
-        key: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting }}"
-        statement: "{{ __evidence_found.statement }}"
-      delegate_to: localhost
-      become: false
-      vars: {ansible_become: null}
-      when: __evidence_found.statement | default({}) | length > 0
-      register: __evidence_signed
-
-    - name: Store the signature
-      kmsops.fortanix_dsm.evidence:
-        state: kept
-        store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(evidence_store) }}"
-        cluster_id: "{{ (__evidence_cluster_id | length > 0) | ternary(__evidence_cluster_id, omit) }}"
-        statement: "{{ __evidence_signed.statement }}"
-        signature: "{{ __evidence_signed.signature }}"
-      delegate_to: "{{ evidence_store }}"
-      when: __evidence_signed.signature is defined
-
-  rescue:
-    - name: Fail if a signature is required
-      kmsops.fortanix_dsm.refuse:
-        after: ["{{ ansible_failed_result | kmsops.fortanix_dsm._build_failure_result }}"]
-        is_refusal: false
+    - name: Check how the role is called
+      kmsops.fortanix_dsm.role_check:
+        role: evidence
       no_log: false
-      when: "'evidence_required' | kmsops.fortanix_dsm._option"
+      register: __dsm_call
+
+    - name: Sign the event log and reports
+      when: "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
+      block:
+        - name: Prepare the statement to sign
+          kmsops.fortanix_dsm.evidence:
+            store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(evidence_store) }}"
+            cluster_id: "{{ (__evidence_cluster_id | length > 0) | ternary(__evidence_cluster_id, omit) }}"
+            # The head of the event log at the start of the run. Later events belong to this run. If it is unknown, none do.
+            began: "{{ ('head' in __evidence_log) | ternary(__evidence_log.head | default({}, true), omit) }}"
+            reports: "{{ evidence_reports }}"
+            checksums: "{{ evidence_checksums }}"
+          delegate_to: "{{ evidence_store }}"
+          vars:
+            __evidence_log: "{{ (hostvars.localhost | default({})).__dsm_event_log | default({}) | kmsops.fortanix_dsm._from_host }}"
+          register: __evidence_found
+
+        - name: Sign the statement on the controller
+          kmsops.fortanix_dsm.evidence:
+            state: signed
+            key: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting }}"
+            statement: "{{ __evidence_found.statement }}"
+          delegate_to: localhost
+          become: false
+          vars: {ansible_become: null}
+          when: __evidence_found.statement | default({}) | length > 0
+          register: __evidence_signed
+
+        - name: Store the signature
+          kmsops.fortanix_dsm.evidence:
+            state: kept
+            store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(evidence_store) }}"
+            cluster_id: "{{ (__evidence_cluster_id | length > 0) | ternary(__evidence_cluster_id, omit) }}"
+            statement: "{{ __evidence_signed.statement }}"
+            signature: "{{ __evidence_signed.signature }}"
+          delegate_to: "{{ evidence_store }}"
+          when: __evidence_signed.signature is defined
+
+      rescue:
+        - name: Fail if a signature is required
+          kmsops.fortanix_dsm.refuse:
+            after: ["{{ ansible_failed_result | kmsops.fortanix_dsm._build_failure_result }}"]
+            is_refusal: false
+          no_log: false
+          when: "'evidence_required' | kmsops.fortanix_dsm._option"

@@ -17,7 +17,7 @@
     own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
     cluster_version: "{{ (__join_node_version | length > 0) | ternary(__join_node_version, omit) }}"
     guest: "{{ join_node_guest }}"
-    accept: "{{ join_node_accept }}"
+    accept: "{{ 'join_node_accept' | kmsops.fortanix_dsm._option }}"
     extra_args: "{{ 'dsm_join_extra_args' | kmsops.fortanix_dsm._setting(join_node_host) }}"
   delegate_to: "{{ join_node_host }}"
   check_mode: true

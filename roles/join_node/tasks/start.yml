@@ -17,7 +17,7 @@
     trial: "{{ (join_node_trial | length > 0) | ternary(join_node_trial, omit) }}"
     serving: "{{ join_node_serving }}"
     guest: "{{ join_node_guest }}"
-    accept: "{{ join_node_accept }}"
+    accept: "{{ 'join_node_accept' | kmsops.fortanix_dsm._option }}"
     extra_args: "{{ 'dsm_join_extra_args' | kmsops.fortanix_dsm._setting(join_node_host) }}"
     timeout: "{{ join_node_timeout }}"
     wait: false

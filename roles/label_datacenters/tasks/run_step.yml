@@ -8,6 +8,7 @@
     - name: Run a command that moves the database
       kmsops.fortanix_dsm.lenient_command:
         argv: "{{ __label_datacenters_step.argv }}"
+        is_change: true
       delegate_to: "{{ witnesses_member }}"
       changed_when: true
       # Any argument may be a secret.

@@ -1,50 +1,56 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Check how the role is called
-  kmsops.fortanix_dsm.role_check:
-    role: quorum_watch
-  no_log: false
+- name: Report when a cluster loses or regains its quorum
+  # The caller's keywords must not cancel a refusal.
+  ignore_errors: false
+  ignore_unreachable: false
+  block:
+    - name: Check how the role is called
+      kmsops.fortanix_dsm.role_check:
+        role: quorum_watch
+      no_log: false
+      register: __dsm_call
 
-- name: Check the inventory, unless a playbook of the collection has done so
-  ansible.builtin.include_role:
-    name: kmsops.fortanix_dsm.site_check
-    rolespec_validate: false
-  vars:
-    site_check_role: quorum_watch
-  when: "'quorum_watch' | kmsops.fortanix_dsm._is_called_directly"
+    - name: Check the inventory, unless a playbook of the collection has done so
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.site_check
+        rolespec_validate: false
+      vars:
+        site_check_role: quorum_watch
+      when: "'quorum_watch' | kmsops.fortanix_dsm._is_called_directly"
 
-- name: Fail if there are no nodes to watch
-  kmsops.fortanix_dsm.refuse:
-    reasons:
-      - code: GROUP_EMPTY
-        message: there are no nodes to watch
-        remedy: add the cluster members to the group dsm_nodes and set dsm_address for each
-  no_log: false
-  when:
-    - __quorum_watch_state == 'present'
-    - quorum_watch_endpoints | length == 0
+    - name: Fail if there are no nodes to watch
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: GROUP_EMPTY
+            message: there are no nodes to watch
+            remedy: add the cluster members to the group dsm_nodes and set dsm_address for each
+      no_log: false
+      when:
+        - __quorum_watch_state == 'present'
+        - quorum_watch_endpoints | length == 0
 
-- name: Fail if the quorum watcher cannot work as configured
-  kmsops.fortanix_dsm.refuse:
-    reasons: "{{ __quorum_watch_reasons }}"
-  no_log: false
-  when:
-    - __quorum_watch_state == 'present'
-    - __quorum_watch_reasons | length > 0
+    - name: Fail if the quorum watcher cannot work as configured
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __quorum_watch_reasons }}"
+      no_log: false
+      when:
+        - __quorum_watch_state == 'present'
+        - __quorum_watch_reasons | length > 0
 
-- name: Install the quorum watcher
-  ansible.builtin.include_tasks:
-    file: present.yml
-  when: __quorum_watch_state == 'present'
+    - name: Install the quorum watcher
+      ansible.builtin.include_tasks:
+        file: present.yml
+      when: __quorum_watch_state == 'present'
 
-- name: Remove the quorum watcher
-  ansible.builtin.include_tasks:
-    file: absent.yml
-  when: __quorum_watch_state == 'absent'
+    - name: Remove the quorum watcher
+      ansible.builtin.include_tasks:
+        file: absent.yml
+      when: __quorum_watch_state == 'absent'
 
-- name: Show the result
-  kmsops.fortanix_dsm.show:
-    result: The quorum watcher is {{ (__quorum_watch_state == 'present') | ternary('installed', 'not installed') }} on {{ inventory_hostname }}.
-  no_log: false
-  when: not ansible_check_mode
+    - name: Show the result
+      kmsops.fortanix_dsm.show:
+        result: The quorum watcher is {{ (__quorum_watch_state == 'present') | ternary('installed', 'not installed') }} on {{ inventory_hostname }}.
+      no_log: false
+      when: not __dsm_call.is_preview

@@ -60,11 +60,11 @@
     - name: Run the quorum watcher once
       ansible.builtin.include_tasks:
         file: run_once.yml
-      when: not ansible_check_mode
+      when: not __dsm_call.is_preview
   always:
     - name: Enable and start the timer
       ansible.builtin.systemd_service:
         name: kmsops-quorum-watch.timer
         enabled: true
         state: "{{ (__quorum_watch_units is changed) | ternary('restarted', 'started') }}"
-      when: not (ansible_check_mode and __quorum_watch_units is changed)
+      when: not (__dsm_call.is_preview and __quorum_watch_units is changed)

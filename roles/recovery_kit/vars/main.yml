@@ -24,7 +24,7 @@ __recovery_kit_site: >-
        __recovery_kit_used_as, ansible_inventory_sources | default([], true), 'dsm_service_name' | kmsops.fortanix_dsm._setting) }}
 __recovery_kit_programs: "{{ (__recovery_kit_site | b64decode | from_json).programs }}"
 __recovery_kit_wish:
-  check: "{{ ansible_check_mode }}"
+  check: "{{ __dsm_call.is_preview }}"
   places: >-
     {{ [recovery_kit_store, 'dsm_control_host' | kmsops.fortanix_dsm._setting] | zip(__recovery_kit_directories) | map('join', ':') | list }}
   directory: "{{ __recovery_kit_workspace.path | default('') }}"

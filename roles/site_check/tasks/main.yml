@@ -1,10 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# Every host that calls the role has begun its call by now.
+- name: Fail if the role would change several nodes at once
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ ansible_play_hosts_all | kmsops.fortanix_dsm._check_calling_hosts }}"
+  no_log: false
+
 # The result of an earlier role may be out of date, or may concern another cluster.
 - name: Read the variables that specify groups and hosts  # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
-    __dsm_selection: "{{ ansible_play_hosts_all | kmsops.fortanix_dsm._read_role_selection }}"
+    __dsm_selection: "{{ ansible_play_hosts_all | kmsops.fortanix_dsm._list_calling_hosts | kmsops.fortanix_dsm._read_role_selection }}"
     __dsm_production: {}
   no_log: false
   run_once: true

@@ -20,7 +20,7 @@
     older_than: "{{ 'dsm_source_clean_older_than' | kmsops.fortanix_dsm._setting }}"
     keep: "{{ __source_clean_keep }}"
   delegate_to: "{{ __source_clean_place.name }}"
-  changed_when: __source_clean_compared is changed and (ansible_check_mode or not __source_clean_previews)
+  changed_when: __source_clean_compared is changed and (__dsm_call.is_preview or not __source_clean_previews)
   loop: "{{ __source_clean_planning.places }}"
   loop_control:
     loop_var: __source_clean_place

@@ -45,7 +45,7 @@ __source_clean_proved: >-
      | select('in', __source_clean_going) | list }}
 __source_clean_unproved: "{{ __source_clean_going | difference(__source_clean_proved) }}"
 # The planned deletions in check mode, otherwise the actual ones.
-__source_clean_went: "{{ (ansible_check_mode | ternary(__source_clean_planning, __source_clean_outcome)).removed }}"
+__source_clean_went: "{{ (__dsm_call.is_preview | ternary(__source_clean_planning, __source_clean_outcome)).removed }}"
 # The plan as text: first the deletions, then the backups that are kept and why.
 __source_clean_plan: >-
   {{ ['verify on ' ~ source_clean_store ~ ' -> delete from the delivery hosts: ' ~ __source_clean_going | join(', ')

@@ -36,7 +36,7 @@
   # In check mode the store may not exist yet, because the real run would have created it before.
   failed_when:
     - __witnesses_read is failed
-    - not ansible_check_mode or __witnesses_read.error_code | default('') != 'STORE_MISSING'
+    - not __dsm_call.is_preview or __witnesses_read.error_code | default('') != 'STORE_MISSING'
   vars:
     __dsm_reuse_seconds: 30
   register: __witnesses_read

@@ -118,7 +118,8 @@ Checks before a node is changed:
   NOT_A_TRIAL_HOST: The rehearsal cluster has members that are not listed as hosts for rehearsals or recoveries (`trial_hosts`).
   NOT_ISOLATED: The host can reach production.
   NOT_OUR_TRIAL: The host has no marker to show that this collection created its cluster for a rehearsal or recovery.
-  NOT_PLANNED: Wiping this host is not the next step in the run's latest plan.
+  NOT_PLANNED: The change is not the next step in the run's latest plan, or the role's call has been refused.
+  GOAL_NOT_REACHED: A role ended without an error before it had reached its goal.
   OTHER_CLUSTER: The cluster on the host is not the intended one.
   PEER_IS_SELF: The peer (the node through which the host would join) is the host itself.
   PEER_MALFORMED: The `peer` option is neither an address nor a host name.
@@ -171,6 +172,7 @@ Creating, joining, removing and restoring:
   SECRETS_EXPOSED: The decrypted Kubernetes secrets are in a file that other users can access, or that remains on the DR node.
   SECRETS_INVALID: The Kubernetes secrets file does not contain any secrets.
   SECRETS_MISSING: The Kubernetes secrets file is empty or unreadable.
+  STEPS_END_RUN: A task file has a `meta` task that would skip the run's remaining steps.
   STEPS_INVALID: >-
     A list of steps contains an unnamed step, a duplicate name or an invalid pattern. The code is also reported if a task file cannot run on this
     controller.
@@ -621,6 +623,7 @@ Setting up the store, AWX and the recovery kit:
   WORKFLOW_RUNS: A workflow is running, so it has been left unchanged in AWX.
 
 Any module:
+  ANSIBLE_UNSUPPORTED: Private parts of ansible-core on which the run's safety depends differ from the tested releases.
   ANSIBLE_TOO_OLD: The ansible-core version is too old for this collection.
   ARGV_INVALID: A command is not a list of strings that starts with the program.
   ARGV_NOT_ASCII: An argument is not a single line of plain ASCII, for example because it contains a typographic dash.

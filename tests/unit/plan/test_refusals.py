@@ -448,6 +448,17 @@ TABLE = [
         OPEN,
         with_host(lost(), "d1", command_problems=(("dsm_open_service_steps", OTHER_HOST),)),
     ),
+    Row(
+        "STEPS_END_RUN",
+        HARD,
+        "reported",
+        Goal("expand", "n1", peer="d1"),
+        with_host(
+            lost(recovery(keys_proved=True), service="d1", redirects_by_tasks=True),
+            "n1",
+            command_problems=(("dsm_open_service_steps", *reported("STEPS_END_RUN")),),
+        ),
+    ),
     Row("TOO_FEW_COPIES", HARD, "no replica", OPEN, lost(recovery("d1 n1", copies=copies("d1 n1", "d1", 2)))),
     Row("CLIENTS_ELSEWHERE", HARD, "any production node", STATUS, with_production(service="")),
     Row(

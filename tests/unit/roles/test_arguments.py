@@ -35,6 +35,8 @@ def test_a_list_is_read_in_one_way_or_handed_on_as_it_is(role: Path) -> None:
         right = re.compile(
             rf"\[{name}\] \| select \| flatten\(levels=1\)"  # read
             rf'|^ *(?!loop:)[\w-]+: "\{{\{{ {name} \}}\}}"$'  # passed on
+            rf"|\['{name}' \| \S+\._option\] \| select \| flatten\(levels=1\)"  # read as a decision
+            rf"""|^ *(?!loop:)[\w-]+: "\{{\{{ '{name}' \| \S+\._option \}}\}}"$"""  # passed on as a decision
             rf"|^ *{name}:"  # assigned
             rf"|^ *message: {name} is empty"  # named in a refusal
         )

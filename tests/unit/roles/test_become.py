@@ -17,7 +17,18 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.beco
 Task = dict[str, Any]
 CHILDREN = ("tasks", "handlers", "pre_tasks", "post_tasks", "block", "rescue", "always")
 INHERITED = ("hosts", "delegate_to", "become", "ignore_unreachable", "any_errors_fatal")
-WITHOUT_CONNECTION = {"assert", "debug", "fail", "meta", "plan", "refuse", "set_fact", "set_stats", "show"}
+WITHOUT_CONNECTION = {
+    "assert",
+    "debug",
+    "fail",
+    "goal_check",
+    "meta",
+    "plan",
+    "refuse",
+    "set_fact",
+    "set_stats",
+    "show",
+}
 #: Words in ``delegate_to`` for hosts on which the collection needs root. Any other host may be the controller.
 MANAGED = (
     *("store", "member", "watcher", "source", "outsider", "_node", "step.host", "firewall.host", "inventory_hostname"),
@@ -93,7 +104,7 @@ def test_each_play_says_whether_an_error_ends_it_for_all() -> None:
 
 def test_a_role_goes_on_without_a_lost_host_in_any_play() -> None:
     """``any_errors_fatal`` is stronger than ``ignore_unreachable``."""
-    expecting = [(name, task) for name, task in list_tasks("roles") if "ignore_unreachable" in task]
+    expecting = [(name, task) for name, task in list_tasks("roles") if task.get("ignore_unreachable")]
     assert [name for name, task in expecting if task.get("any_errors_fatal") is not False] == []
 
 

@@ -21,7 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
 #: They run on the controller, and write nothing to the system log of a host.
 FOR_PEOPLE = {
     "ansible.builtin.fail",
-    *(f"kmsops.fortanix_dsm.{name}" for name in ("job_schedule", "plan", "refuse", "role_check", "show")),
+    *(f"kmsops.fortanix_dsm.{name}" for name in ("goal_check", "job_schedule", "plan", "refuse", "role_check", "show")),
 }
 FACTS_OF_THE_SUMMARY = {"__dsm_outlook", "__dsm_selection"}
 

@@ -26,5 +26,7 @@ def test_every_public_role_declares_its_needs():
 def test_a_role_treats_an_outdated_inventory_as_its_playbook_does(role, playbook):
     declared = re.findall(r"dsm_if_outdated: (\w+)", (ROOT / f"playbooks/{playbook}.yml").read_text("utf-8"))
     assert ROLE_NEEDS[role].if_outdated == "".join(declared)
-    tasks = (ROOT / f"roles/{role}/tasks/main.yml").read_text("utf-8")
-    assert f"site_check_role: {role}\n  when: \"'{role}' | kmsops.fortanix_dsm._is_called_directly\"" in tasks
+    tasks = " ".join(
+        word for path in ROOT.glob(f"roles/{role}/tasks/*.yml") for word in path.read_text("utf-8").split()
+    )
+    assert f"site_check_role: {role} when: \"'{role}' | kmsops.fortanix_dsm._is_called_directly\"" in tasks

@@ -98,14 +98,17 @@ def test_the_nightly_run_decides_nothing_about_what_goes() -> None:
     """The role replaces every setting of the verification, except those that do not affect the verdict."""
     specs = yaml.safe_load((ROLES / "backup_verify" / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))
     options = set(specs["argument_specs"]["main"]["options"])
-    tasks = yaml.safe_load((ROLES / "source_clean" / "tasks" / "main.yml").read_text(encoding="utf-8"))
+    (role,) = yaml.safe_load((ROLES / "source_clean" / "tasks" / "main.yml").read_text(encoding="utf-8"))
     (verification,) = [
-        task for block in tasks for task in block.get("block", []) if "backup_verify_ids" in task.get("vars", {})
+        task
+        for block in role["block"]
+        for task in block.get("block", [])
+        if "backup_verify_ids" in task.get("vars", {})
     ]
     assert options - set(verification["vars"]) == set()
     derived = yaml.safe_load((ROLES / "backup_verify" / "vars" / "main.yml").read_text(encoding="utf-8"))
-    # Only the maximum age, which is replaced, reads its default.
-    assert set(derived) - set(verification["vars"]) == {"__backup_verify_default_age"}
+    # Only the maximum age, which is replaced, reads its default. The IDs come from the option, which is replaced too.
+    assert set(derived) - set(verification["vars"]) == {"__backup_verify_default_age", "__backup_verify_ids"}
     read_directly = re.findall(r"'(dsm_\w+)'", (ROLES / "backup_verify" / "tasks" / "main.yml").read_text("utf-8"))
     assert set(read_directly) == {"dsm_store_path", "dsm_run_id", "dsm_backup_grace", "dsm_store_metrics"}
 

@@ -10,6 +10,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.vars import manager
 from ansible.vars.hostvars import HostVars
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import value_origins
+
 
 @pytest.fixture
 def read_hostvars(monkeypatch):
@@ -26,3 +28,9 @@ def read_hostvars(monkeypatch):
         return HostVars(inventory=inventory, variable_manager=merged, loader=loader)
 
     return read
+
+
+@pytest.fixture
+def without_inventory_decisions(monkeypatch):
+    """For tests whose ``hostvars`` is a dictionary: its decisions count as if they had been given with ``-e``."""
+    monkeypatch.setattr(value_origins, "is_inventory_value", lambda hostvars, host, name: False)

@@ -33,6 +33,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.pruning_timer import check_pruning_timer
 
+pytestmark = pytest.mark.usefixtures("without_inventory_decisions")
 UNDEFINED = "{{ gone }}"
 GROUPS = {
     "all": ["n1", "dr1", "store"],

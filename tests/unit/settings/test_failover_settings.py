@@ -11,6 +11,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import failover_settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
+pytestmark = pytest.mark.usefixtures("without_inventory_decisions")
 CHECKED = sorted({*failover_settings.OF_GOALS, *failover_settings.OF_STEPS, *failover_settings.DISPENSABLE})
 UNDEFINED = "{{ gone }}"
 

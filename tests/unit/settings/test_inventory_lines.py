@@ -8,7 +8,7 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.host_selection import read_host_selection
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import inventory_lines
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import inventory_lines, role_options
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
 OLD = "00000001-20260101T000000Z"
@@ -65,6 +65,7 @@ CASES = {
         {},
         [],
     ),
+    "the default of an option": ({"dr_restore_drill": False, "join_node_accept": []}, {}, []),
     "confirmations": ({"dsm_confirm": "dr1", "dsm_rehearsal_host": "dr1"}, {}, []),
     "a line that -e hides": ({"dsm_backup_id": OLD}, {"dsm_backup_id": "latest"}, [("dsm_backup_id", OLD)]),
 }
@@ -75,3 +76,17 @@ def test_only_the_inventory_is_reported(read_hostvars, stored, typed, expected):
     hostvars = read_hostvars(stored, typed, facts={"dsm_disaster_at": "2026-01-01T00:00:00Z"})
     choices = inventory_lines.list_inventory_decisions(hostvars, ["dr1"])
     assert [(choice.name, choice.value) for choice in choices] == expected
+
+
+@pytest.mark.parametrize("name", role_options.DECISIONS)
+def test_a_role_option_that_decides_counts_unless_it_comes_from_the_inventory(read_hostvars, name):
+    declared = role_options.read_option_spec(name)
+    default = declared.get("default", True)
+    line = {name: not default if declared["type"] == "bool" else VALUE_OF_TYPE[declared["type"]]}
+
+    def read(hostvars):
+        return role_options.read_typed_option({**hostvars.raw_get("dr1"), "hostvars": hostvars}, name, default)
+
+    assert read(read_hostvars(line)) == default
+    assert read(read_hostvars(line, typed=line)) == line[name]
+    assert [choice.name for choice in inventory_lines.list_inventory_decisions(read_hostvars(line), ["dr1"])] == [name]

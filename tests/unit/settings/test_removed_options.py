@@ -50,6 +50,7 @@ def test_no_role_declares_a_removed_option(role):
 def test_every_public_role_begins_with_the_check(role):
     description = read_role_file(role, "meta/argument_specs.yml")["argument_specs"]["main"]["short_description"]
     first, *_others = read_role_file(role, "tasks/main.yml")
+    first = first.get("block", [first])[0]
     begins_with_check = first.get(f"{COLLECTION}.role_check") == {"role": role} and "when" not in first
 
     assert begins_with_check or description.startswith("(Private)")

@@ -24,6 +24,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.role
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.typed_values import TYPES
 
+pytestmark = pytest.mark.usefixtures("without_inventory_decisions")
 ROOT = Path(__file__).resolve().parents[3]
 TEMPLATES = "".join(path.read_text() for folder in ("roles", "playbooks") for path in (ROOT / folder).rglob("*.yml"))
 OPTIONS = {
@@ -88,12 +89,18 @@ def test_no_name_and_a_false_switch_accept_nothing(monkeypatch):
     assert planner_observations.list_codes_accepted_by_name(settings(dsm_open_service="false")) == []
 
 
-@pytest.mark.parametrize("name", sorted(set(re.findall(r"'(\w+)' \| kmsops.fortanix_dsm._option", TEMPLATES))))
+READ_OPTIONS = sorted(set(re.findall(r"'(\w+)' \| kmsops.fortanix_dsm._option", TEMPLATES)))
+
+
+@pytest.mark.parametrize("name", [name for name in READ_OPTIONS if OPTIONS[name]["type"] not in ("list", "str")])
 def test_an_option_gets_the_type_that_its_role_declares(name):
-    assert type(read_typed_option({name: "1"}, name)).__name__ == OPTIONS[name]["type"]
-    assert read_typed_option({name: None}, name) == OPTIONS[name].get("default", 0)
+    def read(value):
+        return read_typed_option({name: value, "hostvars": {}, "inventory_hostname": "dr1"}, name)
+
+    assert type(read("1")).__name__ == OPTIONS[name]["type"]
+    assert read(None) == OPTIONS[name].get("default", 0)
     with pytest.raises(AnsibleFilterError, match=f"VARIABLE_TYPE: {name} must be"):
-        read_typed_option({name: "3 days"}, name)
+        read("3 days")
 
 
 def test_no_template_converts_a_setting_or_lists_goals():

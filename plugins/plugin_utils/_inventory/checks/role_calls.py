@@ -12,7 +12,7 @@ import jinja2
 
 from ....module_utils._base.problems import Problem, Problems
 from ..._settings import setting_lookup, value_checks
-from ..._settings.role_needs import ROLE_NEEDS
+from ..._settings.role_needs import ROLE_NEEDS, can_do_harm
 from .. import inventory_filters
 
 _COLLECTION = "kmsops.fortanix_dsm."
@@ -31,16 +31,35 @@ def is_nested_call(task_vars: t.Mapping[str, t.Any], role: str) -> bool:
 @jinja2.pass_context
 def is_called_directly(context: t.Any, role: str) -> bool:
     """Return whether a user's playbook has called a role, rather than a playbook or role of the collection."""
-    return _IS_CHECKED not in context and not is_nested_call(context, role)
+    return has_own_playbook(context) and not is_nested_call(context, role)
 
 
-def check_batch_size(role: str, play_hosts: t.Sequence[str], serial: t.Sequence[object]) -> list[Problem]:
+def has_own_playbook(task_vars: t.Container[str]) -> bool:
+    """Return whether a task runs in a user's play, rather than in a playbook of the collection."""
+    return _IS_CHECKED not in task_vars
+
+
+def check_keywords(role: str, overrides_check: bool, is_delegated: bool) -> list[Problem]:
+    """Return a reason for each inherited keyword with which a role could change what the operator did not intend.
+
+    :param overrides_check: whether ``check_mode: false`` overrides the command's ``--check``
+    """
+    reasons = Problems()
+    if overrides_check and can_do_harm(role):
+        why = f"the command has --check, but the playbook sets check_mode: false, so the {role} role would make changes"
+        reasons.add("BAD_ARGUMENT", why, "remove that keyword from the role's play, block or task, or omit --check")
+    if is_delegated and role in ROLE_NEEDS and ROLE_NEEDS[role].changes_node:
+        why = f"the {role} role acts on the play's host, but delegate_to would run some of its steps on another host"
+        reasons.add("BAD_ARGUMENT", why, "remove delegate_to, and list the node under hosts in the play")
+    return reasons
+
+
+def check_batch_size(role: str, play_hosts: t.Sequence[str]) -> list[Problem]:
     """Return a reason if a role that must change one node at a time would run on several.
 
-    The batch itself cannot be used, because it shrinks as soon as its first host is refused.
+    :param play_hosts: the hosts that call the role. The batch would shrink as soon as its first host is refused.
     """
-    has_single_batches = len(play_hosts) == 1 or {str(size) for size in serial} == {"1"}
-    if has_single_batches or not ROLE_NEEDS[role].is_serial:
+    if len(play_hosts) == 1 or not ROLE_NEEDS[role].is_serial:
         return []
     why = f"the {role} role would run on {', '.join(play_hosts)} at once, but it must change one node at a time"
     return Problems.of("BAD_ARGUMENT", why, "add serial: 1 to the play, or run the play on one host")

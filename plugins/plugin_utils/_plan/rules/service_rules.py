@@ -12,13 +12,14 @@ from ....module_utils._base.manual_steps import Action, Condition, ManualStep, W
 from ....module_utils._base.problems import DATA_LOSS, OLDER_DATA, Way
 from ..facts.backup_choice import is_newer_backup
 from ..facts.client_facts import ClientUse, judge_client_use
+from ..facts.node_regions import AWAY_STEPS
 from ..facts.site_facts import any_cluster_serves_clients, serves_clients
 from ..plan_types import Goal, Refusal, Step, join_names, name_origin
 from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, RECOVERING, Cluster, Site, Stage
 from . import remedies
 from .host_rules import commands_are_for_the_host
 from .newer_data import check_data_loss
-from .shared_refusals import advise_on_unusable_store
+from .shared_refusals import advise_on_unusable_store, build_module_refusals
 
 # -- no second cluster serves ------------------------------------------------------------------------------------------
 
@@ -316,6 +317,13 @@ def redirection_is_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterato
         if dict(site.nodes[host].inventory.command_problems).keys().isdisjoint(step.kind.needs):
             return
     yield from commands_are_for_the_host(goal, step, site)
+
+
+def redirection_lets_the_run_finish(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The task files that add a node must not end the run. If they fail in any other way, the run only warns."""
+    problems = site.nodes[step.host].inventory.command_problems
+    endings = [reason for name, reason in problems if name == AWAY_STEPS and reason.code == "STEPS_END_RUN"]
+    yield from build_module_refusals(step.host, endings)
 
 
 def new_site_has_the_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

@@ -14,6 +14,7 @@
       kmsops.fortanix_dsm.lenient_command:
         argv: "{{ __carry_out_isolating_argv }}"
         stdin: ''
+        is_change: true
       delegate_to: "{{ __carry_out_isolate_host }}"
       become: "{{ __carry_out_isolate_host | kmsops.fortanix_dsm._become(hostvars, asked='carry_out_isolate_become' | kmsops.fortanix_dsm._option) }}"
       vars: {ansible_become: null}

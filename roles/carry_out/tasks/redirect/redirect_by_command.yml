@@ -8,6 +8,7 @@
       kmsops.fortanix_dsm.lenient_command:
         argv: "{{ __carry_out_site_step.argv }}"
         stdin: ''
+        is_change: true
       delegate_to: "{{ __carry_out_runner }}"
       become: "{{ __carry_out_runner | kmsops.fortanix_dsm._become(hostvars, asked=__carry_out_site_step.become | default(false)) }}"
       vars:

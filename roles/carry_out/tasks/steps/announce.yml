@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Add the node with the task files that redirect clients
+  vars: {__dsm_step_may_fail: true}
   block:
     - name: Run each task file
       ansible.builtin.include_tasks: run_site_task_file.yml

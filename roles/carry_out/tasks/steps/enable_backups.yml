@@ -54,5 +54,5 @@
     - name: Check whether the node's scp may have been refused
       ansible.builtin.include_tasks: explain_missing_backup.yml
       when:
-        - __carry_out_has_first_backup is not defined
+        - not __carry_out_has_first_backup
         - __carry_out_recovery_backup.scp is defined

@@ -48,7 +48,7 @@
       {{ __carry_out_awaited | kmsops.fortanix_dsm._describe_redirect_step(__carry_out_step.dns, __carry_out_led.endpoints | default(none)) }}
     __carry_out_rerun: When that is done and cached DNS answers have expired, rerun the playbook
   when:
-    - __carry_out_awaited is defined
+    - __carry_out_awaited | length > 0
     - __carry_out_led is failed
 
 - name: Check that the service name points to the cluster
@@ -59,7 +59,7 @@
     - name: Stop because clients have not been redirected yet
       ansible.builtin.include_tasks: redirect/wait_for_operator.yml
       vars: *still_waiting
-      when: __carry_out_awaited is defined
+      when: __carry_out_awaited | length > 0
 
     - name: Fail because the redirection steps had no effect
       kmsops.fortanix_dsm.refuse:

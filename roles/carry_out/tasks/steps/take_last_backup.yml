@@ -3,6 +3,7 @@
 ---
 - name: Keep a last backup of the cluster
   vars:
+    __dsm_step_may_fail: true
     __carry_out_its_sources: "{{ __carry_out_step.of_recovery | ternary('dsm_recovery_sources', 'dsm_former_sources') | kmsops.fortanix_dsm._setting }}"
   block:
     - name: Give the restored cluster its own backup destination
