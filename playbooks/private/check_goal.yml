@@ -12,6 +12,6 @@
   tasks:
     - name: Fail if steps remain
       kmsops.fortanix_dsm.goal_check:
-        hosts: "{{ ansible_play_hosts_all }}"
+        hosts: "{{ ansible_play_hosts }}"
       no_log: false
       run_once: true

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import secrets
 import typing as t
 
 from ansible.plugins.action import ActionBase
@@ -28,6 +29,7 @@ from . import show
 #: Ansible loads an action plugin in its main process, and each later task inherits what the plugin has imported.
 #: Without this import, every task of a role would compile the filters again, which takes up to a second.
 INHERITED_FILTERS = dsm.FILTERS
+REUSE_SECONDS = 60
 
 
 class ActionModule(ActionBase):
@@ -42,13 +44,14 @@ class ActionModule(ActionBase):
         host = known["inventory_hostname"]
         role = self._task.args["role"]
         is_nested = role_calls.is_nested_call(known, role)
+        previous = call_registry.read_call(host)
         if is_nested:
-            call = call_registry.read_call(host)
+            call = previous
         else:
-            call = self._describe_call(role)
+            call = self._describe_call(role, previous, role_calls.has_own_playbook(known))
             # The call permits nothing until all checks have passed, even if one of them raises an error.
             call_registry.write_call(host, call)
-        result["is_preview"] = call.is_preview
+        result.update(is_preview=call.is_preview, reuse_seconds=call.reuse_seconds)
         if is_nested and role not in ROLE_NEEDS:
             return result
 
@@ -67,14 +70,18 @@ class ActionModule(ActionBase):
             call_registry.write_call(host, dataclasses.replace(call, is_withdrawn=False))
         return {**result, **_show_warnings(warnings)}
 
-    def _describe_call(self, role: str) -> RoleCall:
+    def _describe_call(self, role: str, previous: RoleCall, has_own_playbook: bool) -> RoleCall:
         play = self._task.get_play()
         serial = self._templar.template(play.serial)
         runs_in_lockstep = str(play.strategy).endswith(("linear", "debug"))
+        # The playbook may have dealt with the cause of an earlier call's failure.
+        is_later_call = has_own_playbook and bool(previous.role) and can_do_harm(previous.role)
         return RoleCall(
             role,
             identifier=str(self._task._uuid) if runs_in_lockstep else "",
             has_single_batches={str(size) for size in serial} == {"1"},
+            run_name=secrets.token_hex(8) if has_own_playbook else "",
+            reuse_seconds=0 if is_later_call else REUSE_SECONDS,
             is_preview=bool(self._task.check_mode),
         )
 

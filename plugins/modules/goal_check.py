@@ -29,7 +29,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Fail if a role ended before it reached its goal
   kmsops.fortanix_dsm.goal_check:
-    hosts: "{{ ansible_play_hosts_all }}"
+    hosts: "{{ ansible_play_hosts }}"
 """
 
 RETURN = r""""""

@@ -44,6 +44,10 @@ is_preview:
   description: Whether C(--check) or the C(check_mode) keyword applies to this call.
   returned: always
   type: bool
+reuse_seconds:
+  description: The maximum age of the earlier reports from hosts that this call may reuse.
+  returned: always
+  type: int
 msg:
   description: The reasons for the refusal, or the warnings.
   returned: if there are any

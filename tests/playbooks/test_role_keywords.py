@@ -260,3 +260,12 @@ def test_a_refusal_withdraws_the_permission_of_one_call_only(recovered: GuideSit
     tasks = [{"block": [include("abort_recovery")], "rescue": [confirmed]}]
     played = play_own(recovered, {"hosts": "dr1", "tasks": tasks}, dsm_attested_by="Ada")
     assert played.code == 0 and "CONFIRM_MISSING" in played.codes and not recovered.cluster_on("dr1"), played.output
+
+
+@SLOW
+def test_a_second_call_keeps_a_copy_of_the_first_calls_cluster_before_it_starts_over(prepared: GuideSite) -> None:
+    """The playbook's own tasks may have written to the cluster in between."""
+    prepared.lose_production()
+    again = include("dr_restore", vars={"dsm_start_over": True, "dsm_attested_by": "Ada"})
+    played = play_own(prepared, {"hosts": "dr1", "tasks": [include("dr_restore"), again]}, **CONFIRMED)
+    assert played.code == 0 and len(played.ran("restore")) == 2 and prepared.kept("dr1"), played.output

@@ -37,6 +37,14 @@ def write_call(host: str, call: RoleCall) -> None:
     ObservationCache().put(_CALL, host, dataclasses.asdict(call))
 
 
+def identify_run(host: str) -> str:
+    """Return the name by which a run recognises the clusters that it has created.
+
+    In a user's playbook, each role call is a run of its own, because other tasks may change a cluster between calls.
+    """
+    return read_call(host).run_name or ObservationCache().process_name
+
+
 def read_remaining_work(host: str) -> str:
     """Return the next thing that a role has to do on a host, or "" if it has finished or has reported a failure."""
     return str(ObservationCache().last(_REMAINING, host).get("work", ""))

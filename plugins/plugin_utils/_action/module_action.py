@@ -283,7 +283,8 @@ class ModuleAction(ActionBase):
             remedy = "Omit testimony, and run cluster_info (and ledger) on the required hosts before this task."
             message = f"testimony is collected from the results of this run and cannot be set. {remedy}"
             return dict(Refused(message, "TESTIMONY_GIVEN", remedy).as_result(), failed=True, changed=False)
-        observations = {"testimony": self._cache.build_testimony()} if gets_observations else {}
+        run_name = call_registry.identify_run(self._vars["inventory_hostname"])
+        observations = {"testimony": self._cache.build_testimony(run_name)} if gets_observations else {}
         try:
             result = self._call(**observations)
         finally:

@@ -142,14 +142,14 @@ class ObservationCache:
         """An identifier for this run, derived from the random name of Ansible's temporary directory."""
         return hashlib.sha256(os.fsencode(self.directory)).hexdigest()[:16]
 
-    def build_testimony(self) -> dict[str, t.Any]:
+    def build_testimony(self, run_name: str = "") -> dict[str, t.Any]:
         """Build the ``testimony`` option from the valid results.
 
         Results that predate the last change are marked ``outdated``.
         """
         changed = self._changed()
         found: dict[str, t.Any] = {"witnesses": {}, "health": {}, "ledger": None, "planned": self.last("plan", "")}
-        found.update(process=self.process_name, time=time.time())
+        found.update(process=run_name or self.process_name, time=time.time())
         for entry in self._entries():
             if not 0 <= self._clock() - entry["at"] <= MAX_AGE:
                 continue

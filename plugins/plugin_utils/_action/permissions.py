@@ -25,6 +25,10 @@ class RoleCall:
     identifier: str = ""
     #: Whether the play has ``serial: 1``
     has_single_batches: bool = False
+    #: Marks the clusters that this call creates. Empty in the collection's playbooks, whose calls form one run.
+    run_name: str = ""
+    #: The maximum age of the hosts' earlier reports on which the call's first decision may rely
+    reuse_seconds: int = 0
     is_preview: bool = False
     is_withdrawn: bool = True
     #: Whether the opening checks have passed, and a plan was made

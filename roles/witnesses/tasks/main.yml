@@ -17,7 +17,7 @@
     __dsm_node_options: true
     __dsm_skip_if_silent: true
     ansible_ssh_timeout: "{{ 'witnesses_connect_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
-    __dsm_reuse_seconds: 60
+    __dsm_reuse_seconds: "{{ __dsm_call.reuse_seconds }}"
     __dsm_one_of: "{{ witnesses_one_is_enough | ternary(witnesses_members, []) }}"
   register: __witnesses_asked
 
