@@ -19,7 +19,7 @@ from .._base.reasons import split_by_acceptance
 from .._cluster.event_log import EventLog
 from .._sftp.ssh import TRANSIENT
 from .._store.archives.archive_check import OVER_LIMIT
-from .._store.backups.backup_time import MAX_SKEW, BackupTime, read_file_times, read_manifest_time
+from .._store.backups.backup_time import MAX_SKEW, BackupTime, read_file_times
 from .._store.ledger.events import ORIGIN
 from .._store.retention.free_space import add_headroom
 from . import source_clocks
@@ -70,8 +70,10 @@ class DeliveryCollector:
         self.listed: dict[Source, list[Delivery]] = {}
         #: the keys of new deliveries whose source has a newer one
         self.superseded: set[str] = set()
-        #: new deliveries whose timestamps come from a copy or an edit, by source and name, with their date if known
+        #: new deliveries whose timestamps come from a copy, by source and name, with their date if known
         self.copies: dict[tuple[Source, str], float | None] = {}
+        #: returns the backup whose date a delivery keeps
+        self.find_original = functools.lru_cache(None)(history.find_original)
         #: the delivery of the backup that was started for this run
         self.requested: Delivery | None = None
         summary = run.store.ledger.chain().summary
@@ -112,7 +114,6 @@ class DeliveryCollector:
         self._report_missing_backups()
         selected: list[Delivery] = []
         for source in self.listed:
-            self._date_annotated_deliveries(source)
             self._find_copies(source)
             selected += self._selected(source)
         quiet = self._await_quiet(selected)
@@ -156,14 +157,22 @@ class DeliveryCollector:
     def clock_skew(self, delivery: Delivery) -> source_clocks.ClockSkew | None:
         """Return how far ahead the source's clock was when a delivery was written, or None if unknown."""
         beside = self.listed.get(delivery.source, ())
-        later = (other.newest for other in beside if other.newest > delivery.newest)
-        return self.clock(delivery.source).skew_at(delivery.newest, later)
+        later = (other.newest_data for other in beside if other.newest_data > delivery.newest_data)
+        return self.clock(delivery.source).skew_at(delivery.newest_data, later)
 
     def written(self, delivery: Delivery) -> BackupTime:
-        """Return the time range in which a delivery was written, or the current time if its source reports no times."""
+        """Return the time range in which a delivery's data was written. Added files never make it younger."""
+        by_files = self._read_data_times(delivery)
+        original = self.find_original(delivery)
+        if original is None:
+            return by_files
+        return BackupTime(min(by_files.earliest, original.taken.earliest), min(by_files.latest, original.taken.latest))
+
+    def _read_data_times(self, delivery: Delivery) -> BackupTime:
+        """Return the time range of a delivery's data files, or the current time if its source reports no times."""
         if date := self.copies.get((delivery.source, delivery.name)):
             return BackupTime.at(date)
-        files = [(item.path, item.attributes.mtime) for item in delivery.core]
+        files = [(item.path, item.attributes.mtime) for item in delivery.data]
         skew = self.clock_skew(delivery) or source_clocks.ClockSkew(0, 0)
         earliest, latest = read_file_times(files, skew.at_least) or BackupTime.at(time.time())
         if skew.is_wrong:
@@ -173,18 +182,6 @@ class DeliveryCollector:
     def _order(self, delivery: Delivery) -> tuple[float, list[tuple[str, int]]]:
         """Return a key that sorts deliveries from old to new."""
         return self.written(delivery).latest, copied_deliveries.build_natural_sort_key(delivery.name)
-
-    def _date_annotated_deliveries(self, source: Source) -> None:
-        """Keep the date of a stored backup if a note in its directory would put it ahead of a later delivery."""
-        for delivery in self.listed[source]:
-            stored = self.history.find_annotated_backup(delivery)
-            if stored is None:
-                continue
-            others = (other for other in self.listed[source] if other is not delivery)
-            overtakes_another = any(stored.files.newest_mtime < other.newest <= delivery.newest for other in others)
-            if overtakes_another:
-                self.copies[source, delivery.name] = read_manifest_time(stored).latest
-                self.run.notes.append(f"{delivery.name} has gained files, but keeps the date of backup {stored.id}.")
 
     def _find_copies(self, source: Source) -> None:
         """Record and warn about new deliveries whose timestamps appear to come from a copy operation."""
@@ -281,10 +278,11 @@ class DeliveryCollector:
         if self.options["select"] == "newest":
             odd = [delivery for delivery in found if self._standing(delivery) & {*UNSEEN, "TOO_SMALL"}]
             dated = [delivery for delivery in found if delivery not in odd]
-            if any(self.copies.values()):
+            if any(self.copies.values()) or any(map(self.find_original, dated)):
                 dated.sort(key=self._order)
             # A backup with a time in the future would always be the newest, so it is ignored if there are others.
-            found = odd + ([delivery for delivery in dated if delivery.newest <= time.time() + MAX_SKEW] or dated)[-1:]
+            plausible = [delivery for delivery in dated if delivery.newest_data <= time.time() + MAX_SKEW]
+            found = odd + (plausible or dated)[-1:]
         elif unused := sorted(set(source.hashes).difference(*(delivery.hashes for delivery in found))):
             self.run.notes.append(
                 f"{len(unused)} hashes do not match any file at {source.label}, starting with {unused[0]}."
@@ -303,8 +301,9 @@ class DeliveryCollector:
 
     def _without_archived(self, found: list[Delivery]) -> list[Delivery]:
         """Filter out archived deliveries that are older than a readable delivery. Nothing depends on them."""
-        newest = max((delivery.newest for delivery in found if not delivery.is_archived), default=0)
-        older = [delivery for delivery in found if delivery.newest < newest and delivery.key not in self.history.stored]
+        readable = (delivery for delivery in found if not delivery.is_archived and not self.find_original(delivery))
+        newest = max((delivery.newest_data for delivery in readable), default=0)
+        older = [one for one in found if one.newest_data < newest and one.key not in self.history.stored]
         self.superseded.update(delivery.key for delivery in older)
         left = {delivery for delivery in older if delivery.is_archived or delivery.proves_archived()}
         if left:
@@ -408,7 +407,9 @@ class DeliveryCollector:
             return False
         if self.options["there_before"] is None:
             return delivery.oldest >= int(parse_utc_time(self.options["snapshot_started"]))
-        return delivery.key not in self._before(delivery)
+        before = self._before(delivery)
+        has_only_gained_files = bool(before and self.find_original(delivery))
+        return delivery.key not in before and not has_only_gained_files
 
     def _before(self, delivery: Delivery) -> set[str]:
         """Return the keys recorded before the request for this delivery's name or its unlistable parent directories."""

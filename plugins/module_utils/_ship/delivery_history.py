@@ -15,14 +15,16 @@ import typing as t
 from pathlib import Path
 
 from .._base.filesystem.disk import write_to_store
-from .._store.archives.sidecar_files import LARGEST_NOTE
+from .._cluster.log_records import BackupRecord
 from .._store.backups.backup_status import BackupEntry, compute_entry_positions
+from .._store.backups.backup_time import BackupTime, read_id_time, read_manifest_time, read_record_time
 from .._store.backups.manifest import Manifest
 from .._store.ledger import ledger_state
 from .._store.retention import backup_fragments
 from .._store.store import ClusterStore
 from .._store.store_identity import format_id_time
 from .intake import read_optional_json
+from .known_data import holds_shipped_data
 from .sources import Delivery
 
 #: Number of recent backups whose manifests are always read
@@ -55,6 +57,13 @@ class WaitingDelivery(t.NamedTuple):
     earliest: int
     latest: int
     size: int
+
+
+class OriginalBackup(t.NamedTuple):
+    """The backup whose date a directory keeps, however many files are added to it."""
+
+    id: str
+    taken: BackupTime
 
 
 class _KeySet:
@@ -218,17 +227,18 @@ class DeliveryHistory:
             return self._past.find_pruned_content(extent.digest)
         return ""
 
-    def find_annotated_backup(self, delivery: Delivery) -> Manifest | None:
-        """Return the backup that this delivery was until a few small files, such as notes, were added to it."""
-        if len(delivery.items) < 2 or delivery.key in self.complete:
+    def find_original(self, delivery: Delivery) -> OriginalBackup | None:
+        """Return the first backup with a delivery's data, if files have since been added to its directory."""
+        if delivery.oldest == delivery.newest:
             return None
-        files = {(item.path, item.attributes.size, item.attributes.mtime) for item in delivery.items}
-        for backup_id in self._past.list_shipped_from(delivery.source.endpoint.host, delivery.name):
-            manifest = self._by_id.get(backup_id)
-            if manifest is None or delivery.size - manifest.bytes > LARGEST_NOTE:
-                continue
-            if {(file.path, file.size, file.mtime) for file in manifest.files} < files:
-                return manifest
+        if stored := self.find_stored(delivery.key):
+            return OriginalBackup(stored.id, read_manifest_time(stored)) if stored.taken else None
+        for backup_id, record in self._past.list_shipped_from(delivery.source.endpoint.host, delivery.name).items():
+            is_in_between = delivery.oldest <= read_id_time(backup_id) < delivery.newest
+            if is_in_between and holds_shipped_data(delivery, backup_id, record):
+                manifest = self._by_id.get(backup_id)
+                recorded = read_record_time(backup_id, t.cast(BackupRecord, record))
+                return OriginalBackup(backup_id, read_manifest_time(manifest) if manifest else recorded)
         return None
 
     def add(self, manifest: Manifest) -> None:

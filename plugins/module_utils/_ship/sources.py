@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import itertools
 import posixpath
 import stat
 import time
@@ -24,6 +25,7 @@ from .._sftp.endpoint import ReadSession, ReconnectingLink, TransferEndpoint, Tr
 from .._sftp.sftp import FileAttributes, FilePiece
 from .._store.archives import sidecar_files, sstable
 from .._store.backups import suspects
+from .._store.backups.file_list import mark_data_files
 from .._store.backups.manifest import check_relative_path
 from .glob import WILD, Glob, GlobMatch
 from .screening import merged_backups
@@ -145,7 +147,7 @@ def discover_deliveries(
     beside = _match_sidecars(matches, glob.sidecars)
     wanted = set(only or groups)
     found = [Delivery(session, source, name, groups[name], beside) for name in groups if name in wanted]
-    return sorted(found, key=lambda delivery: (delivery.newest, delivery.name))
+    return sorted(found, key=lambda delivery: (delivery.newest_data, delivery.name))
 
 
 def _group_by_delivery(source: Source, matches: t.Iterable[GlobMatch]) -> dict[str, list[GlobMatch]]:
@@ -212,11 +214,15 @@ class Delivery:
         self.size = sum(item.attributes.size for item in self.items)
         #: all files except checksum files and the like, which may be delivered or rewritten later than the rest
         self.core = [item for item in self.items if not _is_sidecar(item)]
+        is_data = mark_data_files([item.path for item in self.core], [True] * len(self.core))
+        #: the files that date it
+        self.data = list(itertools.compress(self.core, is_data))
         #: checksum files and signatures next to it that may belong to it
         self.beside = sorted({sidecar for match in matches for sidecar in beside.get(match.path, ())} - set(self.items))
         times = [item.attributes.mtime for item in self.core] or [0]
         self.oldest = min(times)
         self.newest = max(times)
+        self.newest_data = max((item.attributes.mtime for item in self.data), default=0)
         self.key = self.identity(self.core)
         #: changes whenever any file appears to have been written
         self.state = hash_json([self.key, [item.attributes.etag or item.attributes.changed_ns for item in self.core]])

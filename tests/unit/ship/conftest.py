@@ -5,10 +5,13 @@
 from __future__ import annotations
 
 import functools
+import syslog
 from collections.abc import Iterator
+from pathlib import Path
 from unittest import mock
 
 import pytest
+from delivery_place import Place
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -18,3 +21,10 @@ def _read_the_s3_api_once() -> Iterator[None]:
 
     with mock.patch.object(session, "create_loader", functools.cache(session.create_loader)):
         yield
+
+
+@pytest.fixture
+def local(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Place:
+    """A store whose source is a directory on the same host."""
+    monkeypatch.setattr(syslog, "syslog", lambda _level, _line: None)
+    return Place(tmp_path, None)

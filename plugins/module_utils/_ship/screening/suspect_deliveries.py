@@ -192,7 +192,7 @@ def _build_delivery_shape(delivery: Delivery, heads: t.Sequence[bytes]) -> Backu
 
 def _build_shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes]) -> BackupShape:
     """Return a backup's shape. ``heads`` holds the first bytes of each large file that was read."""
-    if any(path.endswith(f"-{sstable.CONTENTS}") for path in paths):
+    if sstable.is_snapshot(paths):
         return BackupShape(name, size, frozenset({"snapshot"}))
     is_single = len(paths) == 1 and bool(heads)
     return BackupShape(

@@ -99,6 +99,10 @@ def is_sidecar(name: str, size: int) -> bool:
     return is_checksum_file(name, size) or bool(_SIGNATURE.search(name)) or (not size and bool(_MARKER.search(name)))
 
 
+def is_log(name: str) -> bool:
+    return name.lower().endswith(".log")
+
+
 def find_sidecar_subject(name: str) -> str:
     """Return the file that a checksum file or signature is named after, or '' for a list such as ``SHA256SUMS``."""
     subject = _ENDING.sub("", find_signed_file(name) or name)

@@ -12,7 +12,8 @@ from __future__ import annotations
 import collections
 import json
 import posixpath
-from typing import Iterable, Mapping
+import re
+from typing import Iterable, Mapping, Sequence
 
 CONTENTS = "TOC.txt"
 DATA = "Data.db"
@@ -28,6 +29,18 @@ LONGEST_CONTENTS = 64 << 10
 _NEVER_EMPTY = frozenset(
     ("CompressionInfo.db", "Data.db", "Digest.crc32", "Index.db", "Partitions.db", "Statistics.db", CONTENTS)
 )
+_COMPONENT = re.compile(r"-(?:[\w+]+\.db|Digest\.\w+|TOC\.txt)\Z")
+
+
+def is_snapshot(paths: Iterable[str]) -> bool:
+    """Return whether a backup's files include an unpacked SSTable."""
+    return any(path.endswith(f"-{CONTENTS}") for path in paths)
+
+
+def mark_components(paths: Sequence[str]) -> list[bool]:
+    """Return, for each path, whether it is a component of an SSTable whose ``TOC.txt`` is among the paths."""
+    tables = {path.rpartition("-")[0] for path in paths if path.endswith(f"-{CONTENTS}")}
+    return [path.rpartition("-")[0] in tables and bool(_COMPONENT.search(path)) for path in paths]
 
 
 def find_toc_path(path: str) -> str:

@@ -11,13 +11,16 @@ to be zero.
 
 from __future__ import annotations
 
+import itertools
 import math
+import posixpath
 import re
 import typing as t
 
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ..._cluster.log_records import BackupRecord
-from .file_list import find_writing_period
+from ..archives.sidecar_files import is_sidecar
+from .file_list import find_writing_period, mark_data_files
 from .manifest import Manifest
 
 #: Maximum difference (s) between the clocks of hosts with time synchronisation.
@@ -46,6 +49,10 @@ class BackupTime(t.NamedTuple):
     @property
     def text(self) -> str:
         return format_utc_time(self.earliest)
+
+    def as_seconds(self) -> tuple[int, int]:
+        """Return the range in whole seconds, as manifests and events record it."""
+        return math.floor(self.earliest), math.ceil(self.latest)
 
     def age(self, now: float) -> float:
         return now - self.earliest
@@ -76,6 +83,8 @@ def read_manifest_time(manifest: Manifest, first_published: str = "") -> BackupT
 
     :param first_published: when the store first received this backup, if it has since been fetched again
     """
+    if manifest.taken:
+        return BackupTime(*manifest.taken)
     return _compute_backup_time(
         written=read_stored_file_times(manifest),
         started=manifest.snapshot_started,
@@ -93,7 +102,7 @@ def read_result_time(backup: Described) -> BackupTime | None:
     """Return the time of a backup in a module result, or None if the result contains no times."""
     if "taken" in backup:
         return BackupTime(*backup["taken"])
-    files = [(str(file.get("path")), file["mtime"]) for file in backup.get("files") or ()]
+    files = _select_data_files(backup.get("files") or ())
     found = _compute_backup_time(
         written=read_file_times(files, (backup.get("source") or {}).get("clock_skew")),
         started=backup.get("snapshot_started"),
@@ -103,15 +112,34 @@ def read_result_time(backup: Described) -> BackupTime | None:
     return found if found.latest < math.inf else None
 
 
-def read_record_time(backup_id: str, record: BackupRecord) -> BackupTime:
-    """Return the time of a backup without a manifest, using the event log and the last file's time from the ID."""
+def _select_data_files(files: t.Sequence[Described]) -> list[tuple[str, float]]:
+    """Return the path and modification time of each data file in a module result."""
+    paths = [str(file.get("path")) for file in files]
+    is_core = [not is_sidecar(posixpath.basename(path), file.get("size", 1)) for path, file in zip(paths, files)]
+    return list(itertools.compress(zip(paths, (file["mtime"] for file in files)), mark_data_files(paths, is_core)))
+
+
+def read_id_time(backup_id: str) -> float:
+    """Return when a backup's last file was written, by the source's clock, or 0 if its ID does not say."""
     stamp = _TIME_IN_ID.fullmatch(backup_id)
     try:
-        last_file = parse_utc_time("{}-{}-{}T{}:{}:{}Z".format(*stamp.groups())) if stamp else 0.0
+        return parse_utc_time("{}-{}-{}T{}:{}:{}Z".format(*stamp.groups())) if stamp else 0.0
     except ValueError:
-        last_file = 0.0
+        return 0.0
+
+
+def is_dated_by_id(manifest: Manifest) -> bool:
+    """Return whether the time in a backup's ID is that of its data. If not, the event log must record the time."""
+    _first, last = manifest.files.period or (0, 0)
+    return not manifest.taken and COPIED not in manifest.accepted and last >= read_id_time(manifest.id)
+
+
+def read_record_time(backup_id: str, record: BackupRecord) -> BackupTime:
+    """Return the time of a backup without a manifest, using the event log and the last file's time from the ID."""
+    if taken := t.cast(Described, record).get("taken"):
+        return BackupTime(*taken)
     return _compute_backup_time(
-        written=read_file_times([("", last_file)], record.get("clock_skew")),
+        written=read_file_times([("", read_id_time(backup_id))], record.get("clock_skew")),
         started=record.get("snapshot_started"),
         is_exact=record.get("snapshot_source") != "attested",
         published=record.get("recorded_at"),
@@ -119,9 +147,9 @@ def read_record_time(backup_id: str, record: BackupRecord) -> BackupTime:
 
 
 def read_file_times(files: t.Sequence[tuple[str, float]], clock_skew: int | None) -> BackupTime | None:
-    """Return when a backup's first and last files were written, or None if its source does not report times.
+    """Return when a backup's first and last data files were written, or None if its source does not report times.
 
-    :param files: each file's path and modification time
+    :param files: each data file's path and modification time
     :param clock_skew: how far the source's clock is ahead, in seconds
     """
     period = find_writing_period((path for path, _mtime in files), (mtime for _path, mtime in files))

@@ -13,21 +13,36 @@ import operator
 import typing as t
 
 from ..archives import sstable
-from ..archives.sidecar_files import is_sidecar
+from ..archives.sidecar_files import is_log, is_sidecar
 from .manifest_entries import FileEntry, hash_file_listing
 
 _read_columns = operator.itemgetter("path", "size", "mtime", "sha256")
-_TABLE_ENDING = f"-{sstable.CONTENTS}"
+
+
+def mark_data_files(paths: t.Sequence[str], is_core: t.Sequence[bool]) -> t.Sequence[bool]:
+    """Return, for each of a backup's files, whether it counts as data. Only data files date a backup.
+
+    A snapshot's data is its SSTable components. In any other backup, it is every file that is not a log or a sidecar.
+    A backup without such a file is all data.
+
+    :param is_core: for each file, whether it is not a checksum file, a signature or a completion marker
+    """
+    if sstable.is_snapshot(paths):
+        return sstable.mark_components(paths)
+    is_data = [core and not is_log(path) for path, core in zip(paths, is_core)]
+    return is_data if any(is_data) else [True] * len(paths)
 
 
 def find_writing_period(paths: t.Iterable[str], mtimes: t.Iterable[float]) -> tuple[float, float] | None:
-    """Return when a backup's first and last files were written, by the source's clock. None if it reports no times."""
+    """Return when the first and last of a backup's data files were written, by the source's clock.
+
+    Return None if the source reports no times.
+    """
     times = list(filter(None, mtimes))
     if not times:
         return None
     # Cassandra tables may keep their original timestamps, from long before the snapshot.
-    has_tables = any(path.endswith(_TABLE_ENDING) for path in paths)
-    return (max(times) if has_tables else min(times)), max(times)
+    return (max(times) if sstable.is_snapshot(paths) else min(times)), max(times)
 
 
 class FileList(t.Sequence[FileEntry]):
@@ -53,7 +68,7 @@ class FileList(t.Sequence[FileEntry]):
         identifying = itertools.compress(hashes, is_core) if self.core_count else hashes
         #: The same for backups with equal content, regardless of names and of checksum files, which may arrive later.
         self.content = hashlib.sha256("".join(sorted(identifying)).encode()).hexdigest()
-        self.period = find_writing_period(paths, mtimes)
+        self.period = find_writing_period(paths, itertools.compress(mtimes, mark_data_files(paths, is_core)))
         self.oldest_mtime: int = min(mtimes, default=0)
         self.newest_mtime: int = max(mtimes, default=0)
 

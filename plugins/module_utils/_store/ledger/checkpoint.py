@@ -25,7 +25,7 @@ from .log_summary import LogSummary
 from .past_backups import PAGES, PastBackups
 
 #: Increment this whenever the same events would produce a different summary.
-VERSION = 5
+VERSION = 6
 _CHAIN = "chain.json"
 
 

@@ -17,7 +17,8 @@ from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 from ..._base.names import normalise_name
 from ..._base.parsers.json_documents import InvalidDocumentError, encode_canonical_json, hash_json, parse_json_object
 from ..._base.problems import Problem
-from ..backups.manifest import Manifest
+from ..backups.backup_time import is_dated_by_id, read_manifest_time
+from ..backups.manifest import TIME_RANGE, Manifest
 from ..document_formats import COUNT, TIME, ValueRule, build_choice_rule, check_format, fits_format, is_time
 
 #: Kind, subject and data of an event that is to be recorded.
@@ -60,6 +61,7 @@ _SNAPSHOT = {
     "version": str,
     "snapshot_started": _TIME,
     "oldest_mtime": int,
+    "taken": TIME_RANGE,
     "sealed_for": _build_list_rule("node", _SEALED),
 }
 _SLICE = {"slice": COUNT, "slices": COUNT}
@@ -248,6 +250,7 @@ def build_shipped_data(manifest: Manifest) -> dict[str, Any]:
         **suspect,
         **({"begins": manifest.begins} if manifest.begins else {}),
         **({"clock_skew": clock_skew} if clock_skew else {}),
+        **({} if is_dated_by_id(manifest) else {"taken": list(read_manifest_time(manifest).as_seconds())}),
         "fingerprint": manifest.fingerprint,
         "digest": manifest.digest,
         "manifest": hash_json(value),

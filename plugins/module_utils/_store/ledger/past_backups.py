@@ -22,6 +22,8 @@ from .events import Event
 
 PAGES = 2048
 _Key = t.Tuple[object, ...]
+#: What is remembered about a backup under its source path: its extent, and the facts that date it
+_PLACE_FACTS = ("oldest_mtime", "bytes", "taken", "clock_skew", "snapshot_started", "snapshot_source")
 
 
 class PastBackups:
@@ -45,8 +47,8 @@ class PastBackups:
         source = data.get("source")
         if not isinstance(source, dict):
             return
-        extent = {fact: data[fact] for fact in ("oldest_mtime", "bytes") if data.get(fact) is not None}
-        self._add(("place", source.get("host"), source.get("path")), [name, extent])
+        facts = {fact: data[fact] for fact in _PLACE_FACTS if data.get(fact) is not None}
+        self._add(("place", source.get("host"), source.get("path")), [name, facts])
         if not data.get("suspect"):
             self._add(("size", posixpath.basename(str(source.get("path"))), data.get("bytes", 0)), True)
 
@@ -77,8 +79,8 @@ class PastBackups:
         digests: list[str] = self._list_values(("delivery", key))
         return digests[-1] if digests else None
 
-    def list_shipped_from(self, host: str, path: str) -> dict[str, t.Mapping[str, int]]:
-        """Return ``oldest_mtime`` and ``bytes`` for each backup shipped from this path, keyed by backup ID."""
+    def list_shipped_from(self, host: str, path: str) -> dict[str, t.Mapping[str, t.Any]]:
+        """Return the size and times of each backup shipped from this path, keyed by backup ID, oldest first."""
         return dict(self._list_values(("place", host, path)))
 
     def has_name_and_size(self, file_name: str, size: int) -> bool:

@@ -37,7 +37,12 @@ def described(*written: float, skew: float | None = None, started: float | None 
 
 
 TABLES = [{"path": "keys/nb-1-big-Data.db", "mtime": at(-900)}, {"path": "keys/nb-2-big-TOC.txt", "mtime": at(1)}]
+LATE = [{"path": path, "size": 70_000, "mtime": at(5)} for path in ("restore.LOG", "SHA256SUMS")]
+NOTES = [{"path": path, "mtime": at(5)} for path in ("notes.txt", "keys/nb-2-big-Data.db.bak", "my-own.db")]
 TIMES = {
+    "logs and checksums are not data": (described(files=[{"path": "dump", "mtime": at(1)}, *LATE]), 1, 1),
+    "a backup that is named like a log": (described(files=LATE[:1]), 5, 5),
+    "only tables date a snapshot": (described(files=[*TABLES, *LATE, *NOTES]), 1, 1),
     "a clock that was not measured is right": (described(1), 1, 1),
     "a clock that is ahead": (described(4, skew=3), 1, 1),
     "a clock that is behind": (described(-2, skew=-3), 1, 1),

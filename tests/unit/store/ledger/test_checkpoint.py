@@ -131,7 +131,7 @@ def test_another_summary_of_the_same_events_needs_another_version(tmp_path: Path
         log.append_all("run", [invent_record(dice) for _number in range(300)])
     with zipfile.ZipFile(log.checkpoint_path) as saved:
         parts = [saved.read(name).decode() for name in saved.namelist()]
-    assert (checkpoint.VERSION, hash_json(parts)[:16]) == (5, "f6ad9ceabd349c1b")
+    assert (checkpoint.VERSION, hash_json(parts)[:16]) == (6, "0abfe2c35c15a7bc")
 
 
 @pytest.mark.parametrize(
