@@ -120,7 +120,8 @@ def build_sources(options: Options) -> list[Source]:
     logins = {f"sources[{index}]": source for index, source in enumerate(options["sources"])}
     require_valid_options(options, logins, _check_shipping_options(options))
     found = []
-    exclude = (*options["exclude"], *options["extend_exclude"])
+    own_exclude = tuple(options["extend_exclude"])
+    exclude = (*options["exclude"], *own_exclude)
     for source in options["sources"]:
         is_local = not (source["host"] or source["bucket"])
         path = source["path"]
@@ -141,7 +142,9 @@ def build_sources(options: Options) -> list[Source]:
         named_for = frozenset(source.get("named_for") or ())
         timeout = {"connect_timeout": FORMER_SITE_TIMEOUT} if named_for == {FORMER} else {}
         host = build_endpoint(source, {**options, **timeout})
-        found.append(Source(host, path, source["layout"], hashes, skew, exclude, source["audit_log"], named_for))
+        found.append(
+            Source(host, path, source["layout"], hashes, skew, exclude, source["audit_log"], named_for, own_exclude)
+        )
     return found
 
 

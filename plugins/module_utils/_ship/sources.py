@@ -78,7 +78,10 @@ _SOFT = {
     ),
     "UNFINISHED_PART": "Complete or repeat the delivery. If the name is intentional, override UNFINISHED_PART.",
     "UNPACKS_TOO_LARGE": OVER_LIMIT_REMEDY,
-    "ZERO_LENGTH_PART": "If the file is meant to be empty, override ZERO_LENGTH_PART.",
+    "ZERO_LENGTH_PART": (
+        "Check whether the backup job was interrupted. If the file is meant to be empty, add its name to "
+        "dsm_backup_exclude, or override ZERO_LENGTH_PART for one run."
+    ),
 }
 
 
@@ -95,6 +98,8 @@ class Source:
     shared_with_audit_log: bool = False
     #: see :class:`backup_owners.SourceNaming`. If it is empty, deliveries of other clusters stay at the source.
     named_for: frozenset[str] = frozenset()
+    #: patterns for the files that may be empty inside a delivery, in addition to logs
+    may_be_empty: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         self.link = ReconnectingLink(self.endpoint)
@@ -378,11 +383,20 @@ class Delivery:
             tables: dict[str, dict[str, int]] = collections.defaultdict(dict)
             for item in self.items:
                 tables[item.source.rpartition("-")[0]][item.source] = item.attributes.size
-            for path in (item.source for item in self.core if not item.attributes.size):
-                if not self._may_be_empty(path, tables[path.rpartition("-")[0]]):
+            for path in self._list_unexpected_empty_files():
+                if not self._is_listed_in_toc(path, tables[path.rpartition("-")[0]]):
                     self.refuse("ZERO_LENGTH_PART", f"{path} has zero bytes")
 
-    def _may_be_empty(self, path: str, table: t.Mapping[str, int]) -> bool:
+    def _list_unexpected_empty_files(self) -> list[str]:
+        """Return the source paths of the empty files, except logs and excluded names that accompany real data."""
+        empty = [item.source for item in self.core if not item.attributes.size]
+        has_data = any(item.attributes.size and not sidecar_files.is_log(item.path) for item in self.core)
+        if not has_data:
+            return empty
+        patterns = (sidecar_files.LOGS, *self.source.may_be_empty)
+        return [path for path in empty if not sidecar_files.find_exclude_pattern(posixpath.basename(path), patterns)]
+
+    def _is_listed_in_toc(self, path: str, table: t.Mapping[str, int]) -> bool:
         """Return whether an empty file is listed in its SSTable's TOC.
 
         The TOC's size usually settles this without reading it.

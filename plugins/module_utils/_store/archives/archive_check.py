@@ -191,7 +191,9 @@ class _BackupFiles:
             return archive_reader.check_archive(file, self.budget)
 
     def _is_note(self, path: str) -> bool:
-        """Return whether a file is only metadata: a checksum file, a signature or a short text file."""
+        """Return whether a file is only metadata: a checksum file, a signature, an empty log or a short text file."""
+        if not self.sizes[path] and sidecar_files.is_log(path):
+            return True
         is_short = 0 < self.sizes[path] <= sidecar_files.LARGEST_NOTE
         return self._is_sidecar(path) or (is_short and not _NOT_IN_TEXT.search(self._head(path)))
 

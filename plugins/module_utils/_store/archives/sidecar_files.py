@@ -41,6 +41,8 @@ SYSTEM = (
 UNFINISHED = ("*.part", "*.partial", "*.filepart", "*.incomplete", "*.crdownload", "*.tmp", "*.temp", "*.swp", "*~")
 #: Files beside backups that are not backups.
 EXCLUDE = (*SYSTEM, *UNFINISHED, "*.lock", "*.pid", "tmp", "temp", "README*")
+#: Logs that accompany a backup. They are stored with it, but are not its data.
+LOGS = "*.log"
 
 #: Maximum sizes (bytes) of a checksum file and a signature.
 LARGEST_SUMS, LARGEST_SIGNATURE = 1 << 20, 16 << 10
@@ -100,7 +102,7 @@ def is_sidecar(name: str, size: int) -> bool:
 
 
 def is_log(name: str) -> bool:
-    return name.lower().endswith(".log")
+    return name.lower().endswith(LOGS[1:])
 
 
 def find_sidecar_subject(name: str) -> str:

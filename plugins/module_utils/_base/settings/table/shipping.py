@@ -63,7 +63,7 @@ VARIABLES = (
         "list",
         None,
         OPEN,
-        "File names to ignore on the delivery hosts. Wildcards are allowed.",
+        "File names to ignore on the delivery hosts. Wildcards are allowed. Inside a backup, such files may be empty.",
         used_by={UsedBy.TIMERS, UsedBy.FAILOVER},
         if_unreadable=USE_DEFAULT,
         checks=TYPE_ONLY,
