@@ -186,10 +186,8 @@ class DeliveryCollector:
     def _find_copies(self, source: Source) -> None:
         """Record and warn about new deliveries whose timestamps appear to come from a copy operation."""
         timed = [one for one in self.listed[source] if one.newest and not one.reasons and not self.is_later(one)]
-        seen = [
-            copied_deliveries.ListedDelivery(self.written(one).latest, one.name, one.key not in self.history.complete)
-            for one in timed
-        ]
+        new = {one for one in timed if one.key not in self.history.complete or one.key in self.history.skipped}
+        seen = [copied_deliveries.ListedDelivery(self.written(one).latest, one.name, one in new) for one in timed]
         for copy in copied_deliveries.find_copied_deliveries(seen):
             self.copies.update({(source, name): date for name, date in copy.dates.items()})
             self.run.notes.append(copy.warning)

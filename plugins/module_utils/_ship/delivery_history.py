@@ -15,6 +15,7 @@ import typing as t
 from pathlib import Path
 
 from .._base.filesystem.disk import write_to_store
+from .._base.parsers.json_documents import parse_utc_time
 from .._cluster.log_records import BackupRecord
 from .._store.backups.backup_status import BackupEntry, compute_entry_positions
 from .._store.backups.backup_time import BackupTime, read_id_time, read_manifest_time, read_record_time
@@ -89,12 +90,16 @@ class DeliveryHistory:
         self._rare_events = tuple(summary.rare_events)
         #: deliveries that have a stored copy with no known damage
         self.stored = _KeySet(self.find_stored)
-        #: deliveries that are never shipped (again): deleted by retention, or skipped for a newer one
+        #: deliveries that are never shipped again, because retention has deleted them
         self.gone = _KeySet(self._is_gone)
         #: deliveries that need no transfer
         self.settled = _KeySet(lambda key: key in self.stored or key in self.gone)
+        #: deliveries that were left at their source in favour of newer ones, and have not been shipped since
+        self.skipped = _KeySet(lambda key: key in self._passed_over and key not in self.settled)
         #: deliveries that an earlier run found to be complete
-        self.complete = _KeySet(lambda key: key in self._published_keys or key in self.settled)
+        self.complete = _KeySet(
+            lambda key: key in self._published_keys or key in self.settled or key in self._passed_over
+        )
         self._file = Path(store.path, "repeated.json")
         note = read_optional_json(self._file)
         #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
@@ -182,8 +187,13 @@ class DeliveryHistory:
         if key in self.stored:
             return False
         digest = self._find_digest(key)
-        was_deleted = digest is not None and (not digest or self.is_deleted(digest))
-        return was_deleted or key in self._passed_over
+        return digest is not None and (not digest or self.is_deleted(digest))
+
+    def find_successor_time(self, key: str) -> float:
+        """Return when the backup for which a delivery was skipped was taken, or else when the delivery was skipped."""
+        event = self._passed_over[key]
+        successors = filter(None, map(self.find_stored, event.data["newer"]))
+        return max((read_manifest_time(one).latest for one in successors), default=parse_utc_time(event.time))
 
     def is_deleted(self, digest: str) -> bool:
         """Return whether retention deleted the last copy of this content while it was still good."""

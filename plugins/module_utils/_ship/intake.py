@@ -139,8 +139,7 @@ class IntakeRun:
         """Return how many backups (key, name, host, size; newest first) fit, counting ``spare`` bytes as free.
 
         If none fits, the space needed by the newest is logged so that pruning can free it. With ``skip``, older backups
-        omitted in favour of newer ones are also logged. They are never shipped later, because they would displace newer
-        backups.
+        omitted in favour of newer ones are also logged. From then on, they only get spare room (see :mod:`backlog`).
         """
         free, inodes = self.store.free()
         headroom = self.options["headroom"]
@@ -150,7 +149,7 @@ class IntakeRun:
         log = self.store.ledger.chain().summary
         if not left_out:
             return count
-        fate = "older backups will be skipped permanently" if skip and count else "backups are waiting"
+        fate = "older backups will be shipped once there is room" if skip and count else "backups are waiting"
         why = (
             f"{sum(size.bytes for size in sizes)} bytes plus {headroom:.0%} headroom are needed, but {free + spare} "
             f"bytes and {inodes} inodes are free. There is room for {count} backups; {len(left_out)} {fate}"

@@ -98,12 +98,11 @@ def test_f13_a_store_that_was_full_for_30_days_recovers_with_the_newest(
     assert caught.value.code == "STORE_FULL" and "29" in str(caught.value.reasons[0].message)
     assert site.names() == ["day_32.tar.gz", "day_31.tar.gz", days[-1]], "the newest came first"
     assert site.verdicts() == ["ok"] * 3
-    # Backups that were skipped for lack of space are not shipped after a newer one, even when there is room again.
     assert not site.run().changed
     monkeypatch.undo()
-    assert not site.run().changed and site.names()[-1] == days[-1]
+    assert site.run().changed and site.names()[3:] == days[:-1], "the skipped backups come when there is room"
     site.deliver("now.tar.gz", 20_000, 60)
-    assert site.run().changed and site.names()[-2:] == [days[-1], "now.tar.gz"]
+    assert site.run().changed and site.names()[-1] == "now.tar.gz"
 
 
 def test_f13_what_had_no_room_comes_when_nothing_newer_did(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -113,7 +112,7 @@ def test_f13_what_had_no_room_comes_when_nothing_newer_did(site: Site, monkeypat
     assert site.run().changed and site.names()[3:] == days, "all of them, the eldest first"
 
 
-def test_f09_a_run_that_dies_when_the_newest_came_brings_nothing_older_behind_it(
+def test_f09_a_run_that_dies_when_the_newest_came_leaves_the_older_ones_waiting(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     days = full_for_a_month(site, monkeypatch)
@@ -126,8 +125,9 @@ def test_f09_a_run_that_dies_when_the_newest_came_brings_nothing_older_behind_it
     with pytest.raises(KeyboardInterrupt):
         site.run(checkpoint=die)
     assert site.names()[-1] == days[-1]
-    monkeypatch.undo()
     assert not site.run().changed and site.names()[-1] == days[-1]
+    monkeypatch.undo()
+    assert site.run().changed and site.names()[3:] == days[:-1]
 
 
 def test_f13_what_has_no_room_is_recorded_once_however_often_the_newest_fails(

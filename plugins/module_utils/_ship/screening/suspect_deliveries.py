@@ -156,7 +156,8 @@ class SuspectScreening:
     def _find_floods(self, source: Source, arrived: t.Sequence[Delivery]) -> None:
         """Record which of a source's new deliveries are part of a flood.
 
-        Old files that were touched or copied back do not count against deliveries that continue the backup series.
+        Old files that were touched, copied back or skipped for lack of space do not count against deliveries that
+        continue the backup series.
         """
         trusted = self._of(source)
         if not trusted:
@@ -164,7 +165,11 @@ class SuspectScreening:
         oldest, newest = backup_time.read_manifest_time(trusted[0]), backup_time.read_manifest_time(trusted[-1])
         written = {delivery: self._arrivals.written(delivery) for delivery in arrived}
         long_ago = max(oldest.latest, newest.latest - _ARCHIVED_AFTER)
-        ancient = {delivery: taken for delivery, taken in written.items() if taken.is_before(long_ago)}
+        ancient = {
+            delivery: taken
+            for delivery, taken in written.items()
+            if taken.is_before(long_ago) or delivery.key in self._history.skipped
+        }
         others = [delivery for delivery in arrived if delivery not in ancient]
         unknown = [delivery for delivery in others if delivery not in self._familiar]
         continuing = [delivery for delivery in unknown if not newest.is_newer_than(written[delivery])]

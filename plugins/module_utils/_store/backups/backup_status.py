@@ -164,12 +164,15 @@ def group_published_backups(entries: t.Iterable[BackupEntry]) -> list[list[Backu
 
 
 def list_latest_suspects(entries: t.Iterable[BackupEntry]) -> list[BackupEntry]:
-    """Return the suspect backups that arrived after the last trusted backup, oldest first."""
+    """Return the suspect backups that arrived after the newest trusted backup, oldest first.
+
+    An older backup that arrives late does not make up for them.
+    """
     arrived = sorted(
         (entry for entry in entries if entry.content and entry.rank != STRAY), key=lambda entry: entry.first[0]
     )
-    last_good = max((entry.first[0] for entry in arrived if not entry.suspect), default=0)
-    return [entry for entry in arrived if entry.first[0] > last_good]
+    last_good = max((entry.first[0] for entry in list_distinct_backups(arrived)[-1:]), default=0)
+    return [entry for entry in arrived if entry.suspect and entry.first[0] > last_good]
 
 
 def list_distinct_backups(entries: t.Iterable[BackupEntry]) -> list[BackupEntry]:

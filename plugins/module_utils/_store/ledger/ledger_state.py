@@ -537,13 +537,13 @@ class EventLogState:
         self._generations.setdefault(new["fingerprint"], new)
 
 
-def list_skipped_deliveries(events: Iterable[Event], here: Container[str]) -> set[str]:
-    """Return the keys of deliveries that were skipped for lack of space before a newer one was stored.
+def list_skipped_deliveries(events: Iterable[Event], here: Container[str]) -> dict[str, Event]:
+    """Return the deliveries that were skipped for lack of space before a newer one was stored.
 
-    They are never transferred later, as they would displace newer backups. ``here`` holds the stored backups' keys.
+    Each delivery's key maps to the event that recorded this. ``here`` holds the stored backups' keys.
     """
     skipped = filter(None, (sanitize_event(event) for event in events if event.kind == "no_room"))
-    return {event.subject for event in skipped if any(key in here for key in event.data.get("newer") or ())}
+    return {event.subject: event for event in skipped if any(key in here for key in event.data.get("newer") or ())}
 
 
 def read_needed_space(events: Sequence[Event]) -> DiskSpace:

@@ -450,7 +450,7 @@ def test_what_has_not_its_form_is_not_recorded_and_never_counts(kind: str, data:
     assert folded.production_fingerprint == PRODUCTION and not folded.proved
     assert {"dc1-n1", "dc2-n1", "dc3-n1"} <= {item["name"] for item in folded.members}
     assert not any(item["fenced"] for item in folded.generations)
-    assert ledger_state.list_skipped_deliveries(events, {"a", "x"}) == set() and ledger_state.read_needed_space(
+    assert ledger_state.list_skipped_deliveries(events, {"a", "x"}) == {} and ledger_state.read_needed_space(
         events
     ) == (0, 0)
 
@@ -464,7 +464,7 @@ def test_what_is_not_known_is_no_mistake() -> None:
     ):
         assert check_event(kind, "x", data) == []
         ledger_state.fold_events(chain((kind, "x", data)))
-    assert ledger_state.list_skipped_deliveries(chain(("no_room", "x", {"newer": None})), {"a"}) == set()
+    assert ledger_state.list_skipped_deliveries(chain(("no_room", "x", {"newer": None})), {"a"}) == {}
 
 
 def test_a_malformed_verdict_is_never_good_news() -> None:
