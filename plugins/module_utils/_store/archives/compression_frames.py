@@ -19,8 +19,8 @@ ZSTD = b"\x28\xb5\x2f\xfd"
 LZ4 = b"\x04\x22\x4d\x18"
 #: Skippable frames hold other programs' data, and may appear anywhere in both formats. ``pzstd`` starts with one.
 SKIPPABLE = tuple(bytes([first]) + b"\x2a\x4d\x18" for first in range(0x50, 0x60))
-#: The default memory limit of ``zstd`` for one frame
-_LARGEST_WINDOW = 128 << 20
+#: Bytes of memory that decompression may use. This is the default limit of ``zstd`` for one frame.
+MEMORY_LIMIT = 128 << 20
 _NEEDS_DICTIONARY = "it was compressed with a dictionary"
 _CHECKSUM = 4
 
@@ -61,10 +61,14 @@ def read_zstd_frame(stream: Stream, budget: UnpackBudget) -> Frame:
     obstacle = ""
     if _parse_number(dictionary):
         obstacle = _NEEDS_DICTIONARY
-    elif memory > _LARGEST_WINDOW:
-        obstacle = f"zstd would need more than {_LARGEST_WINDOW >> 20} MiB of memory for it"
+    elif memory > MEMORY_LIMIT:
+        obstacle = describe_memory_limit("zstd")
     blocks = _read_zstd_blocks(stream, budget, has_checksum=bool(flags & 0x04))
     return Frame(start + window + dictionary + content_size, blocks, obstacle)
+
+
+def describe_memory_limit(program: str) -> str:
+    return f"{program} would need more than {MEMORY_LIMIT >> 20} MiB of memory for it"
 
 
 def _compute_window_size(descriptor: int) -> int:

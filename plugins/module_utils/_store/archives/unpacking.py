@@ -13,6 +13,7 @@ from __future__ import annotations
 import bz2
 import contextlib
 import lzma
+import re
 import subprocess
 import typing as t
 import zlib
@@ -34,6 +35,9 @@ _EMPTY = {
     "zstd": compression_frames.ZSTD + bytes.fromhex("2000010000"),
     "lz4": compression_frames.LZ4 + bytes.fromhex("60408200000000"),
 }
+#: The end of an xz stream: a CRC32, the index size and flags that it covers, and the magic bytes
+_XZ_FOOTER_SIZE = 12
+_XZ_FOOTER_END = re.compile(rb"\x00[\x00-\x0f]YZ")
 
 Pieces = t.Generator[bytes, None, None]
 
@@ -50,7 +54,7 @@ def unpack_streams(kind: str, stream: Stream, budget: UnpackBudget) -> Pieces:
         elif kind == "bzip2":
             yield from _decompress_stream(stream, bz2.BZ2Decompressor())
         else:
-            yield from _decompress_stream(stream, lzma.LZMADecompressor(lzma.FORMAT_XZ))
+            yield from _decompress_xz(stream)
 
 
 def _has_another_stream(stream: Stream, magics: tuple[bytes, ...]) -> bool:
@@ -90,6 +94,29 @@ def _decompress_stream(stream: Stream, decoder: bz2.BZ2Decompressor | lzma.LZMAD
             given = len(data)
         yield decoder.decompress(data, PIECE)
     stream.advance(given - len(decoder.unused_data))
+
+
+def _decompress_xz(stream: Stream) -> t.Iterator[bytes]:
+    """Yield one stream's content. If that would need too much memory, only check the stream for truncation."""
+    try:
+        yield from _decompress_stream(stream, lzma.LZMADecompressor(lzma.FORMAT_XZ, compression_frames.MEMORY_LIMIT))
+    except lzma.LZMAError as error:
+        # Only the message distinguishes this error from damage.
+        if "memory usage limit" not in str(error).lower():
+            raise
+        _skip_to_xz_footer(stream)
+        raise NotCheckableError(compression_frames.describe_memory_limit("xz")) from None
+
+
+def _skip_to_xz_footer(stream: Stream) -> None:
+    while len(data := stream.peek(SIP)) >= _XZ_FOOTER_SIZE:
+        ends = (match.end() for match in _XZ_FOOTER_END.finditer(data))
+        footers = (data[end - _XZ_FOOTER_SIZE : end] for end in ends if end >= _XZ_FOOTER_SIZE)
+        if any(zlib.crc32(footer[4:10]).to_bytes(4, "little") == footer[:4] for footer in footers):
+            return
+        # A footer may straddle two pieces.
+        stream.advance(len(data) - _XZ_FOOTER_SIZE + 1)
+    raise DamagedArchiveError("it ends in the middle of a stream")
 
 
 def _read_frames(kind: str, stream: Stream, budget: UnpackBudget) -> t.Iterator[bytes]:
