@@ -28,6 +28,8 @@ description:
     checkpoint.
   - Each manifest is compared with the event that was logged when the backup was stored. If they differ, the backup is
     reported as C(TAMPERED), even if the manifest's checksum is correct.
+  - If a backup in O(ids) has a missing or damaged manifest, and its files match the digest in the event log, the
+    manifest is rebuilt from that log.
 options:
   ids:
     description: IDs of the backups to verify. If empty, all backups are verified, or only the newest with O(newest).
@@ -96,10 +98,10 @@ attributes:
     details: Reads everything, but does not write to the event log.
   diff_mode:
     support: none
-    details: Only the event log changes.
+    details: Only the event log and rebuilt manifests change.
   idempotent:
     support: none
-    details: Each run appends its results to the event log. C(changed) is always false.
+    details: Each run appends its results to the event log. C(changed) is true only if a manifest is rebuilt.
 seealso:
   - module: kmsops.fortanix_dsm.backup_ship
 """
@@ -272,7 +274,7 @@ def run_verification(context: ModuleContext) -> ModuleOutcome:
     if params["metrics"] and not context.check_mode:
         write_store_metrics(store, params["metrics"], list_reasons_to_keep)
     return ModuleOutcome(
-        False, cluster_id=store.identity.cluster_id, **run.results(params["accept"], params["report_only"])
+        run.has_rebuilt, cluster_id=store.identity.cluster_id, **run.results(params["accept"], params["report_only"])
     )
 
 

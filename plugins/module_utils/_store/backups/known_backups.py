@@ -42,6 +42,7 @@ class Backup(t.NamedTuple):
     staged_on: str = ""  # the host with a staged copy, if the backup is known only from that host
     given: BackupTime | None = None  # the time of its data, if its cluster never served clients
     lost_file: str = ""  # which file is missing or unusable, if that keeps it out of its store's catalogue
+    may_be_rebuilt: bool = False  # that file is its manifest, and the event log has the digest of its data
 
     @property
     def taken_text(self) -> str:

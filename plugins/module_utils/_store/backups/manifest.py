@@ -34,6 +34,8 @@ from .manifest_entries import FileEntry, SealedKeyCopy
 
 BACKUP_ID = re.compile(r"^(\d{8})-(\d{8}T\d{6}Z)\Z", re.ASCII)
 CLUSTER_ID = re.compile(r"^[0-9a-f]{16}\Z", re.ASCII)
+#: Stands for the hash of the preceding event if there is none, or it is unknown
+NO_HASH = "0" * 64
 ID = ValueRule(str, BACKUP_ID.match, "an ID like 00000007-20261122T005300Z")
 _NAME = r"(?!\.\.?(?:/|\Z))[^/\x00-\x1f\x7f\ud800-\udfff]+"
 _SAFE_PATH = re.compile(rf"{_NAME}(?:/{_NAME})*\Z")
@@ -102,7 +104,7 @@ class Manifest:
     source: Mapping[str, Any]
     files: FileList
     accepted: tuple[str, ...] = ()
-    ledger: Mapping[str, Any] = field(default_factory=lambda: {"sequence": 0, "hash": "0" * 64})
+    ledger: Mapping[str, Any] = field(default_factory=lambda: {"sequence": 0, "hash": NO_HASH})
     #: How it differed from the backups before it when it arrived.
     suspect: tuple[Problem, ...] = ()
     #: The first bytes of a suspect file, in hexadecimal.

@@ -113,6 +113,7 @@ def read_lost_backups(
             taken=BackupTime(*entry["taken"]),
             name=entry["id"],
             lost_file=f"{entry['path']} on {host or 'the store'} is {'missing' if entry['is_missing'] else 'unusable'}",
+            may_be_rebuilt=bool(entry["digest"]) and posixpath.basename(entry["path"]) != entry["id"],
         )
         for host, entries in by_host.items()
         for entry in entries

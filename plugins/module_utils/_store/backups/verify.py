@@ -30,7 +30,9 @@ from ..store import ClusterStore
 from . import freshness, suspects
 from .backup_status import BackupEntry, describe_unchecked_backups, list_distinct_backups, list_latest_suspects
 from .backup_verdict import READERS, BackupVerdict, Inspection
-from .manifest import Manifest
+from .manifest import BACKUP_ID, Manifest
+from .manifest_repair import may_rebuild_manifest, rebuild_manifest
+from .rebuilt_manifest import advise_rebuilding_manifest
 
 #: Seconds after which unchanged verdicts are recorded during a run, so that a killed one has not read in vain
 _LONGEST_UNRECORDED = 3600
@@ -129,6 +131,8 @@ class Verification:
         self.verdicts: list[BackupVerdict] = []
         self.reasons = Problems()  # about the store as a whole
         self.notes: list[str] = []
+        #: whether a manifest was rebuilt, or would be without check mode
+        self.has_rebuilt = False
         #: backups that were read and are as intact as before, which is not recorded yet
         self._unchanged: set[str] = set()
         self._unchanged_since = time.monotonic()
@@ -137,6 +141,7 @@ class Verification:
         """Check the store as a whole, read the chosen backups, and record the verdicts."""
         if self.request.is_about_all_backups:
             self._audit_checkpoint()
+        self._rebuild_requested_manifests()
         entries = [entry for entry in self.store.entries() if entry.state != "removing"]
         entries = [entry for entry in entries if not entry.select_problems("CHECKSUM_FILE")]
         self._check_newest(entries)
@@ -146,6 +151,27 @@ class Verification:
         self._read_chosen(entries)
         self._record_unchanged()
         self._check_unread(entries)
+
+    def _rebuild_requested_manifests(self) -> None:
+        """Rebuild the lost manifests of backups that were requested by ID.
+
+        Other runs only report the loss, because it may be the first sign of a failing disk.
+        """
+        if self.store.ledger.chain().problems:
+            return
+        for name in filter(BACKUP_ID.match, self.request.ids):
+            if not may_rebuild_manifest(self.store, self.store.entry(name)):
+                continue
+            try:
+                rebuild_manifest(self.store, name, self.write)
+            except DsmError as error:
+                self.reasons.add(error.code, error.message, error.ways)
+            except OSError as error:
+                message = f"The manifest of {name} cannot be rebuilt: {error}."
+                self.reasons.add("UNREADABLE", message, "Check the store's disk.")
+            else:
+                self.has_rebuilt = True
+                self.notes.append(f"The manifest of {name} {'was' if self.write else 'can be'} rebuilt.")
 
     def _audit_checkpoint(self) -> None:
         """Renew the event log's checkpoint. If the old one was wrong, fail this run to alert an operator."""
@@ -298,6 +324,7 @@ class Verification:
             record = build_store_command("ledger", state="appended", kind="pruned", subject=lost[0], **whose)
             ways = [
                 Way("If you have a copy of the store, put the missing files back"),
+                *self._list_rebuild_ways(store.entry(lost[0])),
                 Way(f"Otherwise, find out what deleted them. Then record that {lost[0]} is gone", record),
             ]
             missing = "its manifest or its whole directory is missing"
@@ -456,9 +483,15 @@ class Verification:
         verdicts = [verdict.as_dict() for verdict in self.verdicts]
         headline = self._summary(standing, entries)
         summary = f"{headline} {self._not_checked()}".strip()
-        remedy = Way("Ship the backup again while the delivery host still has it", build_command("ship_backups"))
+        by_id = {entry.id: entry for entry in entries}
+        ship = Way("Ship the backup again while the delivery host still has it", build_command("ship_backups"))
         damage = [
-            Problem(reason.code, f"{verdict.id}: {reason.message}", remedy, subject=verdict.id)
+            Problem(
+                reason.code,
+                f"{verdict.id}: {reason.message}",
+                [ship, *self._list_rebuild_ways(by_id.get(verdict.id))],
+                subject=verdict.id,
+            )
             for verdict in self.verdicts
             for reason in verdict.reasons
         ]
@@ -480,6 +513,13 @@ class Verification:
             "accepted": [reason.as_dict() for reason in accepted],
             "notes": self.notes,
         }
+
+    def _list_rebuild_ways(self, entry: BackupEntry | None) -> list[Way]:
+        """Return the way to rebuild a backup's manifest, unless that is impossible or this run has tried it."""
+        if entry is None or entry.id in self.request.ids or not may_rebuild_manifest(self.store, entry):
+            return []
+        way = advise_rebuilding_manifest(entry.id)
+        return [way._replace(text=f"If there is no other copy, {way.text}")]
 
     def _summary(self, standing: t.Sequence[Problem], entries: t.Sequence[BackupEntry]) -> str:
         """Summarise the result in one sentence."""

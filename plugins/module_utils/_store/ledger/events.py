@@ -19,6 +19,7 @@ from ..._base.parsers.json_documents import InvalidDocumentError, encode_canonic
 from ..._base.problems import Problem
 from ..backups.backup_time import is_dated_by_id, read_manifest_time
 from ..backups.manifest import TIME_RANGE, Manifest
+from ..backups.rebuilt_manifest import is_derived_from
 from ..document_formats import COUNT, TIME, ValueRule, build_choice_rule, check_format, fits_format, is_time
 
 #: Kind, subject and data of an event that is to be recorded.
@@ -271,6 +272,8 @@ def list_manifest_contradictions(manifest: Manifest, record: Mapping[str, Any]) 
     If the record has no manifest checksum, a repair may have replaced the manifest, so its source may differ.
     """
     if record.get("manifest") and record["manifest"] == manifest.checksum:
+        return []
+    if manifest.taken and is_derived_from(manifest, record):
         return []
     facts = build_shipped_data(manifest)
     if not record.get("manifest"):

@@ -6,14 +6,18 @@
 
 from __future__ import annotations
 
+import math
 import shlex
 import typing as t
 
 from ....module_utils._base.output.playbook_commands import build_rerun
+from ....module_utils._base.parsers.json_documents import parse_utc_time
 from ....module_utils._base.problems import DATA_LOSS, DELAY, OLDER_DATA, Fix, Risk, Way, list_ways
 from ....module_utils._cluster.parsers import versions
+from ....module_utils._store.backups.rebuilt_manifest import advise_rebuilding_manifest
 from ..facts.backup_choice import choose_best_backup, find_restore_obstacle, may_try_backup, should_decrypt
 from ..facts.client_facts import find_sign_of_use
+from ..facts.lost_backups import describe_lost_backup
 from ..facts.site_facts import serves_clients
 from ..plan_types import Goal, Refusal, Step, join_names
 from ..site import NO_MAJORITY, Backup, Node, Site, Stage
@@ -131,7 +135,7 @@ def backup_should_decrypt(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         why = f"a restore of backup {interrupted} was started on {step.host}, but that backup is not in this store"
         remedy = remedies.START_OVER
     else:
-        why, remedy = _explain_no_usable_backup(goal, step, site)
+        why, remedy = _add_lost_manifests(*_explain_no_usable_backup(goal, step, site), goal, site)
     backup = site.find_numbered_backup(step.backup)
     if not backup:
         yield Refusal("NO_BACKUP", step.host, why, remedy)
@@ -158,6 +162,29 @@ def _explain_no_usable_backup(goal: Goal, step: Step, site: Site) -> tuple[str, 
             "second store"
         )
     return _describe_damage(allowed), [remedies.VERIFY_AGAIN, remedies.RERUN, otherwise]
+
+
+def _add_lost_manifests(why: str, remedy: Fix, goal: Goal, site: Site) -> tuple[str, Fix]:
+    """Begin a reason and its fix with any backups whose data may be intact, but whose manifests are unusable."""
+    lost = [backup for backup in site.lost_backups if backup.may_be_rebuilt and _may_be_wanted(backup, goal)]
+    if not lost:
+        return why, remedy
+    ways = [advise_rebuilding_manifest(lost[-1].name), remedies.RERUN]
+    what = describe_lost_backup(lost[-1])
+    if len(lost) > 1:
+        what += f". The manifests of earlier backups are also unusable ({len(lost) - 1}, up to {lost[-2].name})"
+        ways.append(Way("if the manifest cannot be rebuilt, repeat that command with the ID of an earlier backup"))
+    if site.backups:
+        return f"{what}. Apart from that, {why}", [*ways, *list_ways(remedy)]
+    return f"the store has no usable backup. {what}", [*ways, Way("if no data is intact, use the second store")]
+
+
+def _may_be_wanted(lost: Backup, goal: Goal) -> bool:
+    """Return whether the operator's choice could select a lost backup once it is back."""
+    if goal.choice.content:
+        return False
+    last_good = parse_utc_time(goal.choice.before_time) if goal.choice.before_time else math.inf
+    return lost.taken is None or lost.taken.is_before(last_good)
 
 
 def _add_damage(why: str, remedy: Fix, goal: Goal, step: Step, site: Site) -> tuple[str, Fix]:

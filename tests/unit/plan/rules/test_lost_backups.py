@@ -20,8 +20,16 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.mi
     find_backup_obstacle,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.notes.data_loss import build_loss_record
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import NEWEST, Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import (
+    NEWEST,
+    BackupChoice,
+    Goal,
+    Step,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.newer_data import check_data_loss
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.rules.recovery_rules import (
+    backup_should_decrypt,
+)
 
 NAME = "00000002-20261122T005300Z"
 OLDER = backup(1, taken=BackupTime.at(0))
@@ -98,3 +106,25 @@ def test_shipping_is_not_blamed_for_a_lost_backup(taken, were_shipped):
     waiting = NEWER._replace(number=0, taken=BackupTime.at(taken))
     seen = site(backups=[OLDER], lost_backups=(LOST,), unshipped=(waiting,))
     assert find_backup_obstacle(seen).were_shipped is were_shipped
+
+
+@cases("path may_be_rebuilt", {"a manifest": (f"/s/{NAME}/manifest.json", True), "a directory": (f"/s/{NAME}", False)})
+def test_only_a_backup_that_still_has_its_directory_may_be_rebuilt(path, may_be_rebuilt):
+    entry = {"id": NAME, "digest": "b2", "fingerprint": "prod", "taken": [1, 2], "path": path, "is_missing": True}
+    (lost,) = read_lost_backups({"store1": [entry]}, [], EventLog(None))
+    assert lost.may_be_rebuilt is may_be_rebuilt
+
+
+@cases(
+    "stored choice is_offered",
+    {
+        "no other backup": ([], NEWEST, True),
+        "only a damaged backup": ([backup(1, verified=False)], NEWEST, True),
+        "it is too late for the choice": ([], BackupChoice(before_time="1970-01-01T00:05:00Z"), False),
+    },
+)
+def test_a_restore_without_a_usable_backup_offers_to_rebuild_a_manifest(stored, choice, is_offered):
+    seen = site(recovery(), backups=stored, lost_backups=(LOST._replace(may_be_rebuilt=True),))
+    (refusal,) = backup_should_decrypt(Goal("fail_over", "d1", choice=choice), Step("restore", "d1"), seen)
+    assert refusal.code == "NO_BACKUP" and (LOST.lost_file in refusal.message) is is_offered
+    assert (f"backup_verify_ids={NAME}" in refusal.remedy) is is_offered
