@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import typing as t
 from dataclasses import replace
 from pathlib import Path
@@ -15,6 +16,7 @@ from ..._base.errors import DsmError
 from ..._base.problems import Problem
 from ..._store.archives import archive_reader, sstable
 from ..._store.backups import backup_time, suspects
+from ..._store.backups.file_list import count_parts
 from ..._store.backups.freshness import parse_backup_schedule
 from ..._store.backups.manifest import Manifest
 from ..._store.backups.suspects import BackupShape
@@ -120,11 +122,24 @@ class SuspectScreening:
         return found
 
     def _differences(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
-        return list(
-            suspects.check_against_earlier_backups(
-                _build_delivery_shape(delivery, heads), self._before(delivery.source), self._names
-            )
+        shape = _build_delivery_shape(delivery, heads)
+        found = suspects.check_against_earlier_backups(shape, self._before(delivery.source), self._names)
+        return [*found, *self._check_parts(delivery)]
+
+    def _check_parts(self, delivery: Delivery) -> list[Problem]:
+        """Compare a delivery's number of files with that of the backups that were taken before it."""
+        is_overridden = any(reason.code == suspects.LACKS_PARTS for reason in delivery.reasons)
+        if is_overridden:
+            return []
+        written = self._arrivals.written(delivery)
+        # A directory that has gained files is not another backup, and does not show the usual number.
+        earlier = (
+            manifest.files.part_count
+            for manifest in reversed(self._of(delivery.source))
+            if not manifest.taken and not backup_time.read_manifest_time(manifest).is_newer_than(written)
         )
+        parts = count_parts([item.path for item in delivery.data])
+        return suspects.check_part_count(parts, list(itertools.islice(earlier, suspects.COMPARED)))
 
     def _of(self, source: Source) -> list[Manifest]:
         """Return the trusted backups that a source's cluster has delivered to it, oldest first."""

@@ -33,6 +33,11 @@ def mark_data_files(paths: t.Sequence[str], is_core: t.Sequence[bool]) -> t.Sequ
     return is_data if any(is_data) else [True] * len(paths)
 
 
+def count_parts(data_files: t.Sequence[str]) -> int:
+    """Return the number of a backup's data files, or 0 for a snapshot, in which compaction changes that number."""
+    return 0 if sstable.is_snapshot(data_files) else len(data_files)
+
+
 def find_writing_period(paths: t.Iterable[str], mtimes: t.Iterable[float]) -> tuple[float, float] | None:
     """Return when the first and last of a backup's data files were written, by the source's clock.
 
@@ -68,7 +73,9 @@ class FileList(t.Sequence[FileEntry]):
         identifying = itertools.compress(hashes, is_core) if self.core_count else hashes
         #: The same for backups with equal content, regardless of names and of checksum files, which may arrive later.
         self.content = hashlib.sha256("".join(sorted(identifying)).encode()).hexdigest()
-        self.period = find_writing_period(paths, itertools.compress(mtimes, mark_data_files(paths, is_core)))
+        is_data = mark_data_files(paths, is_core)
+        self.period = find_writing_period(paths, itertools.compress(mtimes, is_data))
+        self.part_count = count_parts(list(itertools.compress(paths, is_data)))
         self.oldest_mtime: int = min(mtimes, default=0)
         self.newest_mtime: int = max(mtimes, default=0)
 

@@ -40,6 +40,8 @@ BY_HAND_AT_ONCE, BY_HAND_IN_A_DAY = 8, 24
 
 #: The code of a delivery that may be a backup of another cluster
 IN_DOUBT = "SHARED_DIRECTORY"
+#: The code of a delivery that has fewer files than its predecessors
+LACKS_PARTS = "PARTS_MISSING"
 END_THE_DOUBT = (
     Way("Give each cluster its own directory, or power off the cluster that is not production."),
     Way("Then take a new backup", build_command("ship_backups", dsm_backup_now="true")),
@@ -119,6 +121,20 @@ def _describe_header_change(new: BackupShape, before: t.Sequence[BackupShape]) -
     return "its first bytes differ from those of all earlier backups, so it may have been encrypted"
 
 
+def check_part_count(parts: int, before: t.Sequence[int]) -> list[Problem]:
+    """Return a problem if a delivery has fewer data files than its predecessors, which all had the same number.
+
+    A count of 0 stands for a snapshot, which is exempt.
+
+    :param before: the counts of up to :data:`COMPARED` trusted backups that directly precede it
+    """
+    has_fixed_layout = len(before) == COMPARED and len(set(before)) == 1
+    if not has_fixed_layout or not 0 < parts < before[0]:
+        return []
+    why = f"it may be incomplete, with only {parts} of the {before[0]} files that the previous {COMPARED} backups have"
+    return [Problem(LACKS_PARTS, why)]
+
+
 def is_bloated(size: int, before: t.Sequence[BackupShape]) -> bool:
     """Return whether a delivery is far larger than the preceding backups."""
     return bool(before) and size > BLOATED * max(shape.size for shape in before)
@@ -145,12 +161,13 @@ def is_cleared_with(suspect: Record, cleared: Record, is_older: bool) -> bool:
     """Return whether a suspect backup resembles a cleared backup, based on their event log records.
 
     A later backup must also start with the same bytes, because encryption may have begun after the good backup arrived.
+    A backup that lacks parts must have the same number of files.
     A backup that may come from another cluster is never cleared this way.
     """
     if IN_DOUBT in (suspect.get("suspect") or ()):
         return False
     small, large = sorted(int(record.get("bytes") or 0) for record in (suspect, cleared))
-    facts = ("fingerprint", "suspect") if is_older else ("fingerprint", "suspect", "begins")
+    facts = ("fingerprint", "suspect", "parts") if is_older else ("fingerprint", "suspect", "parts", "begins")
     return all(suspect.get(name) == cleared.get(name) for name in facts) and large <= ALIKE * small
 
 
@@ -164,7 +181,7 @@ def is_in_doubt(problems: t.Iterable[Problem]) -> bool:
     return any(problem.code == IN_DOUBT for problem in problems)
 
 
-def list_suspect_ways(root: str, cluster_id: str, backup_id: str, problems: t.Iterable[Problem]) -> list[Way]:
+def list_suspect_ways(root: str, cluster_id: str, backup_id: str, problems: t.Sequence[Problem]) -> list[Way]:
     """Return the suggested fix for a suspect backup."""
     clear = build_store_command(
         "backup_pin", state="cleared", store=root, cluster_id=cluster_id, id=backup_id, who=YOUR_NAME, why="checked"
@@ -175,8 +192,12 @@ def list_suspect_ways(root: str, cluster_id: str, backup_id: str, problems: t.It
             Way(f"If you know that {backup_id} came from production, clear it", clear, is_override=True),
         ]
     rehearse = build_command("rehearse", dsm_rehearsal_host=HOST, dsm_backup_id=backup_id)
+    if all(problem.code == LACKS_PARTS for problem in problems):
+        check = "Check whether the delivery was interrupted, is still arriving, or has a new layout."
+    else:
+        check = "Check whether the delivery host has been compromised or DSM's backup settings have changed."
     return [
-        Way("Check whether the delivery host has been compromised or DSM's backup settings have changed."),
+        Way(check),
         Way(f"If {backup_id} is good, test it in a rehearsal", rehearse),
         Way(f"To clear {backup_id} and all similar backups without a test", clear, is_override=True),
     ]

@@ -20,6 +20,7 @@ from ..._base.problems import Problem
 from ..backups.backup_time import is_dated_by_id, read_manifest_time
 from ..backups.manifest import TIME_RANGE, Manifest
 from ..backups.rebuilt_manifest import is_derived_from
+from ..backups.suspects import LACKS_PARTS
 from ..document_formats import COUNT, TIME, ValueRule, build_choice_rule, check_format, fits_format, is_time
 
 #: Kind, subject and data of an event that is to be recorded.
@@ -249,6 +250,7 @@ def build_shipped_data(manifest: Manifest) -> dict[str, Any]:
     clock_skew = manifest.source.get("clock_skew")
     return {
         **suspect,
+        **({"parts": manifest.files.part_count} if LACKS_PARTS in suspect.get("suspect", ()) else {}),
         **({"begins": manifest.begins} if manifest.begins else {}),
         **({"clock_skew": clock_skew} if clock_skew else {}),
         **({} if is_dated_by_id(manifest) else {"taken": list(read_manifest_time(manifest).as_seconds())}),
