@@ -11,7 +11,7 @@ import time
 
 import pytest
 from many_backups import Filler
-from playbook_site import TLS
+from named_certificates import issue
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -132,7 +132,7 @@ def sha256(text):
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-CERTIFICATE, SECOND = re.findall("-----BEGIN.*?-----END CERTIFICATE-----\n", TLS.read_text("ascii"), re.DOTALL)[:2]
+CERTIFICATE, SECOND = issue("Ada", "CA"), issue("Bo", "CA")
 KEY = "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"
 MADE_OF = f"config {'c' * 64} to {sha256(CERTIFICATE)}"
 KEPT = {
