@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Recognises a directory that has gained files since it was shipped, but still holds the same data. No side effects.
+"""Recognises a directory that has gained files since it was shipped, but still holds the same data.
 
 The event log's record of the shipment is enough, so the rule also applies after the backup has been pruned.
 """
