@@ -15,14 +15,17 @@ import typing as t
 from pathlib import Path
 
 from .._base.filesystem.disk import write_to_store
-from .._store.archives.sidecar_files import LARGEST_NOTE
+from .._base.parsers.json_documents import parse_utc_time
+from .._cluster.log_records import BackupRecord
 from .._store.backups.backup_status import BackupEntry, compute_entry_positions
+from .._store.backups.backup_time import BackupTime, read_id_time, read_manifest_time, read_record_time
 from .._store.backups.manifest import Manifest
 from .._store.ledger import ledger_state
 from .._store.retention import backup_fragments
 from .._store.store import ClusterStore
 from .._store.store_identity import format_id_time
 from .intake import read_optional_json
+from .known_data import holds_shipped_data
 from .sources import Delivery
 
 #: Number of recent backups whose manifests are always read
@@ -57,6 +60,13 @@ class WaitingDelivery(t.NamedTuple):
     size: int
 
 
+class OriginalBackup(t.NamedTuple):
+    """The backup whose date a directory keeps, however many files are added to it."""
+
+    id: str
+    taken: BackupTime
+
+
 class _KeySet:
     """A virtual set of delivery keys, defined by a test. Years of keys would be too many to list on every run."""
 
@@ -80,12 +90,16 @@ class DeliveryHistory:
         self._rare_events = tuple(summary.rare_events)
         #: deliveries that have a stored copy with no known damage
         self.stored = _KeySet(self.find_stored)
-        #: deliveries that are never shipped (again): deleted by retention, or skipped for a newer one
+        #: deliveries that are never shipped again, because retention has deleted them
         self.gone = _KeySet(self._is_gone)
         #: deliveries that need no transfer
         self.settled = _KeySet(lambda key: key in self.stored or key in self.gone)
+        #: deliveries that were left at their source in favour of newer ones, and have not been shipped since
+        self.skipped = _KeySet(lambda key: key in self._passed_over and key not in self.settled)
         #: deliveries that an earlier run found to be complete
-        self.complete = _KeySet(lambda key: key in self._published_keys or key in self.settled)
+        self.complete = _KeySet(
+            lambda key: key in self._published_keys or key in self.settled or key in self._passed_over
+        )
         self._file = Path(store.path, "repeated.json")
         note = read_optional_json(self._file)
         #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
@@ -173,8 +187,13 @@ class DeliveryHistory:
         if key in self.stored:
             return False
         digest = self._find_digest(key)
-        was_deleted = digest is not None and (not digest or self.is_deleted(digest))
-        return was_deleted or key in self._passed_over
+        return digest is not None and (not digest or self.is_deleted(digest))
+
+    def find_successor_time(self, key: str) -> float:
+        """Return when the backup for which a delivery was skipped was taken, or else when the delivery was skipped."""
+        event = self._passed_over[key]
+        successors = filter(None, map(self.find_stored, event.data["newer"]))
+        return max((read_manifest_time(one).latest for one in successors), default=parse_utc_time(event.time))
 
     def is_deleted(self, digest: str) -> bool:
         """Return whether retention deleted the last copy of this content while it was still good."""
@@ -218,17 +237,18 @@ class DeliveryHistory:
             return self._past.find_pruned_content(extent.digest)
         return ""
 
-    def find_annotated_backup(self, delivery: Delivery) -> Manifest | None:
-        """Return the backup that this delivery was until a few small files, such as notes, were added to it."""
-        if len(delivery.items) < 2 or delivery.key in self.complete:
+    def find_original(self, delivery: Delivery) -> OriginalBackup | None:
+        """Return the first backup with a delivery's data, if files have since been added to its directory."""
+        if delivery.oldest == delivery.newest:
             return None
-        files = {(item.path, item.attributes.size, item.attributes.mtime) for item in delivery.items}
-        for backup_id in self._past.list_shipped_from(delivery.source.endpoint.host, delivery.name):
-            manifest = self._by_id.get(backup_id)
-            if manifest is None or delivery.size - manifest.bytes > LARGEST_NOTE:
-                continue
-            if {(file.path, file.size, file.mtime) for file in manifest.files} < files:
-                return manifest
+        if stored := self.find_stored(delivery.key):
+            return OriginalBackup(stored.id, read_manifest_time(stored)) if stored.taken else None
+        for backup_id, record in self._past.list_shipped_from(delivery.source.endpoint.host, delivery.name).items():
+            is_in_between = delivery.oldest <= read_id_time(backup_id) < delivery.newest
+            if is_in_between and holds_shipped_data(delivery, backup_id, record):
+                manifest = self._by_id.get(backup_id)
+                recorded = read_record_time(backup_id, t.cast(BackupRecord, record))
+                return OriginalBackup(backup_id, read_manifest_time(manifest) if manifest else recorded)
         return None
 
     def add(self, manifest: Manifest) -> None:

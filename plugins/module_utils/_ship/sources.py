@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import itertools
 import posixpath
 import stat
 import time
@@ -24,6 +25,7 @@ from .._sftp.endpoint import ReadSession, ReconnectingLink, TransferEndpoint, Tr
 from .._sftp.sftp import FileAttributes, FilePiece
 from .._store.archives import sidecar_files, sstable
 from .._store.backups import suspects
+from .._store.backups.file_list import mark_data_files
 from .._store.backups.manifest import check_relative_path
 from .glob import WILD, Glob, GlobMatch
 from .screening import merged_backups
@@ -76,7 +78,10 @@ _SOFT = {
     ),
     "UNFINISHED_PART": "Complete or repeat the delivery. If the name is intentional, override UNFINISHED_PART.",
     "UNPACKS_TOO_LARGE": OVER_LIMIT_REMEDY,
-    "ZERO_LENGTH_PART": "If the file is meant to be empty, override ZERO_LENGTH_PART.",
+    "ZERO_LENGTH_PART": (
+        "Check whether the backup job was interrupted. If the file is meant to be empty, add its name to "
+        "dsm_backup_exclude, or override ZERO_LENGTH_PART for one run."
+    ),
 }
 
 
@@ -93,6 +98,8 @@ class Source:
     shared_with_audit_log: bool = False
     #: see :class:`backup_owners.SourceNaming`. If it is empty, deliveries of other clusters stay at the source.
     named_for: frozenset[str] = frozenset()
+    #: patterns for the files that may be empty inside a delivery, in addition to logs
+    may_be_empty: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         self.link = ReconnectingLink(self.endpoint)
@@ -145,7 +152,7 @@ def discover_deliveries(
     beside = _match_sidecars(matches, glob.sidecars)
     wanted = set(only or groups)
     found = [Delivery(session, source, name, groups[name], beside) for name in groups if name in wanted]
-    return sorted(found, key=lambda delivery: (delivery.newest, delivery.name))
+    return sorted(found, key=lambda delivery: (delivery.newest_data, delivery.name))
 
 
 def _group_by_delivery(source: Source, matches: t.Iterable[GlobMatch]) -> dict[str, list[GlobMatch]]:
@@ -212,11 +219,15 @@ class Delivery:
         self.size = sum(item.attributes.size for item in self.items)
         #: all files except checksum files and the like, which may be delivered or rewritten later than the rest
         self.core = [item for item in self.items if not _is_sidecar(item)]
+        is_data = mark_data_files([item.path for item in self.core], [True] * len(self.core))
+        #: the files that date it
+        self.data = list(itertools.compress(self.core, is_data))
         #: checksum files and signatures next to it that may belong to it
         self.beside = sorted({sidecar for match in matches for sidecar in beside.get(match.path, ())} - set(self.items))
         times = [item.attributes.mtime for item in self.core] or [0]
         self.oldest = min(times)
         self.newest = max(times)
+        self.newest_data = max((item.attributes.mtime for item in self.data), default=0)
         self.key = self.identity(self.core)
         #: changes whenever any file appears to have been written
         self.state = hash_json([self.key, [item.attributes.etag or item.attributes.changed_ns for item in self.core]])
@@ -372,11 +383,20 @@ class Delivery:
             tables: dict[str, dict[str, int]] = collections.defaultdict(dict)
             for item in self.items:
                 tables[item.source.rpartition("-")[0]][item.source] = item.attributes.size
-            for path in (item.source for item in self.core if not item.attributes.size):
-                if not self._may_be_empty(path, tables[path.rpartition("-")[0]]):
+            for path in self._list_unexpected_empty_files():
+                if not self._is_listed_in_toc(path, tables[path.rpartition("-")[0]]):
                     self.refuse("ZERO_LENGTH_PART", f"{path} has zero bytes")
 
-    def _may_be_empty(self, path: str, table: t.Mapping[str, int]) -> bool:
+    def _list_unexpected_empty_files(self) -> list[str]:
+        """Return the source paths of the empty files, except logs and excluded names that accompany real data."""
+        empty = [item.source for item in self.core if not item.attributes.size]
+        has_data = any(item.attributes.size and not sidecar_files.is_log(item.path) for item in self.core)
+        if not has_data:
+            return empty
+        patterns = (sidecar_files.LOGS, *self.source.may_be_empty)
+        return [path for path in empty if not sidecar_files.find_exclude_pattern(posixpath.basename(path), patterns)]
+
+    def _is_listed_in_toc(self, path: str, table: t.Mapping[str, int]) -> bool:
         """Return whether an empty file is listed in its SSTable's TOC.
 
         The TOC's size usually settles this without reading it.

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import typing as t
 from dataclasses import replace
 from pathlib import Path
@@ -15,6 +16,7 @@ from ..._base.errors import DsmError
 from ..._base.problems import Problem
 from ..._store.archives import archive_reader, sstable
 from ..._store.backups import backup_time, suspects
+from ..._store.backups.file_list import count_parts
 from ..._store.backups.freshness import parse_backup_schedule
 from ..._store.backups.manifest import Manifest
 from ..._store.backups.suspects import BackupShape
@@ -120,11 +122,24 @@ class SuspectScreening:
         return found
 
     def _differences(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
-        return list(
-            suspects.check_against_earlier_backups(
-                _build_delivery_shape(delivery, heads), self._before(delivery.source), self._names
-            )
+        shape = _build_delivery_shape(delivery, heads)
+        found = suspects.check_against_earlier_backups(shape, self._before(delivery.source), self._names)
+        return [*found, *self._check_parts(delivery)]
+
+    def _check_parts(self, delivery: Delivery) -> list[Problem]:
+        """Compare a delivery's number of files with that of the backups that were taken before it."""
+        is_overridden = any(reason.code == suspects.LACKS_PARTS for reason in delivery.reasons)
+        if is_overridden:
+            return []
+        written = self._arrivals.written(delivery)
+        # A directory that has gained files is not another backup, and does not show the usual number.
+        earlier = (
+            manifest.files.part_count
+            for manifest in reversed(self._of(delivery.source))
+            if not manifest.taken and not backup_time.read_manifest_time(manifest).is_newer_than(written)
         )
+        parts = count_parts([item.path for item in delivery.data])
+        return suspects.check_part_count(parts, list(itertools.islice(earlier, suspects.COMPARED)))
 
     def _of(self, source: Source) -> list[Manifest]:
         """Return the trusted backups that a source's cluster has delivered to it, oldest first."""
@@ -156,7 +171,8 @@ class SuspectScreening:
     def _find_floods(self, source: Source, arrived: t.Sequence[Delivery]) -> None:
         """Record which of a source's new deliveries are part of a flood.
 
-        Old files that were touched or copied back do not count against deliveries that continue the backup series.
+        Old files that were touched, copied back or skipped for lack of space do not count against deliveries that
+        continue the backup series.
         """
         trusted = self._of(source)
         if not trusted:
@@ -164,7 +180,11 @@ class SuspectScreening:
         oldest, newest = backup_time.read_manifest_time(trusted[0]), backup_time.read_manifest_time(trusted[-1])
         written = {delivery: self._arrivals.written(delivery) for delivery in arrived}
         long_ago = max(oldest.latest, newest.latest - _ARCHIVED_AFTER)
-        ancient = {delivery: taken for delivery, taken in written.items() if taken.is_before(long_ago)}
+        ancient = {
+            delivery: taken
+            for delivery, taken in written.items()
+            if taken.is_before(long_ago) or delivery.key in self._history.skipped
+        }
         others = [delivery for delivery in arrived if delivery not in ancient]
         unknown = [delivery for delivery in others if delivery not in self._familiar]
         continuing = [delivery for delivery in unknown if not newest.is_newer_than(written[delivery])]
@@ -192,7 +212,7 @@ def _build_delivery_shape(delivery: Delivery, heads: t.Sequence[bytes]) -> Backu
 
 def _build_shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes]) -> BackupShape:
     """Return a backup's shape. ``heads`` holds the first bytes of each large file that was read."""
-    if any(path.endswith(f"-{sstable.CONTENTS}") for path in paths):
+    if sstable.is_snapshot(paths):
         return BackupShape(name, size, frozenset({"snapshot"}))
     is_single = len(paths) == 1 and bool(heads)
     return BackupShape(

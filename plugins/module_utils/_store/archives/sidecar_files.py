@@ -41,6 +41,8 @@ SYSTEM = (
 UNFINISHED = ("*.part", "*.partial", "*.filepart", "*.incomplete", "*.crdownload", "*.tmp", "*.temp", "*.swp", "*~")
 #: Files beside backups that are not backups.
 EXCLUDE = (*SYSTEM, *UNFINISHED, "*.lock", "*.pid", "tmp", "temp", "README*")
+#: Logs that accompany a backup. They are stored with it, but are not its data.
+LOGS = "*.log"
 
 #: Maximum sizes (bytes) of a checksum file and a signature.
 LARGEST_SUMS, LARGEST_SIGNATURE = 1 << 20, 16 << 10
@@ -97,6 +99,10 @@ def is_sidecar(name: str, size: int) -> bool:
     if size > LARGEST_SIGNATURE:
         return is_checksum_file(name, size)
     return is_checksum_file(name, size) or bool(_SIGNATURE.search(name)) or (not size and bool(_MARKER.search(name)))
+
+
+def is_log(name: str) -> bool:
+    return name.lower().endswith(LOGS[1:])
 
 
 def find_sidecar_subject(name: str) -> str:

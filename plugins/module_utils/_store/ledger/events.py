@@ -17,7 +17,10 @@ from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 from ..._base.names import normalise_name
 from ..._base.parsers.json_documents import InvalidDocumentError, encode_canonical_json, hash_json, parse_json_object
 from ..._base.problems import Problem
-from ..backups.manifest import Manifest
+from ..backups.backup_time import is_dated_by_id, read_manifest_time
+from ..backups.manifest import TIME_RANGE, Manifest
+from ..backups.rebuilt_manifest import is_derived_from
+from ..backups.suspects import LACKS_PARTS
 from ..document_formats import COUNT, TIME, ValueRule, build_choice_rule, check_format, fits_format, is_time
 
 #: Kind, subject and data of an event that is to be recorded.
@@ -60,6 +63,7 @@ _SNAPSHOT = {
     "version": str,
     "snapshot_started": _TIME,
     "oldest_mtime": int,
+    "taken": TIME_RANGE,
     "sealed_for": _build_list_rule("node", _SEALED),
 }
 _SLICE = {"slice": COUNT, "slices": COUNT}
@@ -246,8 +250,10 @@ def build_shipped_data(manifest: Manifest) -> dict[str, Any]:
     clock_skew = manifest.source.get("clock_skew")
     return {
         **suspect,
+        **({"parts": manifest.files.part_count} if LACKS_PARTS in suspect.get("suspect", ()) else {}),
         **({"begins": manifest.begins} if manifest.begins else {}),
         **({"clock_skew": clock_skew} if clock_skew else {}),
+        **({} if is_dated_by_id(manifest) else {"taken": list(read_manifest_time(manifest).as_seconds())}),
         "fingerprint": manifest.fingerprint,
         "digest": manifest.digest,
         "manifest": hash_json(value),
@@ -268,6 +274,8 @@ def list_manifest_contradictions(manifest: Manifest, record: Mapping[str, Any]) 
     If the record has no manifest checksum, a repair may have replaced the manifest, so its source may differ.
     """
     if record.get("manifest") and record["manifest"] == manifest.checksum:
+        return []
+    if manifest.taken and is_derived_from(manifest, record):
         return []
     facts = build_shipped_data(manifest)
     if not record.get("manifest"):
