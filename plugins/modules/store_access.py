@@ -12,7 +12,8 @@ version_added: 0.4.0
 description:
   - Adds a backup store's SSH key to a user's C(authorized_keys) file, or removes it.
   - The key can only run an SFTP server that is restricted to one directory and is installed next to that file. If the
-    user cannot run commands, the key uses sshd's own SFTP server instead, and the module issues a warning.
+    user cannot run Python, the module refuses with V(NOT_CONFINED). If you override this refusal, the key uses sshd's
+    own SFTP server, which can access all of that user's files.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
