@@ -29,7 +29,7 @@ SPENT = ("vendor", "waiting", "people", "own")
 STEPS = {
     "verify": ("own", "the backup could not be verified"),
     "copy": ("own", "copying the backup or isolating the node has failed"),
-    "create": ("vendor", "no cluster could be created"),
+    "create": ("vendor", "no cluster could be created, or no backup can be restored in it"),
     "restore": ("vendor", "the restore failed, or could not be checked"),
     "start": ("waiting", "DSM did not start after the restore"),
     "prove": ("own", "the keys could not be shown to work"),

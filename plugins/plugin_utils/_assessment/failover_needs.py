@@ -124,7 +124,8 @@ def _assess_redirection(known: ReadinessInput) -> FailoverNeed:
     facts = [fact for fact in check_redirection(known) if fact.evidence.source != UNKNOWN]
     if not facts:
         note = (
-            "No rehearsal has tested the current steps. Rehearsals test task files, but not commands or manual steps."
+            "No rehearsal has tested the current steps. Rehearsals test steps that are Ansible task files (such as "
+            "tasks: nsupdate), but not commands or manual steps."
         )
         return FailoverNeed(what, UNTRIED, note, None, "client redirection")
     tries = (drill.get("redirection") or {} for drill in known.drills)

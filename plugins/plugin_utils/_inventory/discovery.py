@@ -670,7 +670,10 @@ def _list_follow_up_notes(successor: NewProduction) -> list[str]:
     lines = []
     if successor.former:
         former = ", ".join(successor.former)
-        lines.append(f"Do not start {former} where clients can reach them: they hold the former production cluster.")
+        lines.append(
+            f"Do not start {former} where clients can reach them: they hold the former production cluster. If they "
+            "are already running, keep clients away from them."
+        )
     if successor.backup or successor.sources:
         lines.append(
             "Before the next disaster, point dsm_recovery_backup and dsm_recovery_sources to a host that would "

@@ -17,7 +17,10 @@ from ..findings import PROVED, UNKNOWN, Assurance, Evidence, Fact, Facts, Findin
 from ..readiness_input import ReadinessInput, Result
 from ..recovery_time import list_passed_rehearsals, list_working_redirections
 
-_NO_TRY = "that clients can be redirected: rehearsals can test only task files, and the last one had none"
+_NO_TRY = (
+    "that clients can be redirected: rehearsals can test only steps that are Ansible task files (such as tasks: "
+    "nsupdate), and the last one had none"
+)
 _CHANGED = "that clients can be redirected: dsm_open_service_steps has changed since the last rehearsal"
 
 
