@@ -2,13 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Proposes an RPO target, a backup history and alerts that are safer than the defaults. No side effects."""
+"""Proposes settings for the scheduled jobs, and checks the RPO target against the schedule. No side effects."""
 
 from __future__ import annotations
 
 import re
 import typing as t
 
+from ...module_utils._base.output.formatting import format_seconds
 from ...module_utils._base.parsers import durations
 from ...module_utils._base.settings.variables import THREE_DAYS
 from .._settings.schedule_targets import choose_target_hours, measure_backup_interval
@@ -18,6 +19,8 @@ TARGET, HISTORY = "dsm_target_data_loss", "dsm_keep_history"
 HOURLY = "10 * * * *"
 _HISTORY_COUNTS = "{daily: 14, weekly: 8, monthly: 12}"
 _HEADING = "# Settings for the scheduled jobs. Those that delete backups are commented out; uncomment them to opt in."
+#: A target that exceeds the schedule's target by more than this factor was probably chosen for another schedule.
+_FAR_ABOVE = 3
 
 
 class _Proposal(t.NamedTuple):
@@ -64,6 +67,7 @@ def _propose_report_directory(service_name: str) -> _Proposal:
 
 
 def _propose_target(schedule: object) -> _Proposal:
+    """Propose a commented-out target, because a written target would outlive a change of the schedule."""
     gap = measure_backup_interval(schedule or HOURLY)
     if gap is None:
         return _Proposal(TARGET, "UNKNOWN", "slightly longer than the backup interval")
@@ -72,12 +76,11 @@ def _propose_target(schedule: object) -> _Proposal:
         return _Proposal(
             TARGET, f"{hours}h", "matches dsm_backup, but a failover could lose this much without confirmation"
         )
-    effect = "your RPO target; matches the dsm_backup schedule if every backup is shipped"
-    return _Proposal(TARGET, f"{hours}h", effect, is_harmless=True)
+    return _Proposal(TARGET, f"{hours}h", "your RPO target; while it is unset, it follows the dsm_backup schedule")
 
 
 def advise_on_target(schedule: object, given: t.Iterable[object], default: int) -> list[str]:
-    """Return advice if backups are too infrequent for the RPO target.
+    """Return advice if backups are too infrequent for the RPO target, or if a written target is far too generous.
 
     :param given: the target's value on each host
     :param default: the target that applies if no host sets one, in seconds
@@ -86,11 +89,20 @@ def advise_on_target(schedule: object, given: t.Iterable[object], default: int) 
     if gap is None:
         return []
     # A target of 0 only makes a failover ask for confirmation of any loss.
-    in_force = min(filter(None, map(durations.parse_duration, given)), default=default)
-    if in_force >= gap:
-        return []
+    written = min(filter(None, map(durations.parse_duration, given)), default=0)
     hours = choose_target_hours(gap)
-    return [f"Backups are too infrequent for the RPO target. Back up more often, or set {TARGET}: {hours}h"]
+    needed = hours * durations.HOUR
+    if (written or default) < gap:
+        return [f"Backups are too infrequent for the RPO target. Back up more often, or set {TARGET}: {hours}h"]
+    if written <= _FAR_ABOVE * needed:
+        return []
+    fix = "remove the variable, so that the target follows the schedule" if default == needed else f"set it to {hours}h"
+    return [
+        (
+            f"{TARGET} lets a failover lose {format_seconds(written)} of data without confirmation, but the backup "
+            f"schedule needs only {format_seconds(needed)}. Unless this is intended, {fix}."
+        )
+    ]
 
 
 def advise_on_history(variables_of_store: t.Container[str]) -> list[str]:

@@ -28,18 +28,18 @@ def read_written(schedule: object, *set_already: str) -> dict[str, Any]:
         ("@daily", "26h"),
         ("0 1,22 * * *", "23h"),
         ("0 8-18 * * mon-fri", "68h"),
-        ("@weekly", None),
-        ("0 0 29 2 *", None),
-        ("0 0 30 2 *", None),
-        ("(hidden)", None),
+        ("@weekly", "182h"),
+        ("0 0 30 2 *", "UNKNOWN"),
+        ("(hidden)", "UNKNOWN"),
     ],
 )
-def test_the_target_covers_the_longest_gap_and_is_never_above_the_default(schedule: object, target: str | None) -> None:
-    assert read_written(schedule).get(TARGET) == target
+def test_the_target_is_a_comment_that_covers_the_longest_gap(schedule: object, target: str) -> None:
+    assert TARGET not in read_written(schedule)
+    assert f"\n# {TARGET}: {target}  #" in "\n".join(safe_settings.format_safe_settings(schedule, ()))
 
 
 def test_what_deletes_is_a_comment_that_is_valid_once_it_is_uncommented() -> None:
-    assert read_written("@hourly").keys() == {TARGET, HISTORY, "dsm_report_directory"}
+    assert read_written("@hourly").keys() == {HISTORY, "dsm_report_directory"}
     _heading, *lines = safe_settings.format_safe_settings("@hourly", ())
     uncommented = yaml.safe_load("\n".join(line.lstrip("# ") for line in lines))
     assert "dsm_max_age" in uncommented
@@ -60,7 +60,7 @@ def test_each_cluster_has_its_own_reports_whatever_its_certificate_says(service:
     ("schedule", "given", "proposed"),
     [
         ("@hourly", [None, ""], []),
-        ("@hourly", [None, "3d"], []),
+        ("@hourly", [None, "6h"], []),
         ("@hourly", [0], []),
         ("@daily", ["2d", "2h"], ["26h"]),
         ("@weekly", [None], ["182h"]),
@@ -70,6 +70,25 @@ def test_each_cluster_has_its_own_reports_whatever_its_certificate_says(service:
 def test_a_target_is_proposed_if_it_cannot_be_met(schedule: str, given: list[object], proposed: list[str]) -> None:
     advice = safe_settings.advise_on_target(schedule, given, default=26 * 3600)
     assert [line.partition(f"{TARGET}: ")[2] for line in advice] == proposed
+
+
+@pytest.mark.parametrize(
+    ("schedule", "given", "default_hours", "fix"),
+    [
+        ("@hourly", ["26h"], 2, "remove the variable"),
+        ("@every 6h", [None, "26h"], 7, "remove the variable"),
+        # Only config.yaml has the schedule, so the default does not follow it.
+        ("@hourly", ["26h"], 26, "set it to 2h"),
+        ("@hourly", [None], 26, ""),
+        ("@hourly", ["26h", "2h"], 2, ""),
+        ("@daily", ["3d"], 26, ""),
+    ],
+)
+def test_a_written_target_far_above_the_schedule_is_pointed_out(
+    schedule: str, given: list[object], default_hours: int, fix: str
+) -> None:
+    advice = safe_settings.advise_on_target(schedule, given, default=default_hours * 3600)
+    assert [fix in line for line in advice] == ([True] if fix else [])
 
 
 def test_an_existing_file_that_is_written_again_gets_no_settings_that_it_lacked() -> None:
