@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import hashlib
+import itertools
 import json
 import re
 import typing as t
@@ -57,7 +58,7 @@ SITE_GROUP = "dsm_site"
 LOGIN_FILE = f"group_vars/{SITE_GROUP}.yml"
 #: The line above the commented-out ``dsm_backup``. A failback looks for it, also in files that earlier releases wrote.
 SAVED_BACKUP = "# Value before the failover, kept for failback:"
-#: First line of files that playbook ``discover`` writes. Files without it belong to the user.
+#: First line of files that playbook ``discover`` writes. Files without it in their opening comments belong to the user.
 _HEADER = "# Written by playbook discover."
 #: The end of that line, which shows whether the lines below it were edited
 _CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
@@ -511,15 +512,20 @@ def build_inventory_files(
 
 
 def is_written_by_discover(text: str) -> bool:
-    """Return whether this text was written by the ``discover`` playbook."""
-    return text.startswith(_HEADER)
+    """Return whether this text was written by the ``discover`` playbook. The user may have added comments above it."""
+    opening = itertools.takewhile(_is_without_content, text.split("\n"))
+    return any(line.startswith(_HEADER) for line in opening)
+
+
+def _is_without_content(line: str) -> bool:
+    return line.partition("#")[0].strip() in ("", "---")
 
 
 def is_unedited(text: str) -> bool:
     """Return whether a file is unchanged since the ``discover`` playbook wrote it."""
     first, _line_end, rest = text.partition("\n")
     written = _CHECKSUM.search(first)
-    return is_written_by_discover(text) and written is not None and written[1] == _compute_checksum(rest)
+    return first.startswith(_HEADER) and written is not None and written[1] == _compute_checksum(rest)
 
 
 def _add_checksum(text: str) -> str:
@@ -690,7 +696,7 @@ def format_next_steps(
     to_do: t.Sequence[str] = (),
 ) -> SummaryFields:
     """Return the summary: the files written, the number of UNKNOWN lines, the ``to_do`` items and the next command."""
-    unknown = {path: sum("UNKNOWN" in line for line in text.split("\n")[2:]) for path, text in texts.items()}
+    unknown = {path: _count_unknown_lines(text) for path, text in texts.items()}
     fields = SummaryFields(result=[f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."])
     steps = [f"Fill in {format_count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left]
     steps += to_do
@@ -703,6 +709,10 @@ def format_next_steps(
     if host != "localhost":
         steps.append(f"These files are on {host}. Copy them to where you run playbooks (in AWX, to the project).")
     return fields._replace(next=[*steps, check])
+
+
+def _count_unknown_lines(text: str) -> int:
+    return sum("UNKNOWN" in line and not line.startswith(_HEADER) for line in text.split("\n"))
 
 
 def format_group_example(group: str) -> str:

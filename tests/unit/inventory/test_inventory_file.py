@@ -244,3 +244,18 @@ def test_files_that_were_saved_on_windows_are_still_ours(mark: str, ending: str)
     edited = {HOSTS: COMPLETED, VARIABLES: GIVEN}
     assert followed(read_back(edited)) == followed(edited)
     assert discovery.is_unedited(read_back(discovery.build_inventory_files(recovered(), "i", "new\n"))[HOSTS])
+
+
+@pytest.mark.parametrize("above", ["# Owned by the key team\n", "# Copyright\n\n  # Licence\n#\n"])
+def test_files_are_still_ours_below_a_comment_which_is_kept(above: str) -> None:
+    found, new = written(OLD, host("store1", "store1", "dsm_store"))
+    there = {HOSTS: above + written(OLD)[1][HOSTS]}
+    assert inventory_file.replace_unedited_files(new, there, found) == there
+    texts, foreign = inventory_file.update_inventory_files(new, there, found, None)
+    assert not foreign and texts[HOSTS].startswith(above) and groups(texts[HOSTS])["dsm_store"] == {"store1": {}}
+    without = {HOSTS: texts[HOSTS].removeprefix(above)}
+    assert discovery.format_next_steps({HOSTS: texts[HOSTS]}, "i") == discovery.format_next_steps(without, "i")
+
+
+def test_a_file_that_only_quotes_the_header_below_its_own_content_is_not_ours() -> None:
+    assert not discovery.is_written_by_discover(f"ours: true  # really\n{GIVEN}")
