@@ -248,7 +248,9 @@ report:
       type: list
       elements: dict
     drills:
-      description: The recorded rehearsals and recoveries, without their steps.
+      description: >-
+        The recorded rehearsals and recoveries, without their steps. Damaged records are omitted, and so are passed
+        rehearsals that the event log does not confirm.
       type: list
       elements: dict
 reports:

@@ -15,6 +15,16 @@ from .._base.filesystem.disk import make_directory, read_bytes, write_to_store
 from .._base.parsers.json_documents import InvalidDocumentError, encode_canonical_json, parse_json_object
 from .._store.backups.backup_result import build_backup_result
 from .._store.store import ClusterStore
+from .drill_format import is_usable_record
+
+
+class StoredDrills(t.NamedTuple):
+    """The contents of a cluster's ``drills/`` directory."""
+
+    #: Oldest first
+    records: list[dict[str, t.Any]]
+    #: The paths of the records that cannot be used
+    damaged: list[str]
 
 
 def _build_drills_path(store: ClusterStore) -> str:
@@ -41,16 +51,16 @@ def read_backup_summary(store: ClusterStore, backup_id: str) -> dict[str, t.Any]
 
 
 def parse_drill(data: bytes, drill_id: str) -> dict[str, t.Any] | None:
-    """Parse a drill file. Return None if this release does not support its format."""
+    """Parse a drill file. Return None if it is damaged, or if this release does not support its format."""
     try:
         value = parse_json_object(data, drill_id)
     except InvalidDocumentError:
         return None
-    return value if (value.get("format"), value.get("kind"), value.get("id")) == (1, "drill", drill_id) else None
+    return value if is_usable_record(value, drill_id) else None
 
 
 def read_drill(store: ClusterStore, drill_id: str) -> dict[str, t.Any] | None:
-    """Read a drill. Return None if it does not exist or this release does not support its format."""
+    """Read a drill. Return None if it does not exist or cannot be used."""
     try:
         return parse_drill(read_bytes(os.path.join(_build_drills_path(store), f"{drill_id}.json")), drill_id)
     except (OSError, DsmError):
@@ -58,13 +68,20 @@ def read_drill(store: ClusterStore, drill_id: str) -> dict[str, t.Any] | None:
 
 
 def read_drills(store: ClusterStore) -> list[dict[str, t.Any]]:
-    """Read all drills, oldest first."""
+    """Read all usable drills, oldest first."""
+    return read_drill_directory(store).records
+
+
+def read_drill_directory(store: ClusterStore) -> StoredDrills:
+    """Read all usable drills, and list the others."""
+    directory = _build_drills_path(store)
     try:
-        names = os.listdir(_build_drills_path(store))
+        names = sorted(name for name in os.listdir(directory) if name.endswith(".json"))
     except FileNotFoundError:
-        return []
-    found = [read_drill(store, name[: -len(".json")]) for name in names if name.endswith(".json")]
-    return sorted(filter(None, found), key=lambda drill: (str(drill["began"]), str(drill["id"])))
+        names = []
+    found = {name: read_drill(store, name[: -len(".json")]) for name in names}
+    records = sorted(filter(None, found.values()), key=lambda drill: (drill["began"], drill["id"]))
+    return StoredDrills(records, [os.path.join(directory, name) for name in names if not found[name]])
 
 
 def write_drill(store: ClusterStore, drill: t.Mapping[str, t.Any]) -> None:

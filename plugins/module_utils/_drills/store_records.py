@@ -31,7 +31,7 @@ from .._store.retention.retention_policy import RetentionPlan
 from .._store.retention.space_forecast import count_days_of_space
 from .._store.store import ClusterStore
 from .._store.store_info import list_lost_backups, pack_backups_with_completeness
-from .drill_files import read_drills
+from .drill_files import read_drill_directory
 
 #: The archive of a recovery kit only counts if it has a checksum file, which is written last.
 _KIT_CHECKSUM_FILE = re.compile(r"recovery-kit-(\d{4}-\d\d-\d\d)-[0-9a-f]+\.tar\.gz\.sha256")
@@ -72,6 +72,8 @@ class StoreRecords(t.TypedDict):
     #: Says how far back the backups go
     history: str
     drills: list[dict[str, t.Any]]
+    #: The paths of the rehearsal and recovery records that cannot be used
+    damaged_drills: list[str]
     #: The newest kit's build time; 0 if no kit remains, and None if none was ever built
     recovery_kit: float | None
     #: When each generation's newest Kubernetes secrets were stored, if that bundle is intact
@@ -103,6 +105,7 @@ def read_store_records(
     free = DiskSpace(*store.free())
     hold = read_expiry_record(store)
     head = chain.head.hash if chain.head else ""
+    drills = read_drill_directory(store)
     return StoreRecords(
         cluster_id=store.identity.cluster_id,
         fingerprints=[generation.fingerprint for generation in store.identity.generations],
@@ -116,7 +119,8 @@ def read_store_records(
         last_started_backup=max((str(backup.get("snapshot_started") or "") for backup in started), default=""),
         late=[problem.message for problem in outdated if problem.code == "LATE"],
         history=describe_history(stored, now),
-        drills=read_drills(store),
+        drills=drills.records,
+        damaged_drills=drills.damaged,
         recovery_kit=find_newest_kit_time(store),
         stored_secrets=_list_stored_secrets(store),
         missing_directories=[path for path in request.directories if not os.path.isdir(path)],

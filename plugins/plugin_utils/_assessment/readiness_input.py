@@ -64,6 +64,9 @@ class ReadinessInput:
     late: t.Sequence[str] = ()
     history: str = ""
     drills: t.Sequence[Result] = ()
+    damaged_drills: t.Sequence[str] = ()
+    #: The IDs of the passed rehearsals that the event log does not confirm. They are not in ``drills``.
+    unconfirmed_drills: t.Sequence[str] = ()
     recovery_kit: float | None = None
     stored_secrets: t.Mapping[str, str] = field(default_factory=dict)
     missing_directories: t.Sequence[str] = ()

@@ -14,6 +14,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ...module_utils._base.errors import DsmError
 from ...module_utils._base.parsers.json_documents import encode_canonical_json
+from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._drills.store_records import StoreRecords
 from ...module_utils._store.packed_catalogue import unpack_backups
 from ...module_utils._store.retention.large_expiry import ExpiryRecord
@@ -24,6 +25,7 @@ from .._plan.plan_result import observe_situation
 from .._plan.planner_input import PlannerInput
 from . import wording
 from .assessment import assess_site
+from .confirmed_rehearsals import list_unconfirmed_rehearsals
 from .findings import VERDICTS
 from .metrics import format_readiness_metrics
 from .readiness_input import ReadinessInput, Result, SecondStore
@@ -137,7 +139,9 @@ def _read_hold(record: Result) -> ExpiryRecord:
 def _add_records(known: ReadinessInput, records: StoreRecords) -> ReadinessInput:
     backups = unpack_backups({"packed": records["backups"]})["backups"]
     fields: Data = {**records, "backups": backups, "hold": _read_hold(records["hold"])}
-    return replace(known, **fields)
+    unconfirmed = list_unconfirmed_rehearsals(records["drills"], EventLog(records["folded"]))
+    fields["drills"] = [drill for drill in records["drills"] if drill["id"] not in unconfirmed]
+    return replace(known, **fields, unconfirmed_drills=unconfirmed)
 
 
 def _is_queried_cluster(known: ReadinessInput) -> bool:

@@ -8,13 +8,15 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._base.output.formatting import format_duration_range, format_seconds, format_time
+from ...module_utils._base.output.formatting import format_duration_range, format_seconds, format_sentence, format_time
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE
 from ...module_utils._drills.delivery_tries import UNTRIED
 from ...module_utils._store.drill_kinds import describe_completeness
 from .findings import GOOD
 
 Report = t.Mapping[str, t.Any]
+#: The codes of the facts that name ignored rehearsal records
+_IGNORED_RECORDS = ("UNREADABLE", "NOT_RECORDED")
 
 
 def format_verdict_line(report: Report) -> str:
@@ -36,6 +38,7 @@ def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
         *describe_recovery_time(first),
         *(fact["message"] for fact in first["facts"] if fact["code"] == "HISTORY_REACH"),
         *_format_findings([fact for fact in first["facts"] if fact["state"] != GOOD]),
+        *format_ignored_records(first),
         *format_untried_needs(first),
         *(f"From {format_time(change['at'])}: {change['message']}." for change in first["next"][:1]),
         *map(format_verdict_line, reports[1:]),
@@ -78,6 +81,12 @@ def _format_findings(facts: t.Sequence[Report]) -> t.Iterator[str]:
     for remedy in dict.fromkeys(fact["remedy"] for fact in facts):
         yield from dict.fromkeys(f"- {fact['message']}" for fact in facts if fact["remedy"] == remedy)
         yield f"  {remedy}"
+
+
+def format_ignored_records(report: Report) -> list[str]:
+    """Return the sentences about ignored rehearsal records that do not lower the verdict."""
+    harmless = (fact for fact in report["facts"] if fact["state"] == GOOD)
+    return [format_sentence(fact["message"]) for fact in harmless if fact["code"] in _IGNORED_RECORDS]
 
 
 def format_untried_needs(report: Report) -> list[str]:

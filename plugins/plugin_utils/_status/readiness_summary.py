@@ -45,7 +45,8 @@ def build_readiness_summary(found: Result, planned: Result, recorded: RecordedPr
         severity=_SEVERITIES[report["verdict"]],
     )
     remarks = SummaryFields(
-        result=list(map(wording.format_verdict_line, others)), warning=wording.format_untried_needs(report)
+        result=list(map(wording.format_verdict_line, others)),
+        warning=[*wording.format_ignored_records(report), *wording.format_untried_needs(report)],
     )
     of_work = build_work_fields(problems, select_problems_with_steps(problems))
     return verdict.extended(of_work).extended(fields).extended(remarks).as_result()

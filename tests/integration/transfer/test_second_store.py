@@ -20,7 +20,7 @@ from store_runs import Killed
 from whole_log import parse_event_log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import drill_files, drill_record
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import replicate
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import site_lag, store_identity
@@ -575,7 +575,9 @@ def test_bundles_come_and_are_repaired(stores: Stores, tmp_path: Path) -> None:
 def test_records_of_drills_come_and_none_is_replaced_by_an_older_state(stores: Stores) -> None:
     stores.fill("ok")
     first = stores.store("first")
-    running = {"format": 1, "kind": "drill", "id": "drill-1", "began": "", "ended": None, "steps": [{"name": "copy"}]}
+    facts = {"cluster": {}, "operator": "", "job": "", "versions": {}, "nodes": [], "objects": None}
+    begun = drill_record.begin_record("drill-1", "rehearsal", 0.0, None, node="dr1", targets=(None, None), **facts)
+    running = drill_record.begin_step(begun, "copy", 0.0)
     drill_files.write_drill(first, running)
     (stores.first / CLUSTER / "drills" / "drill-2.json").write_bytes(b"{}")
     stores.run()

@@ -143,5 +143,6 @@ def test_the_store_writes_the_files_of_the_report(tmp_path: Path, check: bool) -
 
 def test_a_record_that_cannot_be_assessed_fails_without_a_traceback(tmp_path: Path) -> None:
     store = ClusterStore.require(str(tmp_path), cluster_id=filled(tmp_path, "one", True))
-    with mock.patch.object(store_records, "read_drills", return_value=[{"result": "passed"}]):
+    unchecked = drill_files.StoredDrills([{"result": "passed"}], [])
+    with mock.patch.object(store_records, "read_drill_directory", return_value=unchecked):
         assert run("report_readiness", {"store": store.root}).result["error_code"] == "INTERNAL"

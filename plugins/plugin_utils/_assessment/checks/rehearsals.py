@@ -2,12 +2,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks the recovery time, and the last drill on each DR node. No side effects."""
+"""Checks the recovery time, the last drill on each DR node, and the records that do not count. No side effects."""
 
 from __future__ import annotations
 
+import posixpath
+import re
+
 from ....module_utils._base.harm import Harm
-from ....module_utils._base.output.formatting import format_duration_range, format_seconds
+from ....module_utils._base.output.formatting import format_count, format_duration_range, format_seconds
 from ....module_utils._base.output.playbook_commands import build_rehearse_command
 from ....module_utils._base.problems import Way
 from ....module_utils._drills.drill_record import ABORTED, PASSED
@@ -16,7 +19,12 @@ from ..._plan import host_kinds
 from ..._plan.next_steps.work import Kind
 from ..findings import PROVED, UNKNOWN, Assurance, Evidence, Facts, Finding
 from ..readiness_input import ReadinessInput
-from ..recovery_time import estimate_recovery_time, read_ttl
+from ..recovery_time import estimate_recovery_time, list_passed_rehearsals, read_ttl
+
+#: The start time in a generated ID
+_ID_TIME = re.compile(r"\d{8}T\d{6}Z")
+#: The number of unconfirmed records that a message names
+_NAMED = 3
 
 
 def build_rehearsal_way(known: ReadinessInput) -> Way:
@@ -68,4 +76,30 @@ def check_last_drills(known: ReadinessInput) -> Facts:
         )
 
 
-CHECKS = (check_recovery_time, check_last_drills)
+def check_damaged_records(known: ReadinessInput) -> Facts:
+    """Name each damaged record. It may hide a failure, so it is a risk until a later rehearsal has passed."""
+    last_passed = max(
+        (re.sub("[-:]", "", drill["began"]) for drill in list_passed_rehearsals(known.drills)), default=""
+    )
+    for path in known.damaged_drills:
+        name = posixpath.basename(path)
+        began = _ID_TIME.search(name)
+        if began and began[0] > last_passed:
+            message = f"the result of a rehearsal or recovery is unknown, because its record is damaged: {path}"
+            rehearse = build_rehearsal_way(known)
+            yield Finding("UNREADABLE", Harm.CHORE, message, rehearse, subject=name, evidence=Evidence(UNKNOWN))
+        else:
+            message = f"a damaged rehearsal or recovery record is ignored: {path}"
+            yield Assurance("UNREADABLE", message, Evidence(UNKNOWN), name)
+
+
+def check_unconfirmed_records(known: ReadinessInput) -> Facts:
+    """Name the newest records that the event log does not confirm. The other checks run without them."""
+    if ids := known.unconfirmed_drills:
+        named = ", ".join(ids[-_NAMED:]) + (" and earlier ones" if len(ids) > _NAMED else "")
+        count = format_count(len(ids), "passed rehearsal")
+        message = f"this report ignores {count} that the event log does not confirm: {named}"
+        yield Assurance("NOT_RECORDED", message, Evidence(UNKNOWN))
+
+
+CHECKS = (check_recovery_time, check_last_drills, check_damaged_records, check_unconfirmed_records)
