@@ -8,13 +8,12 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import time
 import typing as t
 
 from .._base.filesystem import disk
 from .._base.parsers.cron import CronSchedule
-from .._base.parsers.json_documents import parse_utc_time, serialise_problems
+from .._base.parsers.json_documents import serialise_problems
 from .._cluster.event_log import EventLog
 from .._cluster.log_records import FoldedLog
 from .._store.backups import freshness
@@ -32,9 +31,7 @@ from .._store.retention.space_forecast import count_days_of_space
 from .._store.store import ClusterStore
 from .._store.store_info import list_lost_backups, pack_backups_with_completeness
 from .drill_files import read_drill_directory
-
-#: The archive of a recovery kit only counts if it has a checksum file, which is written last.
-_KIT_CHECKSUM_FILE = re.compile(r"recovery-kit-(\d{4}-\d\d-\d\d)-[0-9a-f]+\.tar\.gz\.sha256")
+from .recovery_kits import inspect_newest_kit
 
 
 class RecordRequest(t.NamedTuple):
@@ -76,6 +73,8 @@ class StoreRecords(t.TypedDict):
     damaged_drills: list[str]
     #: The newest kit's build time; 0 if no kit remains, and None if none was ever built
     recovery_kit: float | None
+    #: That kit's path if it does not match its checksum
+    damaged_kit: str
     #: When each generation's newest Kubernetes secrets were stored, if that bundle is intact
     stored_secrets: dict[str, str]
     missing_directories: list[str]
@@ -106,6 +105,7 @@ def read_store_records(
     hold = read_expiry_record(store)
     head = chain.head.hash if chain.head else ""
     drills = read_drill_directory(store)
+    kit = inspect_newest_kit(store)
     return StoreRecords(
         cluster_id=store.identity.cluster_id,
         fingerprints=[generation.fingerprint for generation in store.identity.generations],
@@ -121,7 +121,8 @@ def read_store_records(
         history=describe_history(stored, now),
         drills=drills.records,
         damaged_drills=drills.damaged,
-        recovery_kit=find_newest_kit_time(store),
+        recovery_kit=kit.built,
+        damaged_kit=kit.damaged,
         stored_secrets=_list_stored_secrets(store),
         missing_directories=[path for path in request.directories if not os.path.isdir(path)],
         unwritable=disk.check_directory_writable(store.root),
@@ -135,28 +136,3 @@ def _list_stored_secrets(store: ClusterStore) -> dict[str, str]:
     newest = {bundle.fingerprint: bundle.stored_at for bundle in list_bundles(store, "secrets")}
     states = read_bundle_states(store)
     return {cluster: newest[cluster] for cluster in newest if states.get(cluster, {}).get("secrets") == "ok"}
-
-
-def find_newest_kit_time(store: ClusterStore) -> float | None:
-    """Return the newest kit's build time in epoch seconds: 0 if no kit remains, or None if none was ever built."""
-    directory = os.path.join(store.path, "recovery-kits")
-    try:
-        names = set(os.listdir(directory))
-    except FileNotFoundError:
-        return None
-    return max((_read_build_time(directory, name) for name in names if name[: -len(".sha256")] in names), default=0.0)
-
-
-def _read_build_time(directory: str, name: str) -> float:
-    """Return when a kit was built: its file's timestamp, or the date in its name if it was copied later."""
-    day = _parse_build_day(name)
-    written = os.lstat(os.path.join(directory, name)).st_mtime
-    return written if day <= written < day + 86400 else day
-
-
-def _parse_build_day(name: str) -> float:
-    found = _KIT_CHECKSUM_FILE.fullmatch(name)
-    try:
-        return parse_utc_time(f"{found[1]}T00:00:00Z") if found else 0.0
-    except ValueError:
-        return 0.0

@@ -68,6 +68,7 @@ class ReadinessInput:
     #: The IDs of the passed rehearsals that the event log does not confirm. They are not in ``drills``.
     unconfirmed_drills: t.Sequence[str] = ()
     recovery_kit: float | None = None
+    damaged_kit: str = ""
     stored_secrets: t.Mapping[str, str] = field(default_factory=dict)
     missing_directories: t.Sequence[str] = ()
     unwritable: str = ""

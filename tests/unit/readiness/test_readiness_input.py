@@ -23,6 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import (
     drill_files,
     drill_record,
+    recovery_kits,
     store_records,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
@@ -111,17 +112,41 @@ def test_the_store_of_an_earlier_release_has_an_answer_and_keeps_drills(tmp_path
 def test_a_recovery_kit_counts_with_its_checksum_and_by_the_day_in_its_name(tmp_path: Path) -> None:
     store = ClusterStore.require(str(tmp_path), cluster_id=filled(tmp_path, "one", True))
     before = read_reports(tmp_path)
-    assert store_records.find_newest_kit_time(store) is None
+    assert recovery_kits.inspect_newest_kit(store).built is None
     directory = Path(store.path) / "recovery-kits"
     directory.mkdir()
-    assert store_records.find_newest_kit_time(store) == 0
+    assert recovery_kits.inspect_newest_kit(store).built == 0
     for name in ("2026-12-01-aa.tar.gz", "2026-11-01-bb.tar.gz", "2026-13-01-cc.tar.gz", "2026-12-02-dd.tar.gz"):
         (directory / f"recovery-kit-{name}").touch()
         if "dd" not in name:
             (directory / f"recovery-kit-{name}.sha256").touch()
-    assert store_records.find_newest_kit_time(store) == parse_utc_time("2026-12-01T00:00:00Z")
+    assert recovery_kits.inspect_newest_kit(store).built == parse_utc_time("2026-12-01T00:00:00Z")
     after = read_reports(tmp_path)
     assert after[0]["backups"] == before[0]["backups"]
+
+
+@pytest.mark.parametrize(
+    ("damaged", "content", "code"),
+    [
+        ("", b"", "RECOVERY_KIT"),
+        ("new.tar.gz", b"", "CHECKSUM"),
+        ("new.tar.gz", b"kiT", "CHECKSUM"),
+        ("new.tar.gz.sha256", b"", "CHECKSUM"),
+        ("old.tar.gz", b"", "RECOVERY_KIT"),
+    ],
+)
+def test_the_newest_recovery_kit_must_match_its_checksum(
+    tmp_path: Path, damaged: str, content: bytes, code: str
+) -> None:
+    directory = tmp_path / filled(tmp_path, "one", True) / "recovery-kits"
+    directory.mkdir()
+    for age, days in (("old", 9), ("new", 2)):
+        archive = f"recovery-kit-{format_utc_time(time.time() - days * 86400)[:10]}-aa.tar.gz"
+        checksum = f"{hashlib.sha256(b'kit').hexdigest()}  {archive}\n".encode()
+        for ending, intact in (("", b"kit"), (".sha256", checksum)):
+            (directory / f"{archive}{ending}").write_bytes(content if damaged == f"{age}.tar.gz{ending}" else intact)
+    (report,) = read_reports(tmp_path)
+    assert [fact["code"] for fact in report["facts"] if "recovery kit" in fact["message"]] == [code]
 
 
 def test_a_read_only_store_is_noticed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -115,6 +115,10 @@ def check_recovery_kit(known: ReadinessInput) -> Facts:
         message = "there is no recovery kit, so a recovery depends on AWX or this controller"
         yield Finding("NO_RECOVERY_KIT", Harm.CHORE, message, build)
         return
+    if known.damaged_kit:
+        message = f"the newest recovery kit is damaged: {known.damaged_kit} on the store does not match its checksum"
+        yield Finding("CHECKSUM", Harm.CHORE, message, [Way("delete the damaged kit"), build])
+        return
 
     days = days or KIT_DAYS
     since, until = format_utc_time(built), built + days * 86400
