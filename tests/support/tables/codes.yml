@@ -516,7 +516,7 @@ Protection after production has changed:
   LAST_BACKUP: The former production cluster has no final backup, so the latest data that clients wrote to it exists only on its nodes.
   RECOVERY_KIT: Reports whether the recovery kit must be rebuilt.
   REHEARSAL: Reports whether a rehearsal has passed since production changed.
-  SAME_DATACENTER: Reports whether the store, a DR node or a restored cluster's delivery host is in the same data centre as production.
+  SAME_DATACENTER: Reports whether the store, a standby node or a restored cluster's delivery host is in the same data centre as production.
   SHIPPING: Reports whether the new production cluster's backups are reaching the store.
   TOO_FEW_NODES: Production or the restored cluster has too few nodes to survive a node failure.
   WATCHER: Reports whether the quorum watcher is monitoring production's members.

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""READY requires the secrets, a current second store and an account that accepts the nodes' deliveries."""
+"""READY requires the secrets, a current second store, standby hosts elsewhere and an account that accepts scp."""
 
 from __future__ import annotations
 
@@ -9,12 +9,14 @@ import re
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
 import yaml
 from many_backups import Filler, store_of
 from store_runs import module
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills import delivery_tries
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._drills.delivery_tries import DeliveryTry
@@ -24,6 +26,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.re
     InventoryFacts,
     Member,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, build_work
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
     DRILL,
     FOLDED,
@@ -31,6 +34,7 @@ from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness
     NEW,
     OLD,
     READY,
+    host,
     judge_readiness,
     said,
 )
@@ -149,6 +153,47 @@ def test_a_truncated_copy_is_not_the_newest_backup_of_a_store(tmp_path: Path) ->
     assert module("backup_table", filler, keep=1).newest == {cluster: int(filler.start) + HOUR}
     max(filler.path.glob("backups/*/data/*")).write_bytes(b"")
     assert module("backup_table", filler, keep=1).newest == {cluster: int(filler.start)}
+
+
+# -- the locations of standby hosts ------------------------------------------------------------------------------------
+
+
+def place_standby(**places: str) -> dict[str, Any]:
+    """Return production at "home", and standby hosts at these places. The event log has prepared only dr1 and dr2."""
+    roles = {name: "dr" if name.startswith("dr") else "spare" for name in places}
+    return {
+        "members": {"dc1-n1": Member("", "home"), "dc2-n1": Member("labelled", "")},
+        "standby": [host(name, role=roles[name])._replace(datacenter=place) for name, place in places.items()],
+    }
+
+
+@pytest.mark.parametrize(
+    ("places", "exposed"),
+    [
+        ({"dr1": "far", "s1": "far", "s2": "far"}, None),
+        ({"dr1": "", "s1": "", "s2": ""}, None),
+        ({"dr1": "home", "s1": "far", "s2": "far"}, "dr1"),
+        ({"dr1": "Home", "s1": "far", "s2": "far", "s3": "far"}, "dr1"),
+        ({"dr1": "home", "dr9": "far", "s1": "far", "s2": "far"}, "dr1"),
+        ({"dr1": "far", "s1": "labelled", "s2": "far"}, "s1"),
+        ({"dr1": "far", "s1": "home", "s2": "far", "s3": ""}, None),
+        ({"dr1": "home", "dr2": "far", "s1": "far", "s2": "far"}, None),
+    ],
+)
+def test_standby_hosts_beside_production_are_no_cover(places: dict[str, str], exposed: str | None) -> None:
+    fact = find_problems(**place_standby(**places)).get("SAME_DATACENTER")
+    assert (fact and (fact["subject"], fact["state"])) == (exposed and (exposed, "at_risk"))
+
+
+def test_locations_are_not_judged_until_a_move_or_a_failover_is_complete() -> None:
+    beside = place_standby(dr1="home", s1="home", s2="home")
+    moving = READY.site_with_backups._replace(move=mock.sentinel.move)
+    assert "SAME_DATACENTER" not in find_problems(**beside, site=moving)
+    restored = {**FOLDED, "generations": [{**FOLDED["generations"][0], "backup": "b1", "accepted_at": JOINED}]}
+    growing = [build_work(Kind.TOO_FEW_NODES, Harm.TOO_FEW_NODES, (), "Production has one node.")]
+    assert "SAME_DATACENTER" not in find_problems(**beside, folded=restored, site_problems=growing)
+    assert "SAME_DATACENTER" not in find_problems(**beside, folded=restored, is_inventory_outdated=True)
+    assert "SAME_DATACENTER" in find_problems(**beside, folded=restored)
 
 
 # -- the protocol of deliveries ----------------------------------------------------------------------------------------

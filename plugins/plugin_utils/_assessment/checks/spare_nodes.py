@@ -2,15 +2,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Checks that enough nodes could join a restored cluster. No side effects."""
+"""Checks that enough nodes would survive a disaster and could join a restored cluster. No side effects."""
 
 from __future__ import annotations
 
 from ....module_utils._base.harm import Harm
-from ....module_utils._base.output.formatting import format_count
+from ....module_utils._base.output.formatting import format_count, format_list
 from ....module_utils._base.output.tables import group_by_key
 from ....module_utils._base.problems import Problem
 from ....module_utils._cluster.quorum import ENOUGH
+from ..._plan.next_steps.work import Kind
 from ..findings import Facts, Finding
 from ..readiness_input import ReadinessInput
 from ..standby_hosts import StandbyHost, name_hosts_in_ways
@@ -18,9 +19,8 @@ from ..standby_hosts import StandbyHost, name_hosts_in_ways
 
 def check_spare_count(known: ReadinessInput) -> Facts:
     """Report that too few nodes stand by. The problems of DR nodes are reported separately."""
-    spares = (host for host in known.standby if host.role == "spare")
-    unusable = {host.name: problem for host in spares if (problem := _find_obstacle(known, host))}
-    number = len({host.name for host in known.standby if host.role in ("dr", "spare")} - unusable.keys())
+    unusable = _list_unusable_spares(known)
+    number = len(_list_counted_hosts(known))
     if not known.is_queried or number >= ENOUGH:
         return
     few = f"too few standby nodes: {number} of the {ENOUGH} that a restored cluster needs to survive a failure"
@@ -29,6 +29,45 @@ def check_spare_count(known: ReadinessInput) -> Facts:
     repairs = [way for ways, names in fixes.items() for way in name_hosts_in_ways(ways, names)]
     add = f"add {format_count(ENOUGH - number, 'empty node')} with production's DSM version to dsm_spare_nodes"
     yield Finding("TOO_FEW_SPARES", Harm.CHORE, message, [*repairs, f"alternatively, {add}" if repairs else add])
+
+
+def check_standby_locations(known: ReadinessInput) -> Facts:
+    """Report that a recovery relies on hosts in production's data centres. An unknown location counts as elsewhere."""
+    counted = _list_counted_hosts(known)
+    exposed = {host.name: host.datacenter for host in counted if known.is_in_production_datacenter(host.datacenter)}
+    if not exposed or _is_production_changing(known):
+        return
+    able = {dr_node.host.name for dr_node in known.dr_nodes if dr_node.can_recover}
+    remaining = len(counted) - len(exposed)
+    if able and able <= exposed.keys():
+        outcome = "no host that can decrypt a backup would remain"
+    elif remaining < ENOUGH:
+        outcome = f"only {remaining} of the {ENOUGH} nodes that a restored cluster needs would remain"
+    else:
+        return
+    places = format_list(dict.fromkeys(exposed.values()))
+    message = f"production shares a data centre with {format_list(exposed)}: after the loss of {places}, {outcome}"
+    fix = "keep a prepared DR node and two spare nodes outside production's data centres, or correct dsm_datacenter"
+    yield Finding("SAME_DATACENTER", Harm.NO_MARGIN, message, fix, subject=",".join(exposed))
+
+
+def _is_production_changing(known: ReadinessInput) -> bool:
+    """Return whether a move or a failover is incomplete. Standby hosts may be about to join, or have just left."""
+    is_moving = bool(known.site and known.site.move)
+    is_growing = bool(known.changed_at and known.find_site_problem(Kind.TOO_FEW_NODES))
+    return is_moving or is_growing or bool(known.changed_at and known.is_inventory_outdated)
+
+
+def _list_counted_hosts(known: ReadinessInput) -> list[StandbyHost]:
+    """Return the DR nodes, and the spare nodes that could join."""
+    unusable = _list_unusable_spares(known)
+    standby = {host.name: host for host in known.standby if host.role in ("dr", "spare")}
+    return [host for name, host in standby.items() if name not in unusable]
+
+
+def _list_unusable_spares(known: ReadinessInput) -> dict[str, Problem]:
+    spares = (host for host in known.standby if host.role == "spare")
+    return {host.name: problem for host in spares if (problem := _find_obstacle(known, host))}
 
 
 def _find_obstacle(known: ReadinessInput, spare: StandbyHost) -> Problem | None:
@@ -42,4 +81,4 @@ def _find_obstacle(known: ReadinessInput, spare: StandbyHost) -> Problem | None:
     return next(iter(refusals), None)
 
 
-CHECKS = (check_spare_count,)
+CHECKS = (check_spare_count, check_standby_locations)
