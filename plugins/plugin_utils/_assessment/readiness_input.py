@@ -24,7 +24,14 @@ from ...module_utils._store.backups.backup_time import (
 )
 from ...module_utils._store.backups.stored_backups import TimeSettings
 from ...module_utils._store.retention.large_expiry import ExpiryRecord
-from .._plan.facts.backup_choice import choose_best_backup, list_skipped_backups, surely_decrypts
+from .._plan.facts.backup_choice import (
+    choose_best_backup,
+    find_golden_only_evidence,
+    list_backups_newest_first,
+    list_skipped_backups,
+    should_decrypt,
+    surely_decrypts,
+)
 from .._plan.facts.readiness_facts import InventoryFacts, Member
 from .._plan.next_steps.work import list_hosts
 from .._plan.observe.observed_site import build_site_from_store
@@ -226,9 +233,20 @@ class ReadinessInput:
         )
         machine, release = (str(host.state.get(key) or last.get(key) or "") for key in ("platform_id", "version"))
         node = Node(host.name, machine or host.name, release)
-        backup = choose_best_backup(site, node)
+        # After each preparation, a failover tries scheduled backups again, but a report must not rely on them.
+        is_golden_only = find_golden_only_evidence(site, node) is not None
+        backup = _choose_golden_backup(site, node) if is_golden_only else choose_best_backup(site, node)
         skipped = tuple(list_skipped_backups(site, node, backup.number if backup else 0))
-        return DrNodeCandidate(host, node, backup, skipped, str(self.production.get("version") or ""))
+        age = compute_age(backup.taken.earliest, self.now) if backup and backup.taken else None
+        return DrNodeCandidate(
+            host,
+            node,
+            backup,
+            skipped,
+            production_release=str(self.production.get("version") or ""),
+            is_golden_only=is_golden_only,
+            meets_target=age is not None and age <= self.allowed_loss,
+        )
 
     def _rank(self, dr_node: DrNodeCandidate) -> tuple[int, bool, bool, float, bool]:
         """Return a sort key that ranks nodes by data loss, availability and backup age. Higher is better."""
@@ -237,6 +255,12 @@ class ReadinessInput:
         state = -ORDER.index(self.rate_data_loss(taken.age(self.now)))
         is_free = not dr_node.refusals and not dr_node.host.state.get("wipe")
         return state, bool(dr_node.host.state), is_free, taken.latest, surely_decrypts(backup, dr_node.node)
+
+
+def _choose_golden_backup(site: Site, node: Node) -> Backup | None:
+    """Return the newest good backup that is certain to decrypt on a node."""
+    trusted = (backup for backup in list_backups_newest_first(site) if not backup.suspect)
+    return next((backup for backup in trusted if surely_decrypts(backup, node) and should_decrypt(backup, node)), None)
 
 
 def _assume_release(site: Site, release: str) -> Site:

@@ -68,6 +68,15 @@ class DrNodeCandidate(t.NamedTuple):
     skipped: tuple[SkippedBackup, ...]
     #: The DSM version that production is running, or "" if it is unknown
     production_release: str = ""
+    #: Whether a restore has shown that the node can decrypt only golden backups
+    is_golden_only: bool = False
+    #: Whether the backup that the node would restore meets the RPO target
+    meets_target: bool = False
+
+    @property
+    def relies_on_golden_backup(self) -> bool:
+        """Whether the node needs no scheduled backup, because it is prepared often enough to meet the RPO target."""
+        return self.is_golden_only and self.meets_target
 
     @property
     def refusals(self) -> list[Problem]:
@@ -81,8 +90,9 @@ class DrNodeCandidate(t.NamedTuple):
 
     @property
     def unfit(self) -> list[SkippedBackup]:
-        """Newer intact backups that the node cannot decrypt. Damaged and suspect backups are not counted."""
-        return [skipped for skipped in self.skipped if skipped.code != "DAMAGED" and not skipped.backup.suspect]
+        """Newer intact backups that the node needs but cannot decrypt. Damaged and suspect backups are not counted."""
+        ignored = ("DAMAGED", "KEY_DID_NOT_OPEN") if self.relies_on_golden_backup else ("DAMAGED",)
+        return [skipped for skipped in self.skipped if skipped.code not in ignored and not skipped.backup.suspect]
 
     @property
     def can_recover(self) -> bool:

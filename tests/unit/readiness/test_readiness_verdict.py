@@ -219,8 +219,8 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
             "backups": (backup(1, "2026-12-22T00:05:00Z", member=True), SCHEDULED),
             "folded": unopened("b2", "dr1"),
         },
-        "at_risk",
-        {"STALE"},
+        "ready",
+        set(),
     ),
     "a backup is late": (
         {"now": parse_utc_time("2026-12-22T04:13:00Z"), "late": ["a backup was due"]},

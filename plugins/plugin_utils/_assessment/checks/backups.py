@@ -97,13 +97,14 @@ def check_data_loss(known: ReadinessInput) -> Facts:
     evidence = Evidence(since=backup.taken.text)
     if state == GOOD:
         until = format_utc_time(backup.taken.earliest + known.allowed_loss)
-        then = f"without a new backup, a recovery would lose more than {target} of data"
+        renewal = f"a new preparation of {dr_node.host.name}" if dr_node.is_golden_only else "a new backup"
+        then = f"without {renewal}, a recovery would lose more than {target} of data"
         yield Assurance("DATA_LOSS", message, evidence._replace(until=until, then=then), backup.name)
         return
 
     cause = explain_missing_backups(known)
     stopped = known.find_site_problem(*STOPPED_BACKUPS)
-    if dr_node.unfit:
+    if dr_node.unfit or dr_node.is_golden_only:
         # A new backup helps only if the node can decrypt it.
         cause = Problem("STALE", "", dr_node.preparation)
         stopped = known.find_site_problem(*UNPREPARED)

@@ -48,6 +48,11 @@ def check_decryption(known: ReadinessInput) -> Facts:
     for dr_node in known.dr_nodes:
         if dr_node.backup is None or dr_node.unfit:
             yield build_stale_finding(known, dr_node)
+        elif dr_node.relies_on_golden_backup:
+            # Future backups are of no use to it, and its recent join has shown its hardware and DSM version.
+            name = dr_node.host.name
+            message = f"{name} can decrypt only golden backups, and its newest one meets the RPO target"
+            yield Assurance("MASTER_KEY", message, Evidence(since=_read_join_time(known, name)), name)
         elif dr_node.host.state.get("unprepared"):
             yield _build_unprepared_finding(known, dr_node)
         else:
@@ -70,7 +75,8 @@ def build_stale_finding(known: ReadinessInput, dr_node: DrNodeCandidate) -> Find
     if dr_node.unfit:
         first = dr_node.unfit[-1]
         since = first.backup.taken_text or None
-        message = f"{name} cannot decrypt backups taken since {format_time(since)}: {first.why}"
+        why = "it can decrypt only golden backups" if dr_node.is_golden_only and first.is_untried else first.why
+        message = f"{name} cannot decrypt backups taken since {format_time(since)}: {why}"
         # A node that decrypts only golden backups can still be used, but has to be prepared again and again.
         if dr_node.backup and first.code == "KEY_DID_NOT_OPEN":
             state = AT_RISK
