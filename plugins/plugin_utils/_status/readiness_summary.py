@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
-from .._assessment import wording
+from ...module_utils._base.output.formatting import format_seconds
+from .._assessment import findings, wording
 from .._assessment.assessment import read_problems, select_problems_with_steps
 from .._common.summary_fields import BAD, CAUTION, GOOD, SummaryFields
-from .._plan.next_steps.work import is_emergency, select_next_work
+from .._plan.next_steps.work import Kind, is_emergency, select_next_work
 from .._plan.observe.host_reports import Result
 from .site_summary import RecordedProduction, build_work_fields, read_site_state, read_standing
 
@@ -66,4 +67,13 @@ def build_backup_outlook(found: Result, store: str) -> dict[str, t.Any]:
         return SummaryFields(backups=[f"{problem} (status: NOT READY)."]).as_result()
     report = found["report"]
     backup = wording.describe_chosen_backup(report) or ["No DR node can restore a stored backup."]
-    return SummaryFields(backups=[f"{backup[0].rstrip('.')} (status: {wording.format_verdict(report)})."]).as_result()
+    with_verdict = [f"{backup[0].rstrip('.')} (status: {wording.format_verdict(report)})."]
+    age = report["data_loss"]["seconds"]
+    is_outage = any(problem["code"] == Kind.OUTAGE for problem in report["problems"])
+    if not is_outage or age is None:
+        return SummaryFields(backups=with_verdict).as_result()
+
+    # Nothing is written during an outage, and its beginning is unknown, so the backup's age is only an upper limit.
+    is_blocked = any(fact["state"] == findings.BAD and fact["code"] != "DATA_LOSS" for fact in report["facts"])
+    loss = f"The data loss would be at most {format_seconds(age)}: the backup's age, which includes the outage."
+    return SummaryFields(backups=[*(with_verdict if is_blocked else backup), loss]).as_result()

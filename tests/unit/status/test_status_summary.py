@@ -22,6 +22,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.re
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, Work, build_work
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_status_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.readiness_summary import (
+    build_backup_outlook,
     build_readiness_summary,
 )
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
@@ -33,6 +34,7 @@ from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness
     begun,
     host,
     judge_readiness,
+    refusal,
     refused,
     said,
 )
@@ -187,3 +189,23 @@ def test_the_cause_that_a_step_refers_to_is_stated_once(late: list[str], target:
     site = READY.site_with_backups._replace(delivery_problems=(unreachable,), api_writes=frozenset({"dc1-n1"}))
     fields = report(site=site, members={"dc1-n1": Member()}, late=late, data_loss_target=target)
     assert str(fields["warning"]).count("fra-landing") == str(fields["next"]).lower().count("start that host") == 1
+
+
+@pytest.mark.parametrize(
+    ("of_site", "changes", "is_not_ready", "has_limit"),
+    [
+        ([OUTAGE], {}, False, True),
+        ([OUTAGE], {"standby": (refused(refusal("ANY", "time")), *SPARES)}, False, True),
+        ([OUTAGE], {"missing": {"dsm_restore_steps": "the article"}}, True, True),
+        ([OUTAGE], {"backups": ()}, True, False),
+        ([], {}, True, False),
+    ],
+)
+def test_an_outage_does_not_count_as_lost_data(
+    of_site: list[Work], changes: dict[str, Any], is_not_ready: bool, has_limit: bool
+) -> None:
+    found = assess(*of_site, now=READY.now + 5 * 3600, production={}, **changes)
+    fields = build_backup_outlook({"report": found}, "store1")
+    assert found["verdict"] == "not_ready", "a scheduled check must still fail"
+    assert ("NOT READY" in str(fields["backups"])) == is_not_ready
+    assert ("at most 5 h 52 min" in str(fields["backups"])) == has_limit
