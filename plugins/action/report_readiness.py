@@ -7,17 +7,23 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ..module_utils._base.errors import DsmError
 from ..module_utils._base.module import ModuleContext
+from ..module_utils._base.problems import Problem
+from ..module_utils._base.settings import variables
 from ..modules import plan
 from ..plugin_utils._action import planner_observations
 from ..plugin_utils._action.module_action import ModuleAction
 from ..plugin_utils._assessment import readiness_run
 from ..plugin_utils._assessment.readiness_input import ReadinessInput
 from ..plugin_utils._common.unreadable_variables import SECRETS
+from ..plugin_utils._inventory.discovery import GROUPS
+from ..plugin_utils._inventory.inventory_problems import list_inventory_refusals
+from ..plugin_utils._inventory.site_inventory import SiteInventory
 from ..plugin_utils._settings.setting_lookup import Settings
 
 #: Task variable: the run has observed the site, and these are its DR nodes. Otherwise, only the options count.
@@ -54,4 +60,14 @@ class ActionModule(ModuleAction):
             # The plans for the DR nodes have failed in the same way, so the report is not "ready".
             return known
         planner_observations.expect_new_store(seen, "status", self._vars)
-        return readiness_run.add_observed_site(known, seen) if seen.hosts else known
+        if not seen.hosts:
+            return known
+        known = readiness_run.add_observed_site(known, seen)
+        # Without a quorum, the site is at risk anyway, and a variable may wait for a service that is also lost.
+        return replace(known, setup_refusals=self._check_inventory(settings)) if known.members else known
+
+    def _check_inventory(self, settings: Settings) -> list[Problem]:
+        names = {group: str(settings.value_of_play(f"{group}_group")) for group in GROUPS}
+        of_play = [name for name in variables.BY_NAME if name in self._vars]
+        site = SiteInventory(self._vars["hostvars"], self._vars["groups"], names, of_play)
+        return list_inventory_refusals(site, self._vars.get("ansible_inventory_sources") or ())

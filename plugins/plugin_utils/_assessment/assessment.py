@@ -82,6 +82,7 @@ def assess_site(known: ReadinessInput) -> Assessment:
     known = replace(known, drills=[drill for drill in known.drills if drill["id"] not in running.values()])
     tasks = follow_ups.list_follow_ups(known)
     checked = [fact for subject in _SUBJECTS for check in subject.CHECKS for fact in check(known)]
+    checked += list(production.check_setup_refusals(known, checked))
     outstanding = [task for task in tasks if isinstance(task, Finding)]
     facts = sorted(dict.fromkeys([*outstanding, *checked]), key=_rank_fact)
     assessment = Assessment(known, [], facts, tasks, running.keys())

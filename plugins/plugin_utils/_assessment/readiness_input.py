@@ -113,6 +113,8 @@ class ReadinessInput:
     #: Whether ``dsm_nodes`` lists hosts that are not in production, or omits a member
     is_inventory_outdated: bool = False
     inventory: InventoryFacts = field(default_factory=InventoryFacts)
+    #: The reasons why ``check_setup`` would fail without querying a host
+    setup_refusals: t.Sequence[Problem] = ()
     #: Whether the DR nodes' restore steps use the Kubernetes secrets, and whether a readable vault supplies them
     restores_secrets: bool = False
     has_secrets_in_vault: bool = False

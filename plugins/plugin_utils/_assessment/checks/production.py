@@ -6,13 +6,15 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ....module_utils._base.harm import Harm
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.parsers.entered_times import check_rotation_time, parse_zoned_time
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
 from ..._plan.next_steps.work import MEMBERSHIP_CHANGES, NODES_DOWN, Kind
-from ..findings import BAD, UNKNOWN, Assurance, Evidence, Facts, Finding, adopt_problem
+from ..findings import BAD, UNKNOWN, Assurance, Evidence, Fact, Facts, Finding, adopt_problem
 from ..readiness_input import ReadinessInput, Result
 
 #: The maximum age of a recovery kit in days, unless another one is set
@@ -61,6 +63,18 @@ def check_settings(known: ReadinessInput) -> Facts:
         yield adopt_problem(option.as_reason(), Harm.NO_MARGIN, option.name)
     for problem in check_rotation_time(known.rotated_at):
         yield adopt_problem(problem, Harm.NO_MARGIN, source=UNKNOWN)
+
+
+def check_setup_refusals(known: ReadinessInput, found: t.Iterable[Fact]) -> Facts:
+    """Report the inventory's mistakes. Those that another check has ``found`` are left to it."""
+    reported = {fact.code for fact in found if isinstance(fact, Finding)}
+    if not known.dr_nodes:
+        # After a failover, the finding about the missing DR node has better steps than "add a host".
+        reported.add("GROUP_EMPTY")
+    for problem in known.setup_refusals:
+        if problem.code not in reported:
+            message = f"the inventory has a mistake: {problem.message}"
+            yield Finding(problem.code, Harm.NO_MARGIN, message, problem.ways, subject=problem.subject)
 
 
 def check_secrets(known: ReadinessInput) -> Facts:
