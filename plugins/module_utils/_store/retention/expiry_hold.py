@@ -14,6 +14,7 @@ from ..._base.filesystem.disk import read_bytes, write_to_store
 from ..._base.parsers.durations import DAY, HOUR
 from ..._base.parsers.json_documents import InvalidDocumentError, format_utc_time, hash_json
 from ..._base.problems import Problem
+from ..backups.backup_time import is_in_the_future
 from ..document_formats import DocumentFormat
 from ..store import ClusterStore
 from .free_space import DiskSpace, sum_disk_space
@@ -42,7 +43,7 @@ def write_expiry_record(store: ClusterStore, record: ExpiryRecord) -> None:
 
 
 def judge_expiry(plan: RetentionPlan, policy: RetentionPolicy, last: ExpiryRecord, now: float) -> ExpiryRecord:
-    """Return the guard's decision on a plan."""
+    """Return the guard's decision on a plan. The newest backup is a second clock, in case the store's is wrong."""
     backups = [
         StoredBackup(
             id=item.id,
@@ -54,8 +55,11 @@ def judge_expiry(plan: RetentionPlan, policy: RetentionPolicy, last: ExpiryRecor
     ]
     periods = {kind: int(count) for kind, count in policy.keep_history.items() if count}
     limits = [float(limit or 0) for limit in (policy.keep, policy.max_copies, policy.max_age, policy.keep_within)]
-    is_suspended = bool(plan.frozen and policy.max_age)
-    return decide_hold(backups, hash_json([limits, periods]), last, now, is_suspended=is_suspended)
+    # A backup that arrived while the store's clock was ahead still has the correct time by its source's clock.
+    newest = max((min(item.times) for item in plan.items if item.is_sound), default=now)
+    # Backups do not age beyond the store's clock, so a clock that is behind also suspends expiry by age.
+    is_suspended = bool(plan.frozen and policy.max_age) or is_in_the_future(newest, now)
+    return decide_hold(backups, hash_json([limits, periods]), last, (now, newest), is_suspended=is_suspended)
 
 
 def apply_hold(

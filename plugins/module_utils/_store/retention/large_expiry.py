@@ -38,21 +38,28 @@ class ExpiryRecord(t.NamedTuple):
 
 
 def decide_hold(
-    backups: t.Sequence[StoredBackup], settings: str, last: ExpiryRecord, now: float, *, is_suspended: bool
+    backups: t.Sequence[StoredBackup],
+    settings: str,
+    last: ExpiryRecord,
+    clocks: t.Collection[float],
+    *,
+    is_suspended: bool,
 ) -> ExpiryRecord:
     """Return this run's record, which lists the backups that must not be deleted yet.
 
     Backups that expire during a hold are added to it. Changed settings are evaluated afresh.
 
+    :param clocks: independent readings of the current time. Any of them may be wrong, so a hold starts at the latest
+        reading and ends only when the earliest has reached its end.
     :param is_suspended: expiry by age is suspended, so this run does not show everything the settings would delete
     """
     expired = tuple(backup.id for backup in backups if backup.has_expired)
     is_unchanged = settings == last.settings
-    latest_end = int(now) + HOLD_TIME
+    latest_end = int(max(clocks)) + HOLD_TIME
     if is_unchanged and last.held:
         if is_suspended and not expired:
             return last
-        if now < last.until:
+        if min(clocks) < last.until:
             return ExpiryRecord(settings, expired, min(last.until, latest_end))
     elif is_large_expiry(backups, is_routine=is_unchanged):
         return ExpiryRecord(settings, expired, latest_end)

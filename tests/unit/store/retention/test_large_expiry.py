@@ -12,6 +12,7 @@ import pytest
 from many_backups import Filler, disk, golden
 from store_runs import Result, module, prune
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention.expiry_hold import (
     apply_hold,
     judge_expiry,
@@ -55,8 +56,8 @@ def draw(days: str, step: float = DAY) -> list[StoredBackup]:
 )
 def test_what_is_large(days: str, with_new_settings: bool, as_routine: bool) -> None:
     backups = draw(days)[::-1]
-    assert bool(decide_hold(backups, "new", ExpiryRecord("old"), T0, is_suspended=False).held) == with_new_settings
-    assert bool(decide_hold(backups, "old", ExpiryRecord("old"), T0, is_suspended=False).held) == as_routine
+    assert bool(decide_hold(backups, "new", ExpiryRecord("old"), [T0], is_suspended=False).held) == with_new_settings
+    assert bool(decide_hold(backups, "old", ExpiryRecord("old"), [T0], is_suspended=False).held) == as_routine
 
 
 def test_a_week_may_be_two_hours_longer() -> None:
@@ -84,7 +85,7 @@ HOLD = ExpiryRecord("slip", ("0",), 40 * DAY)
 def test_the_next_run(
     days: str, settings: str, last: ExpiryRecord, day: int, is_suspended: bool, expected: Any
 ) -> None:
-    assert decide_hold(draw(days), settings, last, day * DAY, is_suspended=is_suspended) == expected
+    assert decide_hold(draw(days), settings, last, [day * DAY], is_suspended=is_suspended) == expected
 
 
 def build_items(*hours: float) -> list[RetentionItem]:
@@ -159,6 +160,10 @@ def prune_as_the_role(filler: Filler, **options: Any) -> Result:
     return prune(filler, **{"keep": 3, "max_age": 730, "hold_large_expiry": True, **options})
 
 
+def set_clock(monkeypatch: pytest.MonkeyPatch, day: int) -> None:
+    monkeypatch.setattr(time, "time", lambda: T0 + day * DAY)
+
+
 def list_holds(filler: Filler, **options: Any) -> list[Result]:
     return [fact for fact in module("report_readiness", filler, **options).report.facts if fact.code == "LARGE_EXPIRY"]
 
@@ -187,9 +192,60 @@ def test_a_slip_is_held_and_told_and_costs_nothing_if_it_is_mended(filler: Fille
 def test_the_hold_ends_after_30_days(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     prune_as_the_role(filler)
     for day, deleted in ((29, 0), (30, 11), (31, 1)):
-        monkeypatch.setattr(time, "time", lambda day=day: T0 + day * DAY)
+        set_clock(monkeypatch, day)
         filler.publish(when=time.time())
         assert len(prune_as_the_role(filler.close()).removed) == deleted
+
+
+@pytest.mark.parametrize("wrong_day", [365, -365])
+@pytest.mark.parametrize("has_begun", [True, False], ids=["during the hold", "at its start"])
+def test_a_run_with_a_wrong_clock_does_not_shorten_the_hold(
+    filler: Filler, monkeypatch: pytest.MonkeyPatch, wrong_day: int, has_begun: bool
+) -> None:
+    for day in [0, wrong_day, 0] if has_begun else [wrong_day, 0]:
+        set_clock(monkeypatch, day)
+        assert not prune_as_the_role(filler, max_age=None, max_copies=3).removed
+    for day, deleted in ((29, 0), (30, 11)):
+        set_clock(monkeypatch, day)
+        filler.publish(when=time.time())
+        assert len(prune_as_the_role(filler.close(), max_age=None, max_copies=3).removed) == deleted
+
+
+@pytest.mark.parametrize("wrong_day", [365, -365])
+def test_a_backup_that_arrives_under_the_wrong_clock_does_not_confirm_it(
+    filler: Filler, monkeypatch: pytest.MonkeyPatch, wrong_day: int
+) -> None:
+    prune_as_the_role(filler, max_age=None, max_copies=3)
+    source = {"host": "h", "path": "p", "layout": "single", "key": "k", "hash": "none", "clock_skew": -wrong_day * DAY}
+    filler.publish(when=T0, published_at=format_utc_time(T0 + wrong_day * DAY), source=source)
+    filler.close()
+    for day in (wrong_day, 0):
+        set_clock(monkeypatch, day)
+        assert not prune_as_the_role(filler, max_age=None, max_copies=3).removed
+
+
+@pytest.mark.parametrize("days", [(0, -365, 0), (-365, 0)], ids=["during the hold", "at its start"])
+def test_a_clock_under_which_nothing_expires_does_not_make_the_expiry_routine(days: tuple[int, ...]) -> None:
+    """As a routine expiry, the loss of these three monthly backups would not be large."""
+    items, policy = build_items(-2160, -1440, -720, -1, 0), RetentionPolicy(keep=1, max_age=60)
+    record = ExpiryRecord()
+    for day in days:
+        now = T0 + day * DAY
+        record = judge_expiry(plan_retention(items, policy, now, DiskSpace()), policy, record, now)
+    assert (record.held, record.until) == (("0", "1", "2"), T0 + 30 * DAY)
+
+
+@pytest.mark.parametrize("flaw", [{"suspect": True}, {"verdict": "failed"}])
+def test_only_a_sound_backup_confirms_the_end_of_the_hold(flaw: dict[str, Any]) -> None:
+    *items, last = build_items(-900, -2, -1, 0, 720)
+    hold, policy, now = judge(items, max_copies=1), RetentionPolicy(keep=1, max_copies=1), T0 + 30 * DAY
+    for newest, is_held in ((last._replace(**flaw), True), (last, False)):
+        plan = plan_retention([*items, newest], policy, now, DiskSpace())
+        assert bool(judge_expiry(plan, policy, hold, now).held) == is_held
+
+
+def test_an_empty_store_has_no_hold() -> None:
+    assert not judge([], max_copies=1).held
 
 
 @pytest.mark.parametrize("way", [{"accept": ["LARGE_EXPIRY"]}, {"hold_large_expiry": None}])
