@@ -206,6 +206,11 @@ def test_a_role_works_if_a_condition_skips_other_hosts(request: pytest.FixtureRe
         assert site.world.clusters[site.production].backup["cron_schedule"] == "40 * * * *"
 
 
+def test_no_role_fails_on_a_host_that_its_condition_excludes(site: GuideSite) -> None:
+    played = play_own(site, {"hosts": "dr1", "tasks": [import_(role, when=False) for role in ROLE_NEEDS]})
+    assert played.code == 0 and not played.calls, played.output
+
+
 @SLOW
 @pytest.mark.parametrize("role", ["cluster_status", "recover_nodes", "discover"])
 def test_a_report_is_made_if_a_condition_skips_the_first_host(site: GuideSite, role: str) -> None:

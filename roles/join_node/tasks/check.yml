@@ -5,7 +5,7 @@
 - name: Read the node's DSM version
   ansible.builtin.import_tasks: release.yml
 
-# Must have the same arguments as the task in main.yml. There is no token yet.
+# Must have the same arguments as the task in start.yml. There is no token yet.
 - name: Check that the node can join
   kmsops.fortanix_dsm.cluster_join:
     peer: "{{ __join_node_peer }}"

@@ -24,3 +24,4 @@
 
 - name: Continue waiting
   ansible.builtin.include_tasks: await_node.yml
+  when: __dsm_call.is_preview or inventory_hostname | kmsops.fortanix_dsm._may_change

@@ -107,7 +107,7 @@
     - name: Read the quorum watcher's configuration, which may contain a token
       ansible.builtin.slurp:
         src: /opt/kmsops/quorum-watch/config.json
-      delegate_to: "{{ __readiness_watcher }}"
+      delegate_to: "{{ __readiness_watcher | default(inventory_hostname) }}"
       loop: "{{ __readiness_watcher_hosts }}"
       loop_control:
         loop_var: __readiness_watcher
@@ -123,7 +123,7 @@
       kmsops.fortanix_dsm.backup_table:
         store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(__readiness_second_store) }}"
         keep: 1
-      delegate_to: "{{ __readiness_second_store }}"
+      delegate_to: "{{ __readiness_second_store | default(inventory_hostname) }}"
       loop: "{{ __readiness_second_stores }}"
       loop_control:
         loop_var: __readiness_second_store
