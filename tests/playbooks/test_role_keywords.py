@@ -274,3 +274,13 @@ def test_a_second_call_keeps_a_copy_of_the_first_calls_cluster_before_it_starts_
     again = include("dr_restore", vars={"dsm_start_over": True, "dsm_attested_by": "Ada"})
     played = play_own(prepared, {"hosts": "dr1", "tasks": [include("dr_restore"), again]}, **CONFIRMED)
     assert played.code == 0 and len(played.ran("restore")) == 2 and prepared.kept("dr1"), played.output
+
+
+def test_a_rehearsal_runs_no_handler_that_would_redirect_clients(prepared: GuideSite) -> None:
+    tasks = "- notify: switch\n  block: [{ansible.builtin.debug: {}, changed_when: true}]\n"
+    (prepared.top / "redirect.yml").write_text(tasks)
+    prepared.variables.update(dsm_rehearsal_host="dr1", dsm_open_service_steps=[{"tasks": "redirect.yml"}])
+    handler = {"name": "switch", "ansible.builtin.command": {"argv": ["sh", "switch"]}}
+    played = play_own(prepared, {"hosts": "dr1", "tasks": [include("rehearsal")], "handlers": [handler]})
+    assert played.code == 0 and "notifies a handler" in played.output, played.output
+    assert ["sh", "switch"] not in [call.args.get("argv") for call in played.calls]

@@ -115,6 +115,22 @@ def scan_task_file(path: str) -> TaskFileContents:
     return TaskFileContents(files, list(dict.fromkeys(modules)), list(dict.fromkeys(endings)))
 
 
+def notifies_handlers(steps: t.Any, inventories: t.Sequence[str]) -> bool:
+    """Return whether a task file of these steps notifies a handler. An unusable file is reported elsewhere."""
+    paths = [find_task_file(step["tasks"], inventories) for step in site_task_files.select_automatic_steps(steps)]
+    try:
+        files = [file for path in paths for file in scan_task_file(path).files]
+        return any(_has_notify(load_task_file(file)) for file in files)
+    except UnusableTaskFileError:
+        return False
+
+
+def _has_notify(listed: t.Any) -> bool:
+    """Return whether a task or a block in a list has the ``notify`` keyword."""
+    entries = [entry for entry in listed if isinstance(entry, dict)] if isinstance(listed, list) else []
+    return any("notify" in entry or any(_has_notify(entry.get(part)) for part in _BLOCKS) for entry in entries)
+
+
 def list_task_actions(path: str) -> list[tuple[str, t.Any]]:
     """Return the module and the arguments of each task in one file. Raises :class:`UnusableTaskFileError`."""
     return [action for task in _walk_tasks(load_task_file(path)) for action in _list_actions(task)]
