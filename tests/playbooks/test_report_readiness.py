@@ -117,3 +117,13 @@ def test_the_pages_are_written_where_people_read_them(prepared: Site) -> None:
     drill, readiness = sorted(pages.glob("*.html"))
     assert "Passed" in drill.read_text("utf-8") and readiness.name == "readiness.html"
     assert "dr1" in readiness.read_text("utf-8")
+
+
+@pytest.mark.slow(reason="unit tests cover the digest and the verdict")
+def test_a_rehearsal_proves_only_the_settings_with_which_it_ran(prepared) -> None:
+    assert prepared.play("rehearse", dsm_rehearsal_host="dr1").code == 0
+    unchanged = prepared.play("report_readiness", dsm_fail_when="at_risk")
+    assert unchanged.code == 0, unchanged.output
+    prepared.variables["dsm_isolation_allow"] = ["192.0.2.99:443"]
+    changed = prepared.play("report_readiness", dsm_fail_when="at_risk")
+    assert changed.code != 0 and "current value of dsm_isolation_allow" in changed.summary, changed.output

@@ -27,6 +27,10 @@ def _is_number(value: t.Any) -> bool:
     return isinstance(value, (int, float))
 
 
+def _is_object(value: t.Any) -> bool:
+    return isinstance(value, dict)
+
+
 def _is_time(value: t.Any) -> bool:
     try:
         parse_utc_time(str(value))
@@ -74,6 +78,7 @@ _RECORD = _object_with(
     not_proved=_TEXTS,
     redirection=_missing_or(_REDIRECTION),
     tries=_missing_or(_list_of(_object_with(way=_is_text, result=_is_text))),
+    settings=_missing_or(_object_with(host=_is_text, digests=_is_object)),
     checks=_missing_or(_object_with(names=_TEXTS)),
     expansion=_missing_or(_object_with(nodes=_TEXTS)),
 )

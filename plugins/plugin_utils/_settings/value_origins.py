@@ -88,6 +88,13 @@ def read_inventory_variables(hostvars: t.Any, host: str) -> Variables:
     return {} if without_run is None else without_run[host]
 
 
+def read_unevaluated_variables(hostvars: t.Any, host: str) -> Variables:
+    """Return a host's variables with their templates as they are written, or nothing if Ansible does not allow that."""
+    with contextlib.suppress(*_CHANGED):
+        return t.cast(Variables, hostvars.raw_get(host))
+    return {}
+
+
 def list_typed_names(hostvars: t.Any) -> list[str]:
     """Return the names of the variables that were given with ``-e``, which includes AWX's own and survey answers."""
     sources = _find_sources(hostvars)

@@ -505,6 +505,7 @@ Readiness and evidence:
   PAGE_NOT_WRITTEN: A report's HTML page cannot be written.
   PRODUCTION: Reports whether production is responding, and on which nodes.
   RECOVERY_KIT_OLD: The recovery kit is out of date.
+  SETTINGS_CHANGED: A setting that a rehearsal tests has changed since the last rehearsal passed.
   RECOVERY_TIME: Reports how long a recovery would take, compared with the recovery time objective (RTO).
   REPORT_MISSING: The report to be signed does not exist.
   SCP_PROTOCOL: A restored cluster's backup account may refuse the nodes' `scp`, and no operator has attested that this DSM version uses SFTP.

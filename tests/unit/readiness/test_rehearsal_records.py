@@ -125,3 +125,23 @@ def test_no_flipped_bit_breaks_the_assessment(record: Path) -> None:
 def test_a_damaged_record_is_a_risk_until_a_later_rehearsal_has_passed(name: str, verdict: str) -> None:
     report = judge_readiness(replace(READY, damaged_drills=[f"/store/drills/{name}"]))
     assert report["verdict"] == verdict and name in "\n".join(wording.format_readiness_report([report]))
+
+
+def rehearsed(began: str, digest: str) -> dict[str, Any]:
+    return {**DRILL, "began": began, "settings": {"host": "dr1", "digests": {"dsm_restore_steps": digest}}}
+
+
+@pytest.mark.parametrize(
+    ("drills", "is_risk"),
+    [
+        ([rehearsed(DRILL["began"], "old")], True),
+        ([rehearsed(DRILL["began"], "new")], False),
+        ([rehearsed("2026-11-23T10:00:00Z", "old"), rehearsed(DRILL["began"], "new")], False),
+        ([DRILL], False),
+    ],
+    ids=["changed", "unchanged", "rehearsed again", "a record without digests"],
+)
+def test_a_changed_setting_is_a_risk_until_the_next_rehearsal(drills: list[dict[str, Any]], is_risk: bool) -> None:
+    inventory = READY.inventory._replace(rehearsed={"dr1": {"dsm_restore_steps": "new", "dsm_isolation": "any"}})
+    report = judge_readiness(replace(READY, drills=tuple(drills), inventory=inventory))
+    assert report["verdict"] == ("at_risk" if is_risk else "ready")

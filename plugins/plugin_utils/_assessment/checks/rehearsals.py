@@ -76,6 +76,21 @@ def check_last_drills(known: ReadinessInput) -> Facts:
         )
 
 
+def check_rehearsed_settings(known: ReadinessInput) -> Facts:
+    """Report the settings that have changed since the last passed rehearsal. Older records have no digests."""
+    passed = list_passed_rehearsals(known.drills)
+    if not passed:
+        return
+    last = max(passed, key=lambda drill: str(drill["began"]))
+    recorded = last.get("settings") or {}
+    current = known.inventory.rehearsed.get(recorded.get("host", ""), {})
+    digests = recorded.get("digests", {})
+    if changed := [name for name, digest in current.items() if digests.get(name, digest) != digest]:
+        message = f"no rehearsal has passed with the current value of {', '.join(changed)}"
+        rehearse = build_rehearsal_way(known)
+        yield Finding("SETTINGS_CHANGED", Harm.NO_MARGIN, message, rehearse, evidence=Evidence(UNKNOWN))
+
+
 def check_damaged_records(known: ReadinessInput) -> Facts:
     """Name each damaged record. It may hide a failure, so it is a risk until a later rehearsal has passed."""
     last_passed = max(
@@ -102,4 +117,10 @@ def check_unconfirmed_records(known: ReadinessInput) -> Facts:
         yield Assurance("NOT_RECORDED", message, Evidence(UNKNOWN))
 
 
-CHECKS = (check_recovery_time, check_last_drills, check_damaged_records, check_unconfirmed_records)
+CHECKS = (
+    check_recovery_time,
+    check_last_drills,
+    check_rehearsed_settings,
+    check_damaged_records,
+    check_unconfirmed_records,
+)

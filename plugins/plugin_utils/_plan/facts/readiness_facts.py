@@ -26,6 +26,7 @@ class InventoryFacts(t.NamedTuple):
     recovery_destination: str = ""  # the account, host and directory that it would deliver to
     recovery_pulls: t.Sequence[str] = ()  # the same, for its sources on hosts other than the store
     redirections: t.Sequence[str] = ()  # checksums of dsm_open_service_steps, which may differ between hosts
+    rehearsed: t.Mapping[str, t.Mapping[str, str]] = {}  # digests of the settings that a rehearsal tests, by host
     unreadable: t.Mapping[str, Problem] = {}  # invalid failover or readiness settings, keyed by name
     choices: t.Sequence[InventoryChoice] = ()  # decisions that were left in the inventory
     removed_options: t.Sequence[RemovedOption] = ()

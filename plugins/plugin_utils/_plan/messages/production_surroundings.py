@@ -44,6 +44,7 @@ class ProductionSurroundings:
         return {
             "missing_backups": self.explain_missing_backups(),
             "redirections": list(inventory.redirections),
+            "rehearsed": dict(inventory.rehearsed),
             "watchers": self.watchers(inventory),
             "watched": watched,
             "watcher_is_behind": bool(watched) and watched_before not in (None, watched),

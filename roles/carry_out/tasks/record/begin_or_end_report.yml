@@ -59,6 +59,9 @@
       has_run: "{{ __carry_out_wiped.state | default('') == 'clean' }}"
       kept: "{{ __carry_out_wiped.kept.path | default('') }}"
       is_empty: "{{ __carry_out_cleans_up and carry_out_plan.reached }}"
+    settings:
+      host: "{{ inventory_hostname }}"
+      digests: "{{ carry_out_plan.around.rehearsed[inventory_hostname] | default({}) }}"
     scope:
       checks: "{{ carry_out_goal.checks | default([]) }}"
       spares: "{{ carry_out_plan.host.spares }}"
