@@ -9,14 +9,11 @@ from guide_site import GuideSite
 from own_plays import patch_ansible, play_own
 
 pytestmark = pytest.mark.core
-#: ``hostvars`` keeps working, but is no longer an instance of the known class.
+#: Ansible itself keeps working, but the collection no longer recognises ``hostvars``. Unit tests cover the recognition.
 WRAPPED_HOSTVARS = """
-    from ansible.vars import hostvars
+    from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import value_origins
 
-    class Proxy(hostvars.HostVars):
-        pass
-
-    hostvars.HostVars = Proxy
+    value_origins._find_sources = lambda hostvars: None
 """
 
 
