@@ -67,13 +67,13 @@ def build_backup_outlook(found: Result, store: str) -> dict[str, t.Any]:
         return SummaryFields(backups=[f"{problem} (status: NOT READY)."]).as_result()
     report = found["report"]
     backup = wording.describe_chosen_backup(report) or ["No DR node can restore a stored backup."]
-    with_verdict = [f"{backup[0].rstrip('.')} (status: {wording.format_verdict(report)})."]
+    status = f" (status: {wording.format_verdict(report)})"
     age = report["data_loss"]["seconds"]
     is_outage = any(problem["code"] == Kind.OUTAGE for problem in report["problems"])
     if not is_outage or age is None:
-        return SummaryFields(backups=with_verdict).as_result()
+        return SummaryFields(backups=[f"{backup[0].rstrip('.')}{status}."]).as_result()
 
     # Nothing is written during an outage, and its beginning is unknown, so the backup's age is only an upper limit.
     is_blocked = any(fact["state"] == findings.BAD and fact["code"] != "DATA_LOSS" for fact in report["facts"])
-    loss = f"The data loss would be at most {format_seconds(age)}: the backup's age, which includes the outage."
-    return SummaryFields(backups=[*(with_verdict if is_blocked else backup), loss]).as_result()
+    loss = f"That would lose at most {format_seconds(age)} of data{status if is_blocked else ''}."
+    return SummaryFields(backups=[f"{backup[0]} {loss}"]).as_result()
