@@ -37,16 +37,17 @@ def test_one_node_is_enough_for_an_inventory(undiscovered: Site) -> None:
     assert site.play("check_inventory", dsm_needed_groups=["dsm_nodes", "dsm_dr_nodes"]).code == 0
 
     changed = site.top / "inventory" / "hosts.yml"
-    mine = changed.read_text() + "# mine\n"
+    mine = f"# mine\n{changed.read_text()}# mine\n"
     changed.write_text(mine)
     site.world.hosts[UNNAMED.name] = UNNAMED
     (site.top / "ansible.cfg").unlink()
     again = site.play("discover", **SIMULATION)
     assert again.code == 0 and " changed=0 " in again.output, again.output
-    changed.write_text(f"# mine\n{mine}")
+    foreign = mine.replace("Written by playbook discover", "Written by us")
+    changed.write_text(foreign)
     again = site.play("discover", **SIMULATION)
     assert again.code != 0 and "FILE_EXISTS" in again.codes, again.output
-    assert changed.read_text() == f"# mine\n{mine}"
+    assert changed.read_text() == foreign
 
 
 def test_host_keys_are_kept_beside_the_inventory_and_only_replaced_on_request(undiscovered: Site) -> None:
