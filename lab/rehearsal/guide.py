@@ -73,9 +73,6 @@ class Inventory:
             dsm_isolation="firewall",
             dsm_rehearsal_allowed=True,
         )
-        if "dsm_target_data_loss" in found:
-            # As check_setup advises for the daily backups of the lab
-            self.set(dsm_target_data_loss="26h")
         if "dsm_api_ca" not in found:
             self.set(dsm_api_ca=str(controller.CA_FILE))
         if address := lab.get("dsm_appliance", {}).get("recovery_address"):

@@ -14,7 +14,7 @@ from datetime import datetime, timezone
 from ...module_utils._base import module
 from ...module_utils._base.problems import UNCHECKED, Problem
 from ...module_utils._base.reasons import split_by_acceptance
-from ...module_utils._base.settings.variables import VARIABLES, find_variable_default
+from ...module_utils._base.settings.variables import find_variable_default
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.local_node import resolve_host_name
 from ...module_utils._cluster.log_records import FoldedLog
@@ -28,13 +28,14 @@ from .._assessment.setup_problems import build_setup_warning, list_setup_problem
 from .._assessment.standby_hosts import StandbyHost
 from .._common.hostnames import check_hostname
 from .._common.summary_fields import CAUTION, Entry, SummaryFields
-from .._inventory import backup_destinations, connection_variables, discovery, inventory_filters, safe_settings
-from .._inventory.checks import command_checks, recovery_destination, setup_check, target_checks
+from .._inventory import backup_destinations, connection_variables, inventory_filters, safe_settings
+from .._inventory.checks import recovery_destination, setup_check
+from .._inventory.inventory_problems import HostResponses, list_inventory_problems
+from .._inventory.site_inventory import SiteInventory
 from .._plan.facts.readiness_facts import InventoryFacts, Member
 from .._plan.observe import observed_appliance
 from .._plan.observe.host_reports import ReportedEndpoint
 from .._plan.site import InventoryHost
-from .._redirect import task_files
 from .._settings import (
     backup_size,
     derived_variables,
@@ -50,7 +51,6 @@ from . import config_selection, recovery_account
 
 Known = t.Mapping[str, t.Any]
 ByHost = t.Mapping[str, Known]
-_COMMANDS = frozenset(one.name for one in VARIABLES if one.runs_on)
 #: Working directory of all execution environments that ansible-builder creates
 EXECUTION_ENVIRONMENT = "/runner"
 #: What role ``setup_check`` registers on each host, besides its searches for programs
@@ -75,43 +75,16 @@ _RESULTS = (
 )
 
 
-class _Setup:
+class _Setup(SiteInventory):
     """The inventory, together with the ``setup_check`` role's results for each host."""
 
     def __init__(self, hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], renamed: t.Mapping[str, str]) -> None:
-        self.hostvars = hostvars
-        self.groups = groups
-        #: The name of each group in this inventory, and its hosts, both by the default name of the group
-        self.names = inventory_filters.resolve_group_names(renamed, discovery.GROUPS)
-        self.members = {group: list(groups.get(name) or ()) for group, name in self.names.items()}
-        self.hosts = list(dict.fromkeys(self.hosts_of(*discovery.GROUPS))) or list(groups.get("all") or ())
-
-        #: For each host its variables, those that cannot be read, and its results
-        self.variables: dict[str, Known] = {}
-        self.broken: dict[str, t.Mapping[str, str]] = {}
-        self.results: dict[str, Known] = {}
-        without_dsm = set(self.hosts_of("dsm_backup_sources", "dsm_store")).difference(
-            self.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
-        )
-        for host in self.hosts:
-            self.variables[host], broken = host_variables.read_dsm_variables(hostvars[host])
-            # Commands apply to nodes, and may refer to node-only variables such as dsm_address.
-            unused = _COMMANDS if host in without_dsm else ()
-            self.broken[host] = {name: why for name, why in broken.items() if name not in unused}
-            self.results[host] = _read_results(hostvars[host])
-        #: The variables of all hosts, each with its value on the first host that has it
-        self.given: dict[str, t.Any] = {}
-        for host in reversed(self.hosts):
-            self.given.update(self.variables[host])
-
+        super().__init__(hostvars, groups, renamed)
+        self.results = {host: _read_results(hostvars[host]) for host in self.hosts}
         self.store_host = next(iter(self.members["dsm_store"]), "")
         self.store = self.results[self.store_host] if self.store_host else _read_results({})
         self.backups: t.Sequence[Known] = unpack_backups(self.store["backups"]).get("backups") or []
         self.folded_log: FoldedLog = self.store["events"].get("folded") or FoldedLog()
-
-    def hosts_of(self, *groups: str) -> list[str]:
-        """Return the hosts in the groups with these default names."""
-        return [host for group in groups for host in self.members[group]]
 
     def node_name(self, host: str) -> str:
         """Return a host's Kubernetes name."""
@@ -187,14 +160,13 @@ def build_setup_report(
     notes += host_text.list_unpatched_ansible_notes()
     notes += tested_releases.list_untested_ansible_notes()
     reasons = [
-        *_check_inventory(hostvars, groups, setup.names),
+        *list_inventory_problems(setup, inventories, _collect_responses(setup)),
         *_check_groups(setup),
         *_check_inventory_choices(setup),
-        *_check_sources(setup),
+        *_check_recovery_backups(setup),
         *_check_store_routes(setup),
         *scp_risks,
-        *_check_commands(setup),
-        *_check_task_files(setup, inventories),
+        *_check_execution_environment(setup),
         *setup_check.merge_host_reasons(_check_hosts(setup)),
         *list_setup_problems(known),
         *_check_production(setup, known),
@@ -247,18 +219,12 @@ def _read_results(variables: Known) -> Known:
 
 
 def _check_groups(setup: _Setup) -> list[Problem]:
-    """Report groups that contradict the event log, invalid variables and duplicate hosts."""
+    """Report groups that contradict the event log."""
     node_groups = [setup.names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
     production = inventory_filters.find_current_production(
         setup.store["events"], setup.groups, setup.hostvars, node_groups, "refuse"
     )
-    return [
-        *(Problem.from_dict(reason) for reason in production["reasons"]),
-        *setup_check.check_variables(setup.variables, setup.broken),
-        *setup_check.check_duplicate_hosts(
-            inventory_filters.collect_host_aliases(setup.hostvars, setup.groups, node_groups)
-        ),
-    ]
+    return [Problem.from_dict(reason) for reason in production["reasons"]]
 
 
 def _check_inventory_choices(setup: _Setup) -> list[Problem]:
@@ -268,21 +234,12 @@ def _check_inventory_choices(setup: _Setup) -> list[Problem]:
     return [choice.as_reason() for choice in choices] + [option.as_reason() for option in options]
 
 
-def _check_sources(setup: _Setup) -> list[Problem]:
-    """Check the backup destinations of production and of a restored cluster."""
-    production = backup_destinations.list_production_sources(setup.members["dsm_backup_sources"], setup.hostvars)
-    recovery = recovery_places.list_recovery_sources(setup.given)
-    sources = [*production, *recovery]
-    sections = [results["sections"] for results in setup.results.values()]
-    listings = setup.store["listings"].get("results") or ()
-    return [
-        *recovery_destination.check_source_patterns(setup.given.get("dsm_backup"), production),
-        *recovery_destination.check_source_patterns(setup.given.get(recovery_places.BACKUP), recovery),
-        *_check_recovery_backups(setup),
-        *setup_check.check_audit_log_separation(sources, setup.given, sections),
-        *setup_check.check_buckets(sources, setup.given.get("dsm_bucket_credentials"), listings),
-        *setup_check.check_empty_buckets(production, listings),
-    ]
+def _collect_responses(setup: _Setup) -> HostResponses:
+    return HostResponses(
+        searches=[search for host in setup.hosts for search in _list_program_searches(setup.hostvars[host], host)],
+        sections=[results["sections"] for results in setup.results.values()],
+        listings=setup.store["listings"].get("results") or (),
+    )
 
 
 def _check_store_routes(setup: _Setup) -> t.Iterator[Problem]:
@@ -352,36 +309,8 @@ def _list_delivery_notes(setup: _Setup) -> list[str]:
     ]
 
 
-def _check_commands(setup: _Setup) -> list[Problem]:
-    """Check the operator's commands and the location where files are written."""
-    reasons = []
-    if os.path.isdir(EXECUTION_ENVIRONMENT):
-        reasons += setup_check.check_execution_environment(setup.given)
-    searches: list[Known] = []
-    for host in setup.hosts:
-        searches += _list_program_searches(setup.hostvars[host], host)
-    # Unreadable variables are reported by the variable checks, and must not also be reported as missing.
-    unread = {name: True for broken in setup.broken.values() for name in broken}
-    given = {**unread, **setup.given}
-    reasons += command_checks.check_site_commands(given, searches)
-    reasons += command_checks.check_required_variables(given, ("dsm_rehearsal_allowed", "dsm_recovery_sources"))
-    standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
-    for host in setup.members["dsm_dr_nodes"]:
-        own_commands = {name: setup.variables[host].get(name) for name in command_checks.FOR_ONE_HOST}
-        reasons += target_checks.check_hosts_in_commands(own_commands, host, standby, setup.variables)
-    return reasons
-
-
-def _check_task_files(setup: _Setup, inventories: t.Sequence[str]) -> list[Problem]:
-    """Return the reasons why the task files that isolate nodes and redirect clients could not run on this
-    controller.
-    """
-    return [
-        reason
-        for host in setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
-        for name in ("dsm_isolation", "dsm_open_service_steps", "dsm_home_service_steps")
-        for reason in task_files.check_task_files(name, setup.variables[host].get(name), inventories)
-    ]
+def _check_execution_environment(setup: _Setup) -> list[Problem]:
+    return setup_check.check_execution_environment(setup.given) if os.path.isdir(EXECUTION_ENVIRONMENT) else []
 
 
 def _check_hosts(setup: _Setup) -> list[Problem]:
@@ -489,20 +418,6 @@ def _check_canary(setup: _Setup) -> list[Problem]:
         return []
     answer: Known = next((results["canary"] for results in setup.results.values() if results["canary"]), {})
     return setup_check.check_canary_app(bool(setup.given.get("dsm_api_key")), answer)
-
-
-def _check_inventory(
-    hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], names: t.Mapping[str, str]
-) -> list[Problem]:
-    """Return the inventory problems that would stop any playbook."""
-    needed = [names[group] for group in discovery.GROUPS if group != "dsm_spare_nodes"]
-    aside = [names["dsm_dr_nodes"], names["dsm_spare_nodes"]]
-    wanted = {"dsm_address": aside, "dsm_backup_source": [names["dsm_backup_sources"]]}
-    wanted = {name: [group for group in where if groups.get(group)] for name, where in wanted.items()}
-    found = inventory_filters.check_inventory(
-        groups, needed, wanted, hostvars, production=names["dsm_nodes"], set_aside=aside
-    )
-    return [Problem.from_dict(reason) for reason in found]
 
 
 def _list_program_searches(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:

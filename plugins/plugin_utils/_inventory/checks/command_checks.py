@@ -88,7 +88,7 @@ def check_site_commands(
             Problem(
                 "PLACEHOLDER_UNKNOWN",
                 f"{command.name}: {{{name}}} is not a placeholder",
-                f"use {', '.join(f'{{{known}}}' for known in command.placeholders) or 'none'} there",
+                _advise_on_placeholders(command),
             )
             for name in sorted(unknown - set(command.placeholders))
         ]
@@ -99,6 +99,12 @@ def check_site_commands(
                 for found in [*spoiled, *_check_steps(command, given.get(command.name))]
             ]
     return reasons
+
+
+def _advise_on_placeholders(command: variables.Variable) -> str:
+    if not command.placeholders:
+        return f"use Ansible variables in {command.name}, because it has no placeholders"
+    return f"use only {', '.join(f'{{{known}}}' for known in command.placeholders)} in {command.name}"
 
 
 def _check_steps(variable: variables.Variable, value: t.Any) -> list[Problem]:
