@@ -18,7 +18,13 @@ from .._base.filesystem.disk import write_to_store
 from .._base.parsers.json_documents import parse_utc_time
 from .._cluster.log_records import BackupRecord
 from .._store.backups.backup_status import BackupEntry, compute_entry_positions
-from .._store.backups.backup_time import BackupTime, read_id_time, read_manifest_time, read_record_time
+from .._store.backups.backup_time import (
+    BackupTime,
+    has_inherited_time,
+    read_id_time,
+    read_manifest_time,
+    read_record_time,
+)
 from .._store.backups.manifest import Manifest
 from .._store.ledger import ledger_state
 from .._store.retention import backup_fragments
@@ -242,7 +248,7 @@ class DeliveryHistory:
         if delivery.oldest == delivery.newest:
             return None
         if stored := self.find_stored(delivery.key):
-            return OriginalBackup(stored.id, read_manifest_time(stored)) if stored.taken else None
+            return OriginalBackup(stored.id, read_manifest_time(stored)) if has_inherited_time(stored) else None
         for backup_id, record in self._past.list_shipped_from(delivery.source.endpoint.host, delivery.name).items():
             is_in_between = delivery.oldest <= read_id_time(backup_id) < delivery.newest
             if is_in_between and holds_shipped_data(delivery, backup_id, record):

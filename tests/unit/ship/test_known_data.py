@@ -11,7 +11,10 @@ import pytest
 from delivery_place import DAY, HOUR, Place, archive, noise
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import format_utc_time
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import read_record_time
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import (
+    read_record_time,
+    read_result_time,
+)
 
 ADDED = pytest.mark.parametrize(("name", "size"), [("note.txt", 20), ("restore.log", 200_000), ("dump.out", 200_000)])
 
@@ -102,7 +105,8 @@ def test_a_late_part_keeps_the_scheduled_time_and_makes_the_newest_backup(local:
         local.ship(cron_schedule="0 1 * * *")
     first, whole = local.open_store().entries()
     assert first.taken == whole.taken == (local.now - age, local.now - age + 600)
-    assert local.run("backup_info")["sites"][0]["newest"] == whole.id
+    info = local.run("backup_info")
+    assert info["sites"][0]["newest"] == whole.id and read_result_time(info["backups"][-1]) == whole.taken
 
 
 def test_an_added_file_does_not_hide_the_newest_delivery(local: Place) -> None:

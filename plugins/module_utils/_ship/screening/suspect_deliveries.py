@@ -136,7 +136,8 @@ class SuspectScreening:
         earlier = (
             manifest.files.part_count
             for manifest in reversed(self._of(delivery.source))
-            if not manifest.taken and not backup_time.read_manifest_time(manifest).is_newer_than(written)
+            if not backup_time.has_inherited_time(manifest)
+            and not backup_time.read_manifest_time(manifest).is_newer_than(written)
         )
         parts = count_parts([item.path for item in delivery.data])
         return suspects.check_part_count(parts, list(itertools.islice(earlier, suspects.COMPARED)))

@@ -16,10 +16,12 @@ import math
 import posixpath
 import re
 import typing as t
+from dataclasses import replace
 
 from ..._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ..._cluster.log_records import BackupRecord
 from ..archives.sidecar_files import is_sidecar
+from ..document_formats import is_time
 from .file_list import find_writing_period, mark_data_files
 from .manifest import Manifest
 
@@ -27,6 +29,9 @@ from .manifest import Manifest
 MAX_SKEW = 300
 #: In a manifest's accepted codes, means that the file times come from a copy. Only the snapshot start dates it.
 COPIED = "CLOCK_SKEW"
+#: In a manifest's accepted codes, precedes an earliest time that comes from an earlier record of the same data.
+#: It has no key of its own, because a timer of an older release would treat such a manifest as damaged.
+_EARLIEST = "EARLIEST:"
 _TIME_IN_ID = re.compile(r"\d+-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z")
 
 #: A backup as ``backup_info`` or ``backup_ship`` returns it
@@ -51,7 +56,7 @@ class BackupTime(t.NamedTuple):
         return format_utc_time(self.earliest)
 
     def as_seconds(self) -> tuple[int, int]:
-        """Return the range in whole seconds, as manifests and events record it."""
+        """Return the range in whole seconds, as events record it."""
         return math.floor(self.earliest), math.ceil(self.latest)
 
     def age(self, now: float) -> float:
@@ -83,14 +88,30 @@ def read_manifest_time(manifest: Manifest, first_published: str = "") -> BackupT
 
     :param first_published: when the store first received this backup, if it has since been fetched again
     """
-    if manifest.taken:
-        return BackupTime(*manifest.taken)
-    return _compute_backup_time(
+    found = _compute_backup_time(
         written=read_stored_file_times(manifest),
         started=manifest.snapshot_started,
         is_exact=manifest.snapshot_source == "observed" or COPIED in manifest.accepted,
         published=first_published or manifest.published_at,
     )
+    return _apply_earliest_time(found, manifest.accepted)
+
+
+def add_earliest_time(manifest: Manifest, earliest: float) -> Manifest:
+    """Return a manifest that is dated no later than an earlier record of its data."""
+    return replace(manifest, accepted=(*manifest.accepted, f"{_EARLIEST}{format_utc_time(earliest)}"))
+
+
+def has_inherited_time(manifest: Manifest) -> bool:
+    """Return whether a backup is dated by an earlier record of its data."""
+    return any(code.startswith(_EARLIEST) for code in manifest.accepted)
+
+
+def _apply_earliest_time(taken: BackupTime, accepted: t.Iterable[str]) -> BackupTime:
+    for text in (code[len(_EARLIEST) :] for code in accepted if code.startswith(_EARLIEST)):
+        if is_time(text):
+            return taken._replace(earliest=min(taken.earliest, parse_utc_time(text)))
+    return taken
 
 
 def is_undated(manifest: Manifest) -> bool:
@@ -109,7 +130,7 @@ def read_result_time(backup: Described) -> BackupTime | None:
         is_exact=backup.get("snapshot_source") != "attested" or COPIED in (backup.get("accepted") or ()),
         published=backup.get("published_at"),
     )
-    return found if found.latest < math.inf else None
+    return _apply_earliest_time(found, backup.get("accepted") or ()) if found.latest < math.inf else None
 
 
 def _select_data_files(files: t.Sequence[Described]) -> list[tuple[str, float]]:
@@ -131,7 +152,7 @@ def read_id_time(backup_id: str) -> float:
 def is_dated_by_id(manifest: Manifest) -> bool:
     """Return whether the time in a backup's ID is that of its data. If not, the event log must record the time."""
     _first, last = manifest.files.period or (0, 0)
-    return not manifest.taken and COPIED not in manifest.accepted and last >= read_id_time(manifest.id)
+    return not has_inherited_time(manifest) and COPIED not in manifest.accepted and last >= read_id_time(manifest.id)
 
 
 def read_record_time(backup_id: str, record: BackupRecord) -> BackupTime:

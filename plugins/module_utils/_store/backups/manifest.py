@@ -26,7 +26,6 @@ from ..document_formats import (
     DocumentFormat,
     ValueRule,
     build_choice_rule,
-    fits_format,
     require_conditions,
 )
 from .file_list import FileList
@@ -47,11 +46,6 @@ _BAD_PATHS = (
 )
 _PATH = ValueRule(str, _SAFE_PATH.match, "a printable path inside the backup", "BAD_NAME")
 _SECONDS = ValueRule(int, lambda number: abs(number) < 1 << 64, "a time of at most 64 bits")
-TIME_RANGE = ValueRule(
-    list,
-    lambda times: len(times) == 2 and fits_format(times, [_SECONDS], True) and times[0] <= times[1],
-    "an earliest and a latest time in seconds",
-)
 _FORM = {
     "cluster_id": ValueRule(str, CLUSTER_ID.match, "16 hex digits"),
     "fingerprint": HASH,
@@ -74,8 +68,8 @@ _FORM = {
     "accepted": [str],
     "ledger": {"sequence": int, "hash": HASH},
 }
-# Ordinary backups lack these keys. A release that does not know one treats the backup as failed and ignores it.
-_OPTIONAL = {"suspect": [{"code": str, "message": str}], "begins": str, "taken": TIME_RANGE}
+# Only suspect backups have these keys. Older releases treat such a backup as failed, so they do not rely on it.
+_OPTIONAL = {"suspect": [{"code": str, "message": str}], "begins": str}
 _DOCUMENT = DocumentFormat("kmsops.fortanix_dsm/backup", _FORM, _OPTIONAL)
 
 
@@ -109,8 +103,6 @@ class Manifest:
     suspect: tuple[Problem, ...] = ()
     #: The first bytes of a suspect file, in hexadecimal.
     begins: str = ""
-    #: The earliest and latest time at which it was taken, if they come from an earlier record and not from its files.
-    taken: tuple[int, int] | None = None
     #: Checksum of the document that was read; '' for a new manifest.
     checksum: str = field(default="", compare=False)
 
@@ -134,8 +126,6 @@ class Manifest:
             value["suspect"] = serialise_problems(self.suspect)
         if self.begins:
             value["begins"] = self.begins
-        if self.taken:
-            value["taken"] = list(self.taken)
         return dict(value, schema=SCHEMA, kind=_DOCUMENT.kind, members=list(self.members), accepted=list(self.accepted))
 
 
@@ -163,7 +153,6 @@ def parse_manifest(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
     value["sealed_for"] = tuple(_share_sealed_copy(**item) for item in value["sealed_for"])
     value.update(members=tuple(value["members"]), accepted=tuple(value["accepted"]))
     value["suspect"] = tuple(Problem(item["code"], item["message"]) for item in value.get("suspect", ()))
-    value["taken"] = tuple(value["taken"]) if "taken" in value else None
     found = Manifest(checksum=checksum, **value)
     dated = found.snapshot_source != "unknown"
     require_conditions(

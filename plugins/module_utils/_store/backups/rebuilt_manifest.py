@@ -15,7 +15,7 @@ from ..._base.output.playbook_commands import AnsibleCommand
 from ..._base.problems import Problem, Way
 from ..._cluster.log_records import BackupRecord
 from ..archives import sstable
-from .backup_time import BackupTime, read_id_time, read_record_time
+from .backup_time import BackupTime, add_earliest_time, has_inherited_time, read_record_time
 from .file_list import FileList
 from .manifest import NO_HASH, Manifest
 from .manifest_entries import FileEntry
@@ -37,16 +37,16 @@ def derive_manifest(
 
     The event log does not record the cluster's members, so the replacement lists none.
     """
-    is_snapshot = sstable.is_snapshot(file.path for file in files)
-    last_written = int(read_id_time(backup_id))
-    written = last_written if is_snapshot else record.get("oldest_mtime") or last_written
+    if not record.get("fingerprint") or not record.get("recorded_at"):
+        return None
+    earliest, latest = _derive_time(backup_id, record, files).as_seconds()
+    written = latest + (record.get("clock_skew") or 0)
     listed = FileList.of(FileEntry(file.path, file.size, written, file.sha256) for file in files)
-    is_recorded = listed.digest == record.get("digest") and listed.bytes == record.get("bytes", listed.bytes)
-    if not is_recorded or not record.get("fingerprint") or not record.get("recorded_at"):
+    if listed.digest != record.get("digest") or listed.bytes != record.get("bytes", listed.bytes):
         return None
     sealing = read_recorded_sealing_facts(backup_id, t.cast(BackupRecord, record))
     source = record.get("source") or {}
-    return Manifest(
+    manifest = Manifest(
         cluster_id=cluster_id,
         fingerprint=record["fingerprint"],
         generation=record.get("generation") or 1,
@@ -73,18 +73,21 @@ def derive_manifest(
         ledger={"sequence": record["sequence"] - 1, "hash": NO_HASH},
         suspect=tuple(Problem(code, _FORGOTTEN.format(code=code)) for code in record.get("suspect") or ()),
         begins=record.get("begins") or "",
-        taken=_derive_time(backup_id, record, written).as_seconds(),
     )
+    return add_earliest_time(manifest, earliest)
 
 
 def is_derived_from(manifest: Manifest, record: t.Mapping[str, t.Any]) -> bool:
     """Return whether a manifest is exactly the replacement that follows from this record."""
+    if not has_inherited_time(manifest):
+        return False
     derived = derive_manifest(manifest.cluster_id, manifest.id, record, list(manifest.files))
     return derived is not None and derived.as_dict() == manifest.as_dict()
 
 
-def _derive_time(backup_id: str, record: t.Mapping[str, t.Any], first_written: int) -> BackupTime:
+def _derive_time(backup_id: str, record: t.Mapping[str, t.Any], files: t.Sequence[FileEntry]) -> BackupTime:
     recorded = read_record_time(backup_id, t.cast(BackupRecord, record))
+    first_written = None if sstable.is_snapshot(file.path for file in files) else record.get("oldest_mtime")
     if record.get("taken") or record.get("snapshot_started") or not first_written:
         return recorded
     return recorded._replace(earliest=min(recorded.earliest, first_written - (record.get("clock_skew") or 0)))

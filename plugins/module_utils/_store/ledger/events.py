@@ -18,7 +18,7 @@ from ..._base.names import normalise_name
 from ..._base.parsers.json_documents import InvalidDocumentError, encode_canonical_json, hash_json, parse_json_object
 from ..._base.problems import Problem
 from ..backups.backup_time import is_dated_by_id, read_manifest_time
-from ..backups.manifest import TIME_RANGE, Manifest
+from ..backups.manifest import Manifest
 from ..backups.rebuilt_manifest import is_derived_from
 from ..backups.suspects import LACKS_PARTS
 from ..document_formats import COUNT, TIME, ValueRule, build_choice_rule, check_format, fits_format, is_time
@@ -53,6 +53,7 @@ def _build_list_rule(key: str, form: Mapping[str, Any]) -> ValueRule:
 
 #: Templates render an unknown time as an empty string.
 _TIME = TIME._replace(test=lambda text: not text or is_time(text))
+_TIME_RANGE = ValueRule(list, lambda times: list(map(type, times)) == [int, int], "two times in seconds")
 _CLUSTER = {"fingerprint": str, "generation": COUNT}
 _PLACE = {"addresses": [str], "host_id": str}
 #: What a master key copy is sealed for: a machine's serial number and a DSM version.
@@ -63,7 +64,7 @@ _SNAPSHOT = {
     "version": str,
     "snapshot_started": _TIME,
     "oldest_mtime": int,
-    "taken": TIME_RANGE,
+    "taken": _TIME_RANGE,
     "sealed_for": _build_list_rule("node", _SEALED),
 }
 _SLICE = {"slice": COUNT, "slices": COUNT}
@@ -275,7 +276,7 @@ def list_manifest_contradictions(manifest: Manifest, record: Mapping[str, Any]) 
     """
     if record.get("manifest") and record["manifest"] == manifest.checksum:
         return []
-    if manifest.taken and is_derived_from(manifest, record):
+    if is_derived_from(manifest, record):
         return []
     facts = build_shipped_data(manifest)
     if not record.get("manifest"):

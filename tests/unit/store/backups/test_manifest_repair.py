@@ -49,7 +49,7 @@ def list_manifests(place: Place) -> list[Path]:
 
 def read_facts(place: Place) -> list[object]:
     entries = place.open_store().entries()
-    return [(entry.id, entry.verdict, entry.content, entry.taken, entry.pairs, entry.first) for entry in entries]
+    return [(entry.id, entry.verdict, entry.content, entry.taken, entry.pairs) for entry in entries]
 
 
 def plan_pruning(place: Place) -> list[object]:
@@ -98,6 +98,16 @@ def test_other_data_gets_no_manifest(place: Place, change: Callable[[Path], obje
     assert path.read_text() == "{"
 
 
+def test_a_directory_that_gained_a_note_keeps_its_date(place: Place) -> None:
+    place.put("b1/note.txt", b"checked", HOUR // 2)
+    place.ship()
+    path = list_manifests(place)[-1]
+    path.unlink()
+    assert rebuild(place, path)["changed"]
+    original, _golden, rebuilt = place.open_store().entries()
+    assert rebuilt.taken == original.taken
+
+
 def test_a_suspect_backup_stays_suspect(place: Place) -> None:
     place.put("b3", archive(4, 17_000), HOUR // 2)
     assert place.ship()["error_code"] == "SUSPECT"
@@ -112,7 +122,7 @@ def test_a_rebuilt_manifest_cannot_be_forged_and_the_original_can_be_put_back(pl
     original = path.read_bytes()
     path.unlink()
     rebuild(place, path)
-    forge(path, taken=[place.now, place.now])
+    forge(path, accepted=[f"EARLIEST:{format_utc_time(place.now)}"])
     assert rebuild(place, path)["error_code"] == "TAMPERED"
     path.write_bytes(original)
     assert not place.run("backup_verify").get("failed")
