@@ -51,7 +51,8 @@ class ResetCase:
     @property
     def approved(self) -> bool:
         """Whether the approval includes both a name and a reason."""
-        return bool((self.approval or {}).get("by")) and bool((self.approval or {}).get("reason"))
+        approval = self.approval or {}
+        return bool(approval.get("by") and approval.get("reason"))
 
 
 def build_unknown_membership_reason(why: str, hard: bool = True) -> Problem:
@@ -71,8 +72,8 @@ def check_host_role(role: str, allowed: t.Sequence[str]) -> list[Problem]:
         return []
     return Problems.of(
         "ROLE_FORBIDS",
-        f"the inventory gives this host the role {role}, but this operation is allowed only on {', '.join(allowed)} "
-        "hosts.",
+        f"the inventory gives this host the role {role}, but this operation is allowed only on "
+        f"{', '.join(allowed)} hosts.",
         "Check this host's inventory groups. Do not change them just to avoid this refusal.",
     )
 
