@@ -572,8 +572,8 @@ class PruneRun:
                 _AGAIN,
             )
         log_has_news = self.store.ledger.require_intact().summary.last_news != self._last_news
-        planned = self._entries.get(name, entry)
-        backup_has_changed = (entry.notes, entry.problems) != (planned.notes, planned.problems)
+        planned = self._entries.get(name)
+        backup_has_changed = planned is None or (entry.notes, entry.problems) != (planned.notes, planned.problems)
         if backup_has_changed or log_has_news:
             self._read()
             self._entries[name] = entry
@@ -625,11 +625,10 @@ def _list_backups_relied_on(plan: RetentionPlan) -> set[str]:
 
 
 def _mark_distrusted(entry: BackupEntry, problem: Problem) -> BackupEntry:
-    """Mark a backup with a missing, damaged or unreadable file so that it neither counts nor is deleted."""
+    """Mark a usable backup with a missing, damaged or unreadable file so that it neither counts nor is deleted."""
     if problem.code == "UNREADABLE":
         # It may be complete.
-        verdict = "unverified" if entry.usable else "failed"
-        return replace(entry, verdict=verdict, problems=[*entry.problems, problem])
+        return replace(entry, verdict="unverified", problems=[*entry.problems, problem])
     return replace(entry, verdict="failed", problems=[*entry.problems, replace(problem, code="WRECK")])
 
 
