@@ -27,9 +27,11 @@ __backup_parts_recipient_files: >-
   {{ __backup_parts_certificates | map('hash', 'sha256')
      | map('truncate', 20, true, '.pem') | map('regex_replace', '^', backup_parts_directory ~ '/') | list }}
 __backup_parts_unusable: "{{ (__backup_parts_texts | kmsops.fortanix_dsm._read_recipient_certificates).unusable }}"
+__backup_parts_chains: "{{ (__backup_parts_texts | kmsops.fortanix_dsm._read_recipient_certificates).chains }}"
+__backup_parts_not_for: "{{ ' (the issuers in ' ~ __backup_parts_chains | join(', ') ~ ' cannot decrypt it)' if __backup_parts_chains else '' }}"
 __backup_parts_config_origin: >-
   {{ __backup_parts_current | bool | ternary('the existing encrypted config.yaml on', 'a newly encrypted config.yaml from') }}
-  {{ __backup_parts_member }}
+  {{ __backup_parts_member }}{{ __backup_parts_not_for }}
 __backup_parts_plan: >-
   {{ ([__backup_parts_config_origin] if __backup_parts_config_wanted | bool else [])
      + (['the encrypted secrets'] if __backup_parts_secrets_wanted | bool else []) }}

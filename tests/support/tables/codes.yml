@@ -336,7 +336,7 @@ The backup store and its documents:
   ANOTHER_CLUSTER: The store belongs to another cluster, or to another recovery of this cluster.
   BAD_EVENT: The event is not valid, and was not recorded.
   BAD_FINGERPRINT: A fingerprint is not 64 lower-case hex digits.
-  BAD_MANIFEST: The backup cannot be stored, because its manifest (the document that describes the backup and lists its files) would be invalid.
+  BAD_MANIFEST: A backup's manifest (the document that describes it and lists its files) is invalid, or cannot be written or rebuilt.
   BEING_READ: Another run is reading the backup.
   CHAIN: A line in the event log has been changed, removed or inserted.
   CHECKSUM: A document's checksum does not match its content.

@@ -213,6 +213,7 @@ FILES = {
     "comments": (f"Ada\n{CERTIFICATE}\n# Bo\n{SECOND}# end", [CERTIFICATE, SECOND]),
     "saved on Windows": ((CERTIFICATE + SECOND).replace("\n", "\r\n"), [CERTIFICATE, SECOND]),
     "one person twice": (CERTIFICATE + CERTIFICATE.replace("\n", "\r\n"), [CERTIFICATE]),
+    "a chain": (CERTIFICATE + issue("CA"), [CERTIFICATE]),
     "the second one is cut off": (CERTIFICATE + SECOND[:200], []),
     "a private key as well": (CERTIFICATE + KEY, []),
     "does not exist": ("", []),
@@ -220,16 +221,19 @@ FILES = {
 
 
 @pytest.mark.slow(reason="Ansible packs and starts real modules")
-def test_each_certificate_in_a_file_is_a_recipient(decide_all):
+def test_each_person_in_a_file_is_a_recipient(decide_all):
     inputs = [{**KEPT, "__backup_parts_texts": {"team.pem": text}} for text, _certificates in FILES.values()]
-    answers = decide_all("backup_parts", inputs, "__backup_parts_certificates", "__backup_parts_checks")
+    answers = decide_all(
+        "backup_parts", inputs, "__backup_parts_certificates", "__backup_parts_checks", "__backup_parts_plan"
+    )
     found = [answer["__backup_parts_certificates"] for answer in answers]
     assert dict(zip(FILES, found, strict=False)) == {
         name: certificates for name, (_text, certificates) in FILES.items()
     }
     told = [[one["message"] for one in answer["__backup_parts_checks"] if one["refuse"]] for answer in answers]
-    assert told[:4] == [[]] * 4
-    assert "not enclosed" in told[4][0] and "private key" in told[5][0] and "does not exist" in told[6][0]
+    assert told[:5] == [[]] * 5
+    assert "not enclosed" in told[5][0] and "private key" in told[6][0] and "does not exist" in told[7][0]
+    assert ["team.pem" in answer["__backup_parts_plan"][0] for answer in answers[3:5]] == [False, True]
 
 
 @pytest.mark.slow(reason="Ansible packs and starts real modules")

@@ -15,7 +15,7 @@ from ....module_utils._base.output.playbook_commands import build_command, build
 from ....module_utils._base.parsers.entered_times import TIME_FORM, parse_zoned_time
 from ....module_utils._base.problems import Problem, Problems, Way
 from ....module_utils._store.backups.manifest import BACKUP_ID
-from ..facts.lost_backups import PUT_BACK_LOST_FILE, describe_lost_backup
+from ..facts.lost_backups import describe_lost_backup, list_ways_to_put_back
 from ..observe.host_reports import Result
 from ..observe.observed_backups import index_backup_digests
 from ..plan_types import NEWEST, BackupChoice
@@ -48,7 +48,7 @@ def parse_backup_choice(wanted: str, catalogue: t.Iterable[Result], site: Site) 
         return BackupChoice(content=name)
     choose = Way("specify 'latest', or another backup. To list the stored backups", build_command("list_backups"))
     if lost := next((backup for backup in site.lost_backups if backup.name == name), None):
-        ways = [PUT_BACK_LOST_FILE, choose._replace(text=f"otherwise, {choose.text}")]
+        ways = [*list_ways_to_put_back(lost), choose._replace(text=f"otherwise, {choose.text}")]
         raise Refused(f"{describe_lost_backup(lost)}.", "BACKUP_UNKNOWN", ways)
     raise Refused(f"Backup {name} is not in the backup store.", "BACKUP_UNKNOWN", choose)
 

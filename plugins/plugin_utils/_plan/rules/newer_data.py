@@ -258,7 +258,7 @@ def _advise_on_newer_backup(goal: Goal, host: str, recovery: Cluster, newer: New
     production = site.production().cluster
     better = max(reversed(newer.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
     if better.lost_file:
-        return advise_on_lost_backup(site)
+        return advise_on_lost_backup(better, site)
     if better in site.in_other_store:
         return Way("to continue with the other store", build_rerun(dsm_store_group=site.other_store_group))
     has_production_data = site.find_origin_backup(recovery).cluster == production

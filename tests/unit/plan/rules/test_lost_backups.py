@@ -128,3 +128,8 @@ def test_a_restore_without_a_usable_backup_offers_to_rebuild_a_manifest(stored, 
     (refusal,) = backup_should_decrypt(Goal("fail_over", "d1", choice=choice), Step("restore", "d1"), seen)
     assert refusal.code == "NO_BACKUP" and (LOST.lost_file in refusal.message) is is_offered
     assert (f"backup_verify_ids={NAME}" in refusal.remedy) is is_offered
+
+
+def test_the_check_before_clients_offers_to_rebuild_a_newer_backups_manifest():
+    seen = site(recovery(), backups=[OLDER], lost_backups=(LOST._replace(may_be_rebuilt=True),))
+    assert f"backup_verify_ids={NAME}" in check_data_loss(Goal("open", "d1"), "d1", recovery(), seen).remedy
