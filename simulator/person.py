@@ -152,4 +152,5 @@ CONDITIONS: dict[str, Callable[[Person, list[str]], bool]] = {
     "NOT_TESTED": lambda _person, _hosts: False,
     "RESTORED_MANUALLY": lambda _person, _hosts: False,
     "RESTORED_AND_STAYS_DOWN": lambda _person, _hosts: False,
+    "DATA_DAMAGED": lambda _person, _hosts: False,
 }

@@ -59,6 +59,7 @@ class Operator(NamedTuple):
             When.NOT_TESTED: lambda: False,
             When.RESTORED_MANUALLY: lambda: is_serving and bool(world.clusters[cluster].restored),
             When.RESTORED_AND_STAYS_DOWN: lambda: stays_down and _has_finished_failed_restore(world),
+            When.DATA_DAMAGED: lambda: False,
         }
         return answers[condition.when]()
 

@@ -27,12 +27,13 @@ class When(enum.Enum):
     KEEP_CLUSTER = enum.auto()  # the operator chooses the cluster on the hosts over the other cluster
     USED_AND_KEPT = enum.auto()  # both of the above
     UNUSED = enum.auto()  # no client has written to the cluster on the hosts
-    UNUSABLE = enum.auto()  # clients cannot use the cluster on the hosts, or its data is corrupt
+    UNUSABLE = enum.auto()  # clients cannot use the cluster on the hosts
     WANTS_EARLIER_DATA = enum.auto()  # the operator still wants the earlier backup that was chosen for the hosts
     WANTS_FAILBACK = enum.auto()  # the operator wants production to return to the hosts now
     NOT_TESTED = enum.auto()  # ``test_dr_node`` has not passed on the host
     RESTORED_MANUALLY = enum.auto()  # a failed restore on the hosts has been finished, and clients are using it
     RESTORED_AND_STAYS_DOWN = enum.auto()  # a failed restore has been finished, and the hosts will not return in time
+    DATA_DAMAGED = enum.auto()  # production's data was deleted or corrupted, so the newest backup has the damage too
 
 
 _CONDITIONS = {
@@ -47,12 +48,13 @@ _CONDITIONS = {
     When.KEEP_CLUSTER: "if you are keeping the cluster on {hosts}",
     When.USED_AND_KEPT: "if clients are using {hosts} and you want to keep that cluster",
     When.UNUSED: "if no client has written to {hosts}",
-    When.UNUSABLE: "only if clients cannot use {hosts} or the data there is corrupt",
+    When.UNUSABLE: "only if clients cannot use {hosts}",
     When.WANTS_EARLIER_DATA: "if you still want the earlier backup on {hosts}",
     When.WANTS_FAILBACK: "if you want to fail back to {hosts} now",
     When.NOT_TESTED: "if test_dr_node has not passed on {hosts} yet",
     When.RESTORED_MANUALLY: "if the restore on {hosts} was completed manually and clients are using that cluster",
     When.RESTORED_AND_STAYS_DOWN: "if the restore was completed manually and {hosts} will not return in time",
+    When.DATA_DAMAGED: "if data was deleted or corrupted",
 }
 
 

@@ -9,6 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
+from ....module_utils._base.output.playbook_commands import build_command
+from ....module_utils._base.parsers.entered_times import TIME_FORM
 from ....module_utils._base.problems import DATA_LOSS, OLDER_DATA, Way
 from ..facts.backup_choice import is_newer_backup
 from ..facts.client_facts import ClientUse, judge_client_use
@@ -71,10 +73,27 @@ def _advise_before_switching_off(goal: Goal, host: str, rivals: str, site: Site)
     if cluster and cluster.backup_was_chosen and not cluster.is_old and not is_only_planned:
         # The operator is deliberately restoring older data, and knows that production is running.
         return [], Condition(When.WANTS_EARLIER_DATA, (host,))
+    if_healthy = "if that cluster is serving clients and its data is intact"
     if is_only_planned and not goal.start_over:
-        stop = "if that cluster is serving clients, stop here: no failover is needed. To check"
-        return [remedies.check_status(stop)], only_if
-    return [remedies.abort(host, "if that cluster is serving clients, abort this recovery")], only_if
+        stop = remedies.check_status(f"{if_healthy}, stop here: no failover is needed. To check")
+    else:
+        stop = remedies.abort(host, f"{if_healthy}, abort this recovery")
+    return [stop, _advise_on_damaged_data(goal, host, site)], only_if
+
+
+def _advise_on_damaged_data(goal: Goal, host: str, site: Site) -> Way:
+    """Return the way that restores an earlier backup without admitting clients, so that production stays online."""
+    if goal.choice.before_time:
+        chosen = f"before:{goal.choice.before_time}"
+    else:
+        backup = site.find_backup_with(goal.choice.content)
+        chosen = backup.name if backup else ""
+    restore = "the chosen backup first" if chosen else "an earlier backup first. Enter the last good time, in UTC"
+    return Way(
+        f"leave production running, and restore {restore}",
+        build_command("fail_over", dsm_confirm=host, dsm_backup_id=chosen or f"before:{TIME_FORM}"),
+        condition=Condition(When.DATA_DAMAGED),
+    )
 
 
 def _list_rival_nodes(cluster: Cluster, site: Site) -> frozenset[str]:

@@ -141,14 +141,14 @@ def list_fix(goal, seen):
     },
 )
 def test_calling_the_recovery_off_comes_before_any_switch_off_and_works(seen):
-    abort, power_off, _rerun = list_fix(OPEN, seen)
+    abort, _if_damaged, power_off, _rerun = list_fix(OPEN, seen)
     assert abort.command == remedies.abort("d1").command
     assert power_off == POWER_OFF_IF_UNUSABLE
     assert build_plan(Goal("abort", "d1", accept=BY_NAME), seen).refusals == ()
 
 
 def test_a_failover_that_has_not_begun_is_just_left():
-    stop, power_off, _rerun = list_fix(OPEN, site(empty="d1", backups=BACKUPS, **VPN_IS_DOWN))
+    stop, _if_damaged, power_off, _rerun = list_fix(OPEN, site(empty="d1", backups=BACKUPS, **VPN_IS_DOWN))
     assert "no failover is needed" in stop.text and stop.command.playbook == "cluster_status"
     assert power_off == POWER_OFF_IF_UNUSABLE
 

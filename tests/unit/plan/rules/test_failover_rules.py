@@ -10,6 +10,7 @@ import plan_sites
 import pytest
 from plan_sites import warning_of
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import When
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
@@ -526,3 +527,28 @@ def test_shipping_without_production_and_without_any_event_leads_to_the_repair_o
     text = told(Goal("ship"), site)
     assert "its event log (ledger.jsonl) is damaged" in text and "verify_backups" in text
     assert refused(accepting(Goal("ship"), "OTHER_STORE"), site) == {"NO_HEALTHY_MEMBER": False}
+
+
+# -- data was deleted or corrupted -------------------------------------------------------------------------------------
+
+LAST_GOOD = BackupChoice(before_time="2026-01-01T04:00:00Z")
+
+
+@plan_sites.cases(
+    "choice on_dr offered",
+    {
+        "the usual command": (BackupChoice(), None, "before:YYYY-MM-DDTHH:MM:SSZ"),
+        "the damage is already restored": (BackupChoice(), RECOVERED, "before:YYYY-MM-DDTHH:MM:SSZ"),
+        "a time is kept": (LAST_GOOD, None, "before:2026-01-01T04:00:00Z"),
+        "an ID is kept": (BackupChoice(content="b1"), None, "id1"),
+    },
+)
+def test_damaged_data_is_restored_from_an_earlier_backup_while_production_runs(
+    choice: BackupChoice, on_dr: Cluster | None, offered: str
+) -> None:
+    (refusal,) = build_plan(OPEN._replace(choice=choice), with_production(lost(on_dr=on_dr))).refusals
+    _stop, if_damaged, power_off, _rerun = refusal.ways
+    assert (if_damaged.condition.when, if_damaged.first) == (When.DATA_DAMAGED, ())
+    assert if_damaged.command.playbook == "fail_over"
+    assert if_damaged.command.variables == {"dsm_confirm": "dr", "dsm_backup_id": offered}
+    assert power_off.condition.when is When.UNUSABLE and "corrupt" not in power_off.condition.text
