@@ -429,6 +429,13 @@ TABLE = [
         FAIL_OVER._replace(asks_gate=True),
         lost(recovery(keys_proved=True), now=4e9),
     ),
+    Row(
+        "NEWER_BACKUP",
+        OLDER_DATA,
+        "waiting on the delivery host",
+        FAIL_OVER._replace(choice=BackupChoice(before_time="1970-01-01T03:00:00Z")),
+        running(backups=[backup(taken=BackupTime.at(3600))], unshipped=(backup(0, taken=BackupTime.at(7200)),)),
+    ),
     Row("CLIENTS_ELSEWHERE", None, "no approver has said so", MOVE._replace(only_if_served=True), running()),
     Row("CLIENTS_ELSEWHERE", None, "not been approved", OPEN._replace(only_if_served=True), lost()),
     Row(

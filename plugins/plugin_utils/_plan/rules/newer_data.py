@@ -9,6 +9,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ....module_utils._base.output.playbook_commands import HOST, build_command, build_prepare_command, build_rerun
 from ....module_utils._base.parsers.entered_times import TIME_FORM
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
@@ -27,7 +29,7 @@ from ..client_gate import (
 from ..facts.backup_choice import choose_best_backup, decrypts_no_backup, should_decrypt
 from ..facts.lost_backups import advise_on_lost_backup
 from ..facts.site_facts import serves_clients
-from ..plan_types import Goal, Refusal, name_origin
+from ..plan_types import Goal, Refusal, Step, name_origin
 from ..site import Backup, Cluster, Site, Stage
 from . import remedies
 from .loss_wording import describe_age, describe_loss, describe_restart, format_gap, is_of_unapproved_recovery
@@ -80,6 +82,24 @@ def build_loss_refusal(goal: Goal, host: str, recovery: Cluster, loss: Unapprove
         seen=(name_origin(recovery, site), *_name_times_in_token(times)),
         lets_restore=not saves_a_restore,
     )
+
+
+def no_better_backup_is_waiting(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A restore to a last good time must not begin while a later backup from before that time waits to be shipped.
+
+    The client gate would ask for that backup, so the restore would have to be repeated. Without such a time, a
+    restore-only run continues, because a running production cluster always has a newer backup on its way.
+    """
+    cluster = site.cluster_on(step.host)
+    if goal.kind != "fail_over" or not goal.choice.before_time or not cluster or step.backup is None:
+        return
+    if cluster.restoring:
+        return
+    restored = step.kind.effect(step, site)
+    having_tried = goal._replace(choice=goal.choice._replace(tried=goal.choice.tried | {step.backup}))
+    refusal = check_data_loss(having_tried, step.host, restored.clusters[cluster.name], restored)
+    if refusal and not refusal.lets_restore:
+        yield refusal
 
 
 def _name_in_token(backup: Backup) -> str:

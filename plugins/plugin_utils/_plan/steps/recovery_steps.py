@@ -9,7 +9,7 @@ from __future__ import annotations
 from ....module_utils._base.output.playbook_commands import build_rerun
 from ....module_utils._base.problems import Way
 from ..plan_types import ObservationScope, Refusal, Step, StepKind
-from ..rules import host_rules, recovery_rules, remedies, setup_rules, store_rules
+from ..rules import host_rules, newer_data, recovery_rules, remedies, setup_rules, store_rules
 from ..site import CONFIG, NONE, PLANNED_CLUSTER, SERVING, Cluster, Site
 from .common import CHECK_DISK, build_no_progress_refusal, update_site_backups, update_site_cluster, update_site_node
 
@@ -101,6 +101,7 @@ RESTORE = StepKind(
         store_rules.store_is_current,
         recovery_rules.backup_should_decrypt,
         recovery_rules.choice_is_kept,
+        newer_data.no_better_backup_is_waiting,
         recovery_rules.tries_are_left,
         recovery_rules.host_can_restore,
         setup_rules.backup_has_canary,

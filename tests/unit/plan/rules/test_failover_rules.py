@@ -552,3 +552,46 @@ def test_damaged_data_is_restored_from_an_earlier_backup_while_production_runs(
     assert if_damaged.command.playbook == "fail_over"
     assert if_damaged.command.variables == {"dsm_confirm": "dr", "dsm_backup_id": offered}
     assert power_off.condition.when is When.UNUSABLE and "corrupt" not in power_off.condition.text
+
+
+def waiting(hour: int, **more: Any) -> tuple[Backup, ...]:
+    return (backup(hour, **more)._replace(number=0, name="", content=""),)
+
+
+@plan_sites.cases(
+    "goal on_dr",
+    {
+        "the node is empty": (FAIL_OVER, None),
+        "a run has created the cluster": (FAIL_OVER, plan_sites.empty_recovery("dr")),
+        "starting over": (accepting(FAIL_OVER, *NAMED)._replace(start_over=True), RECOVERED),
+    },
+)
+def test_a_restore_to_the_last_good_time_stops_for_a_better_delivery(goal: Goal, on_dr: Cluster | None) -> None:
+    goal, site = goal._replace(choice=LAST_GOOD), with_production(lost(on_dr=on_dr, unshipped=waiting(3)))
+    (refusal,) = build_plan(goal, site).refusals
+    assert (refusal.code, refusal.ways[0].command.playbook) == ("NEWER_BACKUP", "ship_backups")
+    assert "restore" in steps(accepting(goal, refusal.token), site)
+
+
+def test_the_override_before_the_restore_also_answers_the_client_gate() -> None:
+    (refusal,) = build_plan(FAIL_OVER._replace(choice=LAST_GOOD), lost(unshipped=waiting(3))).refusals
+    restored = lost(on_dr=RECOVERED, unshipped=waiting(3))
+    assert refused(OPEN._replace(choice=LAST_GOOD), restored) == {"NEWER_BACKUP": True}
+    assert refused(accepting(OPEN, refusal.token)._replace(choice=LAST_GOOD), restored) == {}
+
+
+@plan_sites.cases(
+    "choice unshipped on_dr",
+    {
+        "the delivery has the damage": (LAST_GOOD, waiting(5), None),
+        "it is older": (LAST_GOOD, waiting(0), None),
+        "it cannot be fetched": (LAST_GOOD, waiting(3, can_be_fetched=False), None),
+        "the restore has begun": (LAST_GOOD, waiting(3), plan_sites.empty_recovery("dr", restoring="b1")),
+        "an ID was chosen": (BackupChoice(content="b1"), waiting(3), None),
+    },
+)
+def test_a_restore_does_not_stop_if_shipping_would_not_help(
+    choice: BackupChoice, unshipped: tuple[Backup, ...], on_dr: Cluster | None
+) -> None:
+    site = with_production(lost(on_dr=on_dr, unshipped=unshipped))
+    assert "restore" in steps(FAIL_OVER._replace(choice=choice), site)
