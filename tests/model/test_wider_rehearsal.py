@@ -5,10 +5,16 @@
 from __future__ import annotations
 
 import pytest
+from model.answers import observe
 from model.search import OPEN, SAVED
 from model.steps import Tasks
-from model.story import Command, Outcome, run, tell
+from model.story import Command, Outcome, run, run_goal, tell
 from model.world import JOIN_FAILS_LATE, STANDBY, World, beginning
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.rehearsal_leftovers import (
+    list_leftover_hosts,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
 
 WIDE = "rehearse d1 with s1,d2"
 STEPS = [
@@ -64,6 +70,41 @@ def test_a_failover_does_not_wait_for_spares_and_uses_them_when_they_return(step
 @pytest.mark.parametrize("command", [WIDE, "rehearse d1", "abort"])
 def test_the_next_run_cleans_up_all_nodes(command: str) -> None:
     assert list_unclean_hosts(play(f"{SAVED}; {WIDE} cut after join d2; {command}")) == []
+
+
+#: Stories after which d1 is clean, and the other hosts are not
+LEFT_BEHIND = [
+    f"{SAVED}; {WIDE} cut after isolate d2; s1 dies; rehearse d1; s1 returns",
+    f"{SAVED}; {WIDE} cut after join d2; s1 dies; d2 dies; abort; s1 returns; d2 returns",
+    f"{SAVED}; {WIDE} cut after lift_isolation d1",
+]
+
+
+@pytest.mark.parametrize("story", LEFT_BEHIND)
+def test_listed_hosts_are_cleaned_up_although_they_do_not_join(story: str) -> None:
+    before = play(story)
+    assert sorted(list_leftover_hosts("d1", observe(before))) == ["d2", "s1"]
+    outcome = run_goal(before, Goal("rehearse", "d1", may_clean=("s1", "d2")))
+    assert (outcome.result, outcome.findings, list_unclean_hosts(outcome.world)) == ("done", (), [])
+    assert "join" not in [step.kind.name for step in outcome.steps]
+
+
+@pytest.mark.parametrize("listed", [(), ("s1",)])
+@pytest.mark.parametrize("story", LEFT_BEHIND)
+def test_every_host_that_is_not_cleaned_up_is_reported(story: str, listed: tuple[str, ...]) -> None:
+    after = run_goal(play(story), Goal("rehearse", "d1", may_clean=listed)).world
+    assert sorted(list_leftover_hosts("d1", observe(after))) == sorted(list_unclean_hosts(after))
+    assert set(listed).isdisjoint(list_unclean_hosts(after))
+
+
+@pytest.mark.parametrize(
+    "failover", ["fail_over d2", "fail_over d2 cut after create", "power lost at A; fail_over d2 cut after isolate"]
+)
+def test_a_listed_host_is_left_to_its_failover(failover: str) -> None:
+    before = play(f"prepare d2; {SAVED}; {failover}")
+    after = run_goal(before, Goal("rehearse", "d1", may_clean=("d2",), rehearsal_ended=True)).world
+    assert after.hosts["d2"] == before.hosts["d2"] and after.hosts["d2"].isolated
+    assert list_leftover_hosts("d1", observe(after)) == []
 
 
 def test_the_dr_node_joins_production_only_after_the_spares_are_wiped() -> None:

@@ -85,7 +85,9 @@ def build_goal(params: Result, seen: PlannerInput, site: Site) -> Goal:
         # This check previews the whole move. Its result includes the command with every required confirmation.
         goal = goal._replace(accept=goal.accept | {"RETIRED_MEMBER"})
     if goal.kind == "rehearse":
-        goal = goal._replace(hosts=(), spares=_list_other_machines(goal.host, params["hosts"], site))
+        others = _list_other_machines(goal.host, params["hosts"], site)
+        expands = goal.wanted_size > 1
+        goal = goal._replace(hosts=(), spares=others if expands else (), may_clean=() if expands else others)
     if goal.kind == "declare":
         # Any responding host of the cluster can be used to declare it as production.
         goal = goal._replace(host=goal.host or _choose_host_with_quorum(params["hosts"], site), hosts=())

@@ -30,6 +30,7 @@ from .messages.production_surroundings import ProductionSurroundings
 from .next_steps.plan_steps import add_open_work
 from .next_steps.site_state import build_site_state
 from .next_steps.situation import Situation
+from .next_steps.unfinished_runs import check_rehearsal_leftovers
 from .next_steps.work import Groups
 from .notes.plan_notes import warn_of_accepted_wipes, warn_of_secrets
 from .observe.host_reports import Result
@@ -98,6 +99,7 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
             **_build_observed_values(run, planned),
             **_list_files_to_remove(run, planned, seen.today),
             "too_small": [_serialize_refusal(refusal, seen.today) for refusal in check_expanded_size(goal, site)],
+            "leftovers": _list_rehearsal_leftovers(run, seen, planned),
         },
         "previous": params["after"],
         "progress": after.step,
@@ -165,6 +167,14 @@ def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
         "redirection": node_lists.build_rehearsal_redirection(run),
         "rehearsal_host": run.judge_rehearsal_host(),
     }
+
+
+def _list_rehearsal_leftovers(run: ObservedRun, seen: PlannerInput, planned: Plan) -> list[Data]:
+    """Return the reasons why a rehearsal fails although it has reached its goal."""
+    if run.goal.kind != "rehearse" or planned.refusals:
+        return []
+    after = predict_site(planned.steps, run.site)
+    return [problem.as_dict() for problem in check_rehearsal_leftovers(run.goal, after, _build_situation(run, seen))]
 
 
 def _describe_machine(node: Node) -> dict[str, str]:

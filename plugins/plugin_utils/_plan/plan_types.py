@@ -68,6 +68,7 @@ class Goal(t.NamedTuple):
     choice: BackupChoice = NEWEST
     ignored_backup: str | None = None  # the inventory's dsm_backup_id, if a failover's command does not choose a backup
     spares: tuple[str, ...] = ()  # the hosts that join a rehearsal's cluster, in order
+    may_clean: tuple[str, ...] = ()  # hosts that do not join, but from which earlier rehearsals may be removed
     rehearsal_ended: bool = False  # everything was tried or the run failed, so a rehearsal only cleans up
     keep_cluster: bool = False  # a rehearsal leaves its cluster on the host
     may_restore: bool = True  # if false, ``open`` only redirects clients to an existing restored cluster

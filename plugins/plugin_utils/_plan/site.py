@@ -428,7 +428,7 @@ class Site(t.NamedTuple):
         return frozenset(node.name for node in self.nodes.values() if node.cluster != cluster)
 
     def find_running_rehearsal(self, host: str) -> RunningRehearsal | None:
-        """Return the rehearsal in progress that uses a host. This affects only messages, never a plan."""
+        """Return the rehearsal in progress that uses a host. A plan uses this only to leave the host alone."""
         return self._find_rehearsal_on_dr_node(host) or self._find_rehearsal_with_spare(host)
 
     def _find_rehearsal_with_spare(self, host: str) -> RunningRehearsal | None:

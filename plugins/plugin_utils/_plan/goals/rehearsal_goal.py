@@ -9,6 +9,7 @@ No side effects.
 
 from __future__ import annotations
 
+from ..facts.rehearsal_leftovers import list_leftover_hosts
 from ..plan_types import Goal, Step
 from ..site import Cluster, Node, Site
 from ..steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
@@ -23,7 +24,7 @@ _TAKE_A_HOST = (RESET, ISOLATE, CREATE, JOIN, JOIN_AS_GUEST)
 def rehearse_recovery(goal: Goal, site: Site) -> Step | None:
     """Goal: this run has restored a backup on the host and joined the spare nodes to it, and all are empty again."""
     if goal.rehearsal_ended:
-        return _plan_clean_up(goal, site)
+        return _plan_clean_up(goal, site) or _plan_removing_leftovers(goal, site)
     if goal.did(CHECK_KEYS):
         return _plan_expansion(goal, site) or rehearse_restore(goal, site)
     return _plan_emptying_spares(goal, site) or rehearse_restore(goal, site)
@@ -65,6 +66,22 @@ def _plan_clean_up(goal: Goal, site: Site) -> Step | None:
         node = site.nodes[host]
         is_empty = not node.cluster and not node.is_joining
         if is_empty and node.isolated:
+            return Step(LIFT_ISOLATION, host)
+    return None
+
+
+def _plan_removing_leftovers(goal: Goal, site: Site) -> Step | None:
+    """Return the step that cleans up a listed host after an earlier rehearsal.
+
+    This comes last, so that a failure on such a host does not keep the DR node from being wiped.
+    """
+    for host in list_leftover_hosts(goal.host, site):
+        if host not in goal.may_clean:
+            continue
+        cluster = site.cluster_on(host)
+        if cluster and cluster.is_rehearsal:
+            return Step(RESET, host, cluster=cluster.name)
+        if not cluster and not site.nodes[host].is_joining:
             return Step(LIFT_ISOLATION, host)
     return None
 

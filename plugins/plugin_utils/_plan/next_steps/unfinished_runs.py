@@ -10,13 +10,14 @@ from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command
 from ....module_utils._base.output.tables import format_hosts
-from ....module_utils._base.problems import Way
+from ....module_utils._base.problems import Problem, Way
 from ..facts.client_facts import is_seen_to_serve
 from ..facts.cluster_overview import ClusterOverview
+from ..facts.rehearsal_leftovers import list_leftover_hosts
 from ..facts.site_facts import list_guests
 from ..plan_types import Goal, Step
 from ..planner import build_plan
-from ..site import Stage
+from ..site import Site, Stage
 from ..steps.host_steps import LIFT_ISOLATION
 from ..steps.service_steps import ENABLE_BACKUPS, REDIRECT
 from .common_ways import build_abort_command, build_dns_step, build_open_command, build_replace_command
@@ -209,7 +210,32 @@ def find_isolated_host(situation: Situation) -> Work | None:
     return _build_clean_up_work(Kind.LEFTOVER_ISOLATION, host, f"A run has left {host} empty and isolated.", situation)
 
 
+def check_rehearsal_leftovers(goal: Goal, after: Site, situation: Situation) -> list[Problem]:
+    """Return a problem for each host that a rehearsal leaves with the cluster or the isolation of an earlier one.
+
+    This is not part of the plan, because such a host does not keep the rehearsal from proving that a recovery works.
+
+    :param after: the site as predicted after the run
+    """
+    hosts = {after.nodes[host].name: host for host in list_leftover_hosts(goal.host, after)}
+    if not hosts:
+        return []
+    first, *_others = hosts.values()
+    # An abort cleans up all reachable hosts, so one command is enough.
+    clean_up = _build_clean_up_way(first, situation)
+    return [Problem("NODE_IN_USE", _describe_leftover(host, after), clean_up, subject=host) for host in hosts.values()]
+
+
+def _describe_leftover(host: str, site: Site) -> str:
+    if site.nodes[host].cluster:
+        return f"an interrupted run has left a cluster on {host}, which may hold a copy of production's keys"
+    return f"an interrupted run has left {host} isolated"
+
+
 def _build_clean_up_work(kind: Kind, host: str, finding: str, situation: Situation) -> Work:
+    return build_work(kind, Harm.CHORE, (host,), finding, _build_clean_up_way(host, situation))
+
+
+def _build_clean_up_way(host: str, situation: Situation) -> Way:
     command = build_abort_command(ClusterOverview(hosts={host: ""}), situation)
-    clean_up = Way(condition=Condition(When.NO_RUN_ACTIVE, (host,)), command=command, text="clean up")
-    return build_work(kind, Harm.CHORE, (host,), finding, clean_up)
+    return Way(condition=Condition(When.NO_RUN_ACTIVE, (host,)), command=command, text="clean up")
