@@ -14,6 +14,7 @@ from model.search import AWAY, OPEN, SAVED
 from model.test_new_members import REPAIRED, list_steps, list_tokens, play
 from model.world import JOIN_FAILS_LATE, JOIN_UNRECORDED, POD_FAILS, PRODUCTION, World
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages.goal_results import build_goal_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner import build_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.steps.common import (
@@ -63,6 +64,13 @@ def test_a_regular_member_is_never_backed_out(story: str, node: str) -> None:
 def test_a_cluster_that_did_not_come_from_the_join_is_left_alone(use: str) -> None:
     ended = play(f"{SAVED}; {use}; {BACK_OUT}")
     assert (ended.result, list_steps(ended), ended.world.hosts["d1"].cluster) == ("done", [], "c2")
+
+
+@pytest.mark.parametrize(("story", "is_asked"), [(GUEST, True), (STOPPED[-1], True), ("prepare d1", False)])
+def test_the_operator_checks_etcd_after_a_back_out_that_changed_something(story: str, is_asked: bool) -> None:
+    ended = play(f"{story}; {BACK_OUT}")
+    fields = build_goal_result(Goal("back_out", "d1", done=ended.steps), observe(ended.world))
+    assert any("etcdctl member list" in str(step) for step in fields.next) is is_asked
 
 
 def test_a_guest_stays_while_production_has_no_quorum() -> None:

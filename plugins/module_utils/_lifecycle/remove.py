@@ -23,11 +23,22 @@ from . import vendor_command
 from .guards import membership_guards
 
 REPEAT = "Check the cluster state with cluster_info, then rerun the task to complete the removal."
+#: The codes of ``nodetool status`` for a node that is joining, whether it is up or down
+_JOINING = ("UJ", "DJ")
 
 
 def build_diff_state(cluster: ClusterReading) -> dict[str, list[str]]:
     """Return the cluster state for the module's ``before`` and ``after`` diff."""
     return {"nodes": sorted(member.name for member in cluster.members)}
+
+
+def advise_on_joining_node(name: str) -> str:
+    """Return the fix for a node that is not in the token ring yet, which Cassandra refuses to remove."""
+    return (
+        f"Cassandra cannot remove {name} while its database is joining. Wait until nodetool status shows it as UN, "
+        f"then rerun. If the join makes no progress, leave {name} powered on and stop its kubelet and its database "
+        "container. Rerun once nodetool status no longer lists it, which can take five minutes."
+    )
 
 
 def require_safe_removal(
@@ -100,15 +111,16 @@ def run_remove_command(
             gone, params["timeout"] if ended.rc == 0 else 30.0, 2.0, f"{name} is gone"
         )
     except errors.TimedOut as error:
-        still = error.details.get("last_state") or {}
+        node = (error.details.get("last_state") or {}).get("node")
+        is_joining = node is not None and node["ring"] in _JOINING
         raise vendor_command.build_command_error(
             context,
             "remove",
             ended,
             f"but {name} is still in the cluster",
             "REMOVE_INCOMPLETE",
-            remedy,
-            node=still.get("node"),
+            advise_on_joining_node(name) if is_joining else remedy,
+            node=node,
         ) from None
     vendor_command.warn_of_exit_code(context, "remove", ended, f"{name} was removed")
     cluster: ClusterReading = seen["cluster"]

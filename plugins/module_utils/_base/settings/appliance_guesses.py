@@ -360,10 +360,16 @@ GUESSES = (
     ),
     Guess(
         "etcd_member",
-        "`sdkms-cluster remove` also removes the node's etcd member. A member that is left behind still counts towards "
-        "the quorum, so one node failure could stop Kubernetes in a cluster of three.",
-        "`kubeadm reset` removes the member, but `kubectl delete node` does not",
+        "Neither `sdkms-cluster remove` nor a failed join leaves an etcd member behind. Such a member can block the "
+        "next join, or count towards the quorum, so that one node failure stops Kubernetes.",
+        "`kubeadm reset` removes the member, but `kubectl delete node` does not; kubeadm adds it before the node",
         f"an operator, with `etcdctl member list` after {JOINING}",
+    ),
+    Guess(
+        "joining_node",
+        "`sdkms-cluster remove` can remove a node whose database is still joining.",
+        "none; Cassandra's own `decommission` and `removenode` refuse such a node",
+        f"a back-out of {JOINING}",
     ),
     Guess(
         "new_cluster",

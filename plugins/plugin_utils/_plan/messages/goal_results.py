@@ -22,7 +22,7 @@ def build_goal_result(goal: Goal, site: Site) -> SummaryFields:
     if goal.kind == "abort":
         return SummaryFields(result=_describe_abort(goal, site))
     if goal.kind == "back_out":
-        return SummaryFields(result=[_describe_back_out(goal, site)])
+        return SummaryFields(result=[_describe_back_out(goal, site)], next=_list_checks_after_back_out(goal))
     cluster = find_goal_recovery(goal, site)
     if not cluster:
         return SummaryFields()
@@ -49,6 +49,17 @@ def _describe_back_out(goal: Goal, site: Site) -> str:
     members = format_host_names(site.production().members, site)
     state = "is not one of them" if site.cluster_on(goal.host) else "is empty"
     return f"{outcome} Production's members are {members}. {goal.host} {state}."
+
+
+def _list_checks_after_back_out(goal: Goal) -> list[str]:
+    """Return the manual check for an etcd member, which a failed join can leave although no node is listed."""
+    if not goal.done:
+        return []
+    check = (
+        f"Run etcdctl member list on a production node. Remove any member with the address of {goal.host}, because it "
+        "can block the next join or count towards the quorum."
+    )
+    return [check]
 
 
 def _describe_abort(goal: Goal, site: Site) -> list[str]:
