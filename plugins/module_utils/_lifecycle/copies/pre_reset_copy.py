@@ -249,7 +249,9 @@ class DatabaseKeeper:
             )
             if problem is None:
                 return ()
-        return ("the database was not flushed, so its latest writes are in the commit log",)
+        return (
+            "the database was not flushed, so a restore from this copy needs the commit log. No action is needed now",
+        )
 
     def _earlier(self, fingerprint: str) -> list[KeptCopy]:
         """Return the copies that may belong to this cluster, newest first.

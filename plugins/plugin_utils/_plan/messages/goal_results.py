@@ -68,7 +68,7 @@ def _describe_abort(goal: Goal, site: Site) -> list[str]:
         return [f"{outcome} No reachable host holds a restored cluster or a rehearsal cluster."]
     is_empty = goal.host in site.nodes and not site.cluster_on(goal.host)
     state = "is empty" if is_empty else "has no restored cluster"
-    return [f"{outcome} {goal.host} {state}. No reachable host holds a rehearsal cluster."]
+    return [f"{outcome} {goal.host} {state}."]
 
 
 def _build_failover_result(goal: Goal, cluster: Cluster, site: Site) -> SummaryFields:

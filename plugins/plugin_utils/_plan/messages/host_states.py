@@ -153,6 +153,8 @@ def _describe_host_use(kind: str, host: str, site: Site) -> str:
         return "an abandoned recovery of a production cluster that has since been replaced"
     if kind == RECOVERY and is_led:
         return "a restored cluster that the service name points to, not yet approved as production"
+    if kind == RECOVERY and not cluster.restored:
+        return "part of a failover that has not finished its restore"
     if kind == "retired" and not cluster.generation:
         return "a member of another cluster, which is not recorded as having been production"
     if kind == "retired" and is_led:

@@ -92,9 +92,15 @@ def _describe_replacement(goal: Goal, site: Site) -> SummaryFields:
         outcome = f"{broken} has been replaced."
     else:
         outcome = f"{broken} is not a member, and {goal.host} was already a member."
+    # A node that keeps its name may be the same machine, reinstalled.
+    condition = "If you replaced the hardware" if is_still_a_member else f"If {broken} has not been wiped"
+    warning = (
+        f"{condition}, keep the old machine off the network until you have wiped it from its console, or it will "
+        "rejoin the cluster."
+    )
     return SummaryFields(
         result=[f"{outcome} {members}"],
-        warning=["If the old machine is down, wipe it before it is powered on again, or it will rejoin the cluster."],
+        warning=[warning],
         next=[] if is_still_a_member else [f"Remove {broken} from the inventory."],
     )
 

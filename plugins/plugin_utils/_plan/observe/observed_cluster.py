@@ -420,7 +420,8 @@ def _judge_state_without_quorum(
     present = len(responding & expected)
     if is_majority(present, len(expected)):
         return STARTING, "its hosts are responding, but DSM reports no quorum"
-    return NO_MAJORITY, f"only {present} of its {len(expected)} members are responding"
+    verb = "is" if present == 1 else "are"
+    return NO_MAJORITY, f"only {present} of its {len(expected)} members {verb} responding"
 
 
 def _has_marker(report: NodeReport, cluster: str) -> bool:

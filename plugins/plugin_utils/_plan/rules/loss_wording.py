@@ -105,7 +105,9 @@ def _describe_newer_data(restored: Backup, newer: NewerData, node: Node, site: S
     if certain := [backup for backup in newer.lost if backup not in doubtful]:
         newest = max(certain, key=lambda backup: (measure_backup_gap(restored, backup), backup.number))
         gap = format_gap(measure_backup_gap(restored, newest))
-        sentences += [_describe_newest(newest, node, site), f"This loses {gap} {_format_target(restored, site)}"]
+        # The target applies to the gap only if the loss cannot be avoided.
+        measure = "compared with that backup" if newest in newer.left_to_try else _format_target(restored, site)
+        sentences += [_describe_newest(newest, node, site), f"This loses {gap} {measure}"]
         lost = [backup for backup in certain if backup.lost_file]
         if lost and not newest.lost_file:
             sentences.insert(1, describe_lost_backup(lost[-1]))

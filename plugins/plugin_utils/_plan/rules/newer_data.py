@@ -14,7 +14,7 @@ import typing as t
 from ....module_utils._base.output.playbook_commands import HOST, build_command, build_prepare_command, build_rerun
 from ....module_utils._base.parsers.entered_times import TIME_FORM
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
-from ....module_utils._base.problems import OLDER_DATA, Fix, Problem, Way, list_ways
+from ....module_utils._base.problems import OLDER_DATA, Fix, Problem, Way, capitalise, list_ways
 from ..client_gate import (
     ALL_TIME,
     SETTINGS,
@@ -250,21 +250,33 @@ def offer_both_ways(chosen: str, to_newer_data: Fix) -> Fix:
 
     Only the operator knows whether the later data is corrupt.
     """
+    alternative = Way(
+        "alternatively, use newer data, which will bring back any damage that the choice was meant to undo"
+    )
+    steps = list_ways(to_newer_data)
+    if len(steps) == 1:
+        # The summary would number the introduction as a step of its own.
+        alternative = steps[0]._replace(text=f"{alternative.text}. {capitalise(steps[0].text)}")
+        steps = ()
     return [
         "find out why that backup was chosen before you decide",
         Way("to keep that choice and lose all keys created after that backup", build_rerun(dsm_backup_id=chosen)),
-        "alternatively, use newer data, which will bring back any damage that the choice was meant to undo",
-        *list_ways(to_newer_data),
+        alternative,
+        *steps,
     ]
 
 
 def _advise_looking_elsewhere(loss: UnapprovedLoss) -> Fix:
-    advice = (
-        "no newer backup is left to try here. Check whether the old site or a second store has one, or whether "
-        "another DR node can restore one"
-    )
-    if not loss.newer:
-        advice += ". DSM's backup job or the shipping may have stopped before the outage"
+    if loss.newer:
+        advice = (
+            "the newer data cannot be restored here. Check whether the old site or a second store has a usable copy, "
+            "or whether another DR node can restore it"
+        )
+    else:
+        advice = (
+            "this backup has failed the age check. Check whether the old site or a second store has a newer "
+            "backup. DSM's backup job or the shipping may have stopped before the outage"
+        )
     # After a long outage, the newest backup is old although little data was lost. The disaster time shows that.
     is_measured_until_now = loss.age is not None and loss.age.until is None
     if is_measured_until_now:
@@ -329,7 +341,7 @@ def _advise_restore(better: Backup, goal: Goal, host: str, recovery: Cluster, si
     needs_no_id = is_default_choice and better == site.backups[-1]
     if needs_no_id and _is_simple_to_start_over(recovery):
         return remedies.START_OVER
-    return remedies.start_over(f"to wipe {host} and restore that backup", dsm_backup_id=better.name)
+    return remedies.start_over(f"to wipe {host} and restore {better.name}", dsm_backup_id=better.name)
 
 
 def _find_empty_host_for(backup: Backup, site: Site) -> str:

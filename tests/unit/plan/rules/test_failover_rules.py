@@ -595,3 +595,16 @@ def test_a_restore_does_not_stop_if_shipping_would_not_help(
 ) -> None:
     site = with_production(lost(on_dr=on_dr, unshipped=unshipped))
     assert "restore" in steps(FAIL_OVER._replace(choice=choice), site)
+
+
+def test_the_alternative_to_an_earlier_choice_is_one_step_that_names_its_backup() -> None:
+    site = lost(backup(1), backup(3), on_dr=RECOVERED._replace(chosen="before:2026-01-01T02:00:00Z"))
+    (refusal,) = build_plan(OPEN, site).refusals
+    _find_out, _keep, use_newer = refusal.ways
+    assert "damage" in use_newer.text and "id3" in use_newer.text
+    assert use_newer.command.variables["dsm_backup_id"] == "id3"
+
+
+def test_a_loss_that_shipping_avoids_is_not_compared_with_the_target() -> None:
+    (refusal,) = build_plan(OPEN, lost(unshipped=waiting(2), target_data_loss=7200)).refusals
+    assert "1 h" in refusal.message and "target" not in refusal.message
