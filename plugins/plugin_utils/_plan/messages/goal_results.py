@@ -22,7 +22,7 @@ def build_goal_result(goal: Goal, site: Site) -> SummaryFields:
     if goal.kind == "abort":
         return SummaryFields(result=_describe_abort(goal, site))
     if goal.kind == "back_out":
-        return SummaryFields(result=[_describe_back_out(goal, site)])
+        return SummaryFields(result=[_describe_back_out(goal, site)], next=_list_checks_after_back_out(goal))
     cluster = find_goal_recovery(goal, site)
     if not cluster:
         return SummaryFields()
@@ -51,13 +51,24 @@ def _describe_back_out(goal: Goal, site: Site) -> str:
     return f"{outcome} Production's members are {members}. {goal.host} {state}."
 
 
+def _list_checks_after_back_out(goal: Goal) -> list[str]:
+    """Return the manual check for an etcd member, which a failed join can leave although no node is listed."""
+    if not goal.done:
+        return []
+    check = (
+        f"Run etcdctl member list on a production node. Remove any member with the address of {goal.host}, because it "
+        "can block the next join or count towards the quorum."
+    )
+    return [check]
+
+
 def _describe_abort(goal: Goal, site: Site) -> list[str]:
     outcome = "RECOVERY ABORTED." if goal.done else "Nothing to abort."
     if not goal.host:
         return [f"{outcome} No reachable host holds a restored cluster or a rehearsal cluster."]
     is_empty = goal.host in site.nodes and not site.cluster_on(goal.host)
     state = "is empty" if is_empty else "has no restored cluster"
-    return [f"{outcome} {goal.host} {state}. No reachable host holds a rehearsal cluster."]
+    return [f"{outcome} {goal.host} {state}."]
 
 
 def _build_failover_result(goal: Goal, cluster: Cluster, site: Site) -> SummaryFields:

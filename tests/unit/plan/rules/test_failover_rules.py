@@ -10,6 +10,7 @@ import plan_sites
 import pytest
 from plan_sites import warning_of
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import When
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.backup_time import BackupTime
@@ -526,3 +527,84 @@ def test_shipping_without_production_and_without_any_event_leads_to_the_repair_o
     text = told(Goal("ship"), site)
     assert "its event log (ledger.jsonl) is damaged" in text and "verify_backups" in text
     assert refused(accepting(Goal("ship"), "OTHER_STORE"), site) == {"NO_HEALTHY_MEMBER": False}
+
+
+# -- data was deleted or corrupted -------------------------------------------------------------------------------------
+
+LAST_GOOD = BackupChoice(before_time="2026-01-01T04:00:00Z")
+
+
+@plan_sites.cases(
+    "choice on_dr offered",
+    {
+        "the usual command": (BackupChoice(), None, "before:YYYY-MM-DDTHH:MM:SSZ"),
+        "the damage is already restored": (BackupChoice(), RECOVERED, "before:YYYY-MM-DDTHH:MM:SSZ"),
+        "a time is kept": (LAST_GOOD, None, "before:2026-01-01T04:00:00Z"),
+        "an ID is kept": (BackupChoice(content="b1"), None, "id1"),
+    },
+)
+def test_damaged_data_is_restored_from_an_earlier_backup_while_production_runs(
+    choice: BackupChoice, on_dr: Cluster | None, offered: str
+) -> None:
+    (refusal,) = build_plan(OPEN._replace(choice=choice), with_production(lost(on_dr=on_dr))).refusals
+    _stop, if_damaged, power_off, _rerun = refusal.ways
+    assert (if_damaged.condition.when, if_damaged.first) == (When.DATA_DAMAGED, ())
+    assert if_damaged.command.playbook == "fail_over"
+    assert if_damaged.command.variables == {"dsm_confirm": "dr", "dsm_backup_id": offered}
+    assert power_off.condition.when is When.UNUSABLE and "corrupt" not in power_off.condition.text
+
+
+def waiting(hour: int, **more: Any) -> tuple[Backup, ...]:
+    return (backup(hour, **more)._replace(number=0, name="", content=""),)
+
+
+@plan_sites.cases(
+    "goal on_dr",
+    {
+        "the node is empty": (FAIL_OVER, None),
+        "a run has created the cluster": (FAIL_OVER, plan_sites.empty_recovery("dr")),
+        "starting over": (accepting(FAIL_OVER, *NAMED)._replace(start_over=True), RECOVERED),
+    },
+)
+def test_a_restore_to_the_last_good_time_stops_for_a_better_delivery(goal: Goal, on_dr: Cluster | None) -> None:
+    goal, site = goal._replace(choice=LAST_GOOD), with_production(lost(on_dr=on_dr, unshipped=waiting(3)))
+    (refusal,) = build_plan(goal, site).refusals
+    assert (refusal.code, refusal.ways[0].command.playbook) == ("NEWER_BACKUP", "ship_backups")
+    assert "restore" in steps(accepting(goal, refusal.token), site)
+
+
+def test_the_override_before_the_restore_also_answers_the_client_gate() -> None:
+    (refusal,) = build_plan(FAIL_OVER._replace(choice=LAST_GOOD), lost(unshipped=waiting(3))).refusals
+    restored = lost(on_dr=RECOVERED, unshipped=waiting(3))
+    assert refused(OPEN._replace(choice=LAST_GOOD), restored) == {"NEWER_BACKUP": True}
+    assert refused(accepting(OPEN, refusal.token)._replace(choice=LAST_GOOD), restored) == {}
+
+
+@plan_sites.cases(
+    "choice unshipped on_dr",
+    {
+        "the delivery has the damage": (LAST_GOOD, waiting(5), None),
+        "it is older": (LAST_GOOD, waiting(0), None),
+        "it cannot be fetched": (LAST_GOOD, waiting(3, can_be_fetched=False), None),
+        "the restore has begun": (LAST_GOOD, waiting(3), plan_sites.empty_recovery("dr", restoring="b1")),
+        "an ID was chosen": (BackupChoice(content="b1"), waiting(3), None),
+    },
+)
+def test_a_restore_does_not_stop_if_shipping_would_not_help(
+    choice: BackupChoice, unshipped: tuple[Backup, ...], on_dr: Cluster | None
+) -> None:
+    site = with_production(lost(on_dr=on_dr, unshipped=unshipped))
+    assert "restore" in steps(FAIL_OVER._replace(choice=choice), site)
+
+
+def test_the_alternative_to_an_earlier_choice_is_one_step_that_names_its_backup() -> None:
+    site = lost(backup(1), backup(3), on_dr=RECOVERED._replace(chosen="before:2026-01-01T02:00:00Z"))
+    (refusal,) = build_plan(OPEN, site).refusals
+    _find_out, _keep, use_newer = refusal.ways
+    assert "damage" in use_newer.text and "id3" in use_newer.text
+    assert use_newer.command.variables["dsm_backup_id"] == "id3"
+
+
+def test_a_loss_that_shipping_avoids_is_not_compared_with_the_target() -> None:
+    (refusal,) = build_plan(OPEN, lost(unshipped=waiting(2), target_data_loss=7200)).refusals
+    assert "1 h" in refusal.message and "target" not in refusal.message
