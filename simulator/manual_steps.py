@@ -185,7 +185,9 @@ REQUESTS = (
     Request(r"check (the path, )?DSM's backup job", _REPAIR_BACKUP_JOB),
     Request(r"check the backup job", _REPAIR_BACKUP_JOB),
     Request(r"delete the empty backup", _do(failures.delete_empty_backups, "deleted the empty backup")),
-    Request(r"check the path of the source", _do(failures.create_delivery_account, "created the delivery directory")),
+    Request(
+        r"check that this directory exists", _do(failures.create_delivery_account, "created the delivery directory")
+    ),
     Request(r"check dsm_api_key", _ENTER_API_KEY),
     Request(r"dsm_backup its value from before the failover", _do(_deliver_at_home, "entered the home destination")),
     Request(r"set dsm_api_ca", _do(failures.enter_authority, "entered the new CA")),

@@ -414,9 +414,7 @@ _STATUS_REMEDIES = {
     409: "The name is already in use, possibly in a group that this app cannot see. Use another name.",
 }
 _LOGIN_REMEDIES = {
-    401: (
-        "The credential is wrong or belongs to another cluster. The app may also be restricted to other IP addresses."
-    ),
+    401: ("Check that the credential is correct and belongs to this cluster, and that the app allows this IP address."),
     403: (
         "The credential is not allowed to log in. Check that the app or user is enabled and may log in from this "
         "IP address. If so, check the log of any firewall or proxy in front of DSM."

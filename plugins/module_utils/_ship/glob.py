@@ -106,7 +106,7 @@ class Glob:
         is_missing = isinstance(error, (FileNotFoundError, NotADirectoryError))
         path = directory if has_wildcard else posixpath.join(directory, part)
         if directory == self._top and (has_wildcard or not is_missing):
-            remedy = "Check the path of the source, and that the source's user can read it."
+            remedy = "Check that this directory exists on the delivery host, and that the store's login can read it."
             raise Refused(f"{path} cannot be checked: {error.strerror}.", "SOURCE_UNREADABLE", remedy) from None
         if is_missing:
             return []

@@ -30,7 +30,7 @@ _RISKS = {
     UNCHECKED: "a later backup or recovery may fail",
     DELAY: "the run may fail at a later step",
 }
-_RERUN = Way("once the cause is fixed, rerun the playbook", build_rerun())
+_RERUN = Way("if anything has changed, rerun the playbook", build_rerun())
 
 
 def move_fixes_to_steps(fields: SummaryFields, overridden: t.Sequence[str] = ()) -> SummaryFields:

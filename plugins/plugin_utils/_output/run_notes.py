@@ -123,7 +123,8 @@ class RunNotes(RunInvocation):
             if until:
                 lines.append(f"{copy} until {until} in {', '.join(places)}")
             else:
-                lines.append(f"{copy} in {', '.join(places)} until you delete it. It may hold the only copy of a key.")
+                reason = "The run could not confirm that all its keys exist elsewhere."
+                lines.append(f"{copy} in {', '.join(places)} until you delete it. {reason}")
         return [*lines, *dict.fromkeys(self.copies)]
 
     def note_deleted_copy(self, host: str, path: str) -> None:

@@ -22,6 +22,7 @@ from ...module_utils._cluster.log_records import FoldedLog, JoinRecord
 from ...module_utils._cluster.parsers import versions
 from ...module_utils._ship.buckets import bucket_settings
 from ...module_utils._ship.screening.backup_owners import SourceOwnership, build_foreign_sources_reason
+from ...module_utils._store.backups.backup_time import read_id_time
 from ...module_utils._store.backups.suspects import IN_DOUBT
 from .._common.failures import Failure, read_failure
 from .._common.host_access import diagnose_result
@@ -373,6 +374,9 @@ def build_shipment_report(
     shipped = len(backups) - len(new)
     others = f" and {format_count(shipped, 'previously shipped backup')}" if shipped else ""
     outcome = f"Found {format_count(len(new), 'new backup')}{others}.{moved}"
+    if shipped and not new:
+        latest = max((backup["id"] for backup in backups), key=read_id_time)
+        outcome += f" The latest delivery is backup {latest}."
     notices = list(map(Problem.from_dict, returns.get("notices", ())))
     fields = SummaryFields(
         result=[outcome],

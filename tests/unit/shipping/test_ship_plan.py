@@ -349,3 +349,10 @@ def test_many_backups_share_their_lines_and_one_that_differs_stands_out():
         "24 (7 bytes) is stored. dr1 cannot decrypt it.",
         "25 (7 bytes) is stored. dr1 has decrypted it.",
     ]
+
+
+def test_a_shipment_without_new_backups_names_the_last_delivery():
+    ids = ["00000001-20270102T100000Z", "00000002-20270101T100000Z"]
+    backups = [{**BACKUPS[0], "id": one, "already": True} for one in ids]
+    (result,) = ship_plan.build_shipment_report({"backups": backups}, "")["_summary"]["result"]
+    assert result.endswith(f"The latest delivery is backup {ids[0]}.")
