@@ -50,3 +50,12 @@
   tags: [never, recover, redirect]
   roles:
     - kmsops.fortanix_dsm.open_service
+
+# Before clients are served, missing copies of the data cause only a warning.
+- name: Check that every node holds a copy of the data
+  hosts: dsm_spare_nodes
+  serial: 1
+  gather_facts: false
+  tags: [never, recover]
+  roles:
+    - kmsops.fortanix_dsm.expand_cluster

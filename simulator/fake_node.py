@@ -40,8 +40,9 @@ def pods_json(nodes: Mapping[str, str]) -> str:
     return json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
 
 
-def nodetool_status(nodes: Mapping[str, str], datacenter: str = "dc1") -> str:
-    """``nodetool status`` with all nodes up and normal."""
+def nodetool_status(nodes: Mapping[str, str], datacenter: str = "dc1", copies: int | None = None) -> str:
+    """``nodetool status`` with all nodes up and normal. By default, each node holds a copy of the data."""
+    owns = 1.0 if copies is None else min(1.0, copies / len(nodes))
     lines = [
         f"Datacenter: {datacenter}",
         "===============",
@@ -51,7 +52,7 @@ def nodetool_status(nodes: Mapping[str, str], datacenter: str = "dc1") -> str:
     ]
     for address in nodes.values():
         host_id = uuid.uuid5(uuid.NAMESPACE_DNS, address)
-        lines.append(f"UN  {address}  101.5 KiB  16      100.0%            {host_id}  rack1")
+        lines.append(f"UN  {address}  101.5 KiB  16      {owns:<18.1%}{host_id}  rack1")
     return "\n".join(lines) + "\n\n"
 
 

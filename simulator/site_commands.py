@@ -117,7 +117,8 @@ class Commands(module_run.FakeRunner):
         found = ""
         for datacenter in sorted({cluster.datacenters.get(name, "dc1") for name in addresses}):
             here = {name: to for name, to in addresses.items() if cluster.datacenters.get(name, "dc1") == datacenter}
-            found += fake_node.nodetool_status(here, datacenter)
+            copies = cluster.copies.get(datacenter, 0) if cluster.copies else None
+            found += fake_node.nodetool_status(here, datacenter, copies)
         for name, address in addresses.items():
             if not self._world.runs(name, cluster):
                 found = found.replace(f"UN  {address} ", f"DN  {address} ")

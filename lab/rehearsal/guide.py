@@ -70,6 +70,7 @@ class Inventory:
             dsm_backup_now_argv=lab["dsm_backup_now_argv"],
             dsm_api_key="{{ vault_dsm_api_key }}",
             dsm_restore_steps=lab["dsm_restore_steps"],
+            dsm_replication_steps=lab["dsm_replication_steps"],
             dsm_isolation="firewall",
             dsm_rehearsal_allowed=True,
         )

@@ -74,10 +74,7 @@ class WayHomePlan(Plan):
 
     def join(self) -> t.Any:
         """Join the nodes at home. Clients stay where they are."""
-        self.inventory.set(
-            dsm_home_service_steps=self.inventory.build_redirection("dsm_nodes"),
-            dsm_replication_steps=self.inventory.of_the_lab()["dsm_replication_steps"],
-        )
+        self.inventory.set(dsm_home_service_steps=self.inventory.build_redirection("dsm_nodes"))
         self.began = time.monotonic()
         return last(results(self._fail_back(), "cluster_copies"), "copies")["copies"]
 

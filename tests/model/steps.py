@@ -40,6 +40,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.cop
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.restore_rules import check_restore_journal
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.next_observation import (
     choose_canary_address,
+    choose_copies_member,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import ObservedRun
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.task_arguments import (
@@ -102,7 +103,7 @@ class Tasks:
     def attempt(self, what: str, run: ObservedRun, planned: Plan) -> None:
         """Try what later steps need."""
         if what == "copies":
-            self.tried = self.tried._replace(copies=True)
+            self.tried = self.tried._replace(copies=True, copies_of=run.site.nodes[choose_copies_member(run)].cluster)
         elif what == "canary":
             self._canary(run.production()["address"], checked=True)
         elif what == "isolation":
@@ -123,7 +124,7 @@ class Tasks:
         if step.kind.name in CHANGING:
             results = self.tried.canaries.items()
             kept = Table({address: one for address, one in results if not (one["wrote"] and one.get("failed"))})
-            self.tried = self.tried._replace(copies=False, canaries=kept)
+            self.tried = self.tried._replace(copies=False, copies_of="", canaries=kept)
         getattr(self, f"_do_{step.kind.name}")()
 
     # -- one host -----------------------------------------------------------------------------------------------------

@@ -30,3 +30,13 @@
   run_once: true
   vars:
     __dsm_too_small: "{{ ansible_play_hosts_all | kmsops.fortanix_dsm._list_idle_expansion_refusals(hostvars) }}"
+
+- name: Fail if the cluster serves clients with too few copies of the data
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __dsm_too_few_copies }}"
+    accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+  no_log: false
+  when: __dsm_too_few_copies | length > 0
+  run_once: true
+  vars:
+    __dsm_too_few_copies: "{{ ansible_play_hosts_all | kmsops.fortanix_dsm._list_missing_copy_refusals(hostvars) }}"

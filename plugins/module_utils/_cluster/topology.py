@@ -255,5 +255,6 @@ def build_cluster_result(cluster: ClusterReading) -> dict[str, t.Any]:
         "quorum": cluster.count_quorum().as_dict(),
         "state": cluster.count_quorum().state()[0],
         "health": {},
+        "copies": replication.count_copies(cluster),
         "thin_spots": list_weak_spots(cluster),
     }

@@ -69,7 +69,7 @@ def build_refusal_result(
 def build_expansion_failure(
     hosts: t.Collection[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], target: int = 3
 ) -> dict[str, t.Any]:
-    """Explain why the restored cluster has too few nodes or, if it has enough, why a member is still isolated.
+    """Explain why the restored cluster has too few nodes or, if it has enough, why a member is still unfinished.
 
     The result has no reasons if no host reported a problem.
 
@@ -83,7 +83,7 @@ def build_expansion_failure(
     )
     failed = [host for host in hosts if hostvars[host].get("__dsm_expansion_problem")]
     if size >= target:
-        failed = [host for host in failed if _stays_isolated(hostvars[host])]
+        failed = [host for host in failed if _is_unfinished_member(hostvars[host])]
     failures = [read_failure(hostvars[host]["__dsm_expansion_problem"]) for host in failed]
     if failed and 0 < size < target:
         failures.append(_describe_shortfall(size, target, failed))
@@ -109,7 +109,13 @@ def list_idle_expansion_refusals(
     return list(finished[-1]["carry_out_plan"]["around"]["too_small"])
 
 
-def _stays_isolated(variables: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a host's only remaining step is to remove its isolation."""
+def list_missing_copy_refusals(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[Given]:
+    """Return the last finished plan's objections to the number of replicas in the expanded cluster."""
+    finished = [hostvars[host] for host in hosts if hostvars[host].get("expand_cluster_plan")]
+    return list(finished[-1]["carry_out_plan"]["around"]["too_few_copies"]) if finished else []
+
+
+def _is_unfinished_member(variables: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a host's run stopped after its join, with its isolation or the replication unfinished."""
     steps = (variables.get("carry_out_plan") or {}).get("steps") or ()
-    return [step["name"] for step in steps] == ["lift_isolation"]
+    return bool(steps) and all(step["name"] in ("lift_isolation", "raise_copies", "repair") for step in steps)

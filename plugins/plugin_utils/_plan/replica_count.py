@@ -16,6 +16,8 @@ from ...module_utils._cluster import quorum
 
 #: The data centre name for a keyspace that spreads its replicas over all nodes (SimpleStrategy)
 ANYWHERE = "*"
+#: Cassandra's own keyspace for the database logins
+_LOGINS = "system_auth"
 
 
 class Keyspace(t.NamedTuple):
@@ -62,6 +64,21 @@ class ReplicaLayout(t.NamedTuple):
             if named < min(size, quorum.ENOUGH) or (each_node_has_one and node not in keyspace.holders):
                 return True
         return False
+
+    def has_too_few(self, up: frozenset[str]) -> bool:
+        """Return whether a running member lacks its replica, or DSM's data is spread over the nodes too thinly."""
+        wanted = min(len(self.datacenters), quorum.ENOUGH)
+        of_dsm = [keyspace for keyspace in self.keyspaces if keyspace.name != _LOGINS]
+        is_spread_thinly = any(keyspace.named.get(ANYWHERE, wanted) < wanted for keyspace in of_dsm)
+        return is_spread_thinly or any(map(self.lacks, up))
+
+    def choose_next_count(self, datacenter: str) -> int:
+        """Return the next replica count on the way to one replica for each node in a data centre.
+
+        The count grows by one, because two new replicas could form a majority that has not received the data yet.
+        """
+        present = max((keyspace.named.get(datacenter, 0) for keyspace in self._by_datacenter()), default=0)
+        return min(present + 1, len(self.nodes(datacenter)))
 
     def is_empty(self, node: str) -> bool:
         """Return whether a member is missing the data of a keyspace that it should hold in full."""

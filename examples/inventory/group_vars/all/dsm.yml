@@ -28,6 +28,8 @@ dsm_isolation: firewall                # isolate the DR node with its own firewa
 dsm_rehearsal_allowed: true            # allow a working copy of the production keys on the DR node
 
 # For failover
+dsm_replication_steps:                 # the vendor's replication commands
+  - {name: copies, argv: [/opt/site/set-copies, "{datacenter}", "{copies}", "{node}"]}
 dsm_open_service_steps:                # how to redirect clients to the restored cluster
   - tasks: by_hand                     # or nsupdate, haproxy, route53, or your own tasks
 dsm_recovery_backup:                   # the restored cluster's backup settings; nothing is inherited from dsm_backup

@@ -39,6 +39,17 @@ def check_full_replication(cluster: ClusterReading) -> tuple[str, str] | None:
     return None
 
 
+def count_copies(cluster: ClusterReading) -> int | None:
+    """Return how many copies of the data the ring's nodes hold, or None if the database does not report it."""
+    ring = [member.ring for member in cluster.members if member.ring]
+    if ring_shows_shares(cluster):
+        return round(sum(node.owns or 0 for node in ring) / 100)
+    sizes = Counter(node.datacenter for node in ring)
+    sizes[""] = len(ring)
+    keyspaces = (cluster.replication or {}).values()
+    return min((sum(min(count, sizes[place]) for place, count in one.items()) for one in keyspaces), default=None)
+
+
 def _list_missing_copies(cluster: ClusterReading) -> list[str]:
     """Describe each node that holds only part of the data, and each keyspace with too few replicas."""
     settled = [(member.name, member.ring) for member in cluster.members if member.ring and not member.ring.is_changing]

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ..facts.expansion_facts import copies_can_wait, find_cluster_to_replicate, find_expanded_cluster
 from ..facts.goal_facts import find_broken_member, find_move_sides
 from ..facts.new_members import goes_on_without_dsm, list_joined_members, list_starting_members, must_join_again
-from ..facts.site_facts import find_current_recovery, is_starting_recovery, serves_clients, store_knows_members
+from ..facts.site_facts import is_starting_recovery, serves_clients, store_knows_members
 from ..plan_types import Goal, Step
 from ..site import UNACCEPTED, Cluster, Site
 from ..steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
@@ -24,9 +25,10 @@ from .common import lacks_isolation, plan_lifting_isolation, plan_member_record
 def expand_cluster(goal: Goal, site: Site) -> Step | None:
     """Goal: the host has joined the peer's cluster (by default, the restored cluster), or the cluster is big enough.
 
-    If the cluster is serving clients, they can reach the new member like any other.
+    If the cluster is serving clients, they can reach the new member like any other. Every member gets a replica of the
+    data before the next host joins.
     """
-    cluster = site.cluster_on(goal.peer) if goal.peer else find_current_recovery(site)
+    cluster = find_expanded_cluster(goal, site)
     is_served = cluster is not None and serves_clients(cluster, site)
     if goal.only_if_served and not is_served:
         return None
@@ -36,12 +38,41 @@ def expand_cluster(goal: Goal, site: Site) -> Step | None:
         return Step(AWAIT_START, site.hosts_with(cluster.name)[0], cluster=cluster.name)
     is_large_enough = not goal.peer and len(list_joined_members(cluster, site)) >= goal.wanted_size
     if is_large_enough and site.nodes[goal.host].name not in cluster.members:
-        return None
+        return _plan_replication(goal, site)
     return (
         plan_membership(goal.host, goal, cluster, site)
         or _plan_reconnection(goal.host, cluster, site)
         or _plan_announcement(goal, cluster, site)
+        or _plan_replication(goal, site)
     )
+
+
+def _plan_replication(goal: Goal, site: Site) -> Step | None:
+    """Return the next step that gives every member a complete replica.
+
+    If no step can do that, the remaining hosts still join, and ``check_expanded_copies`` reports the missing replicas.
+    """
+    cluster = find_cluster_to_replicate(goal, site)
+    if not cluster:
+        return None
+    is_settled = list_joined_members(cluster, site) == cluster.members and not cluster.changing
+    # Streaming fills only one node. The others may lack rows of the ranges that they have gained.
+    repair = plan_database_repair(goal, cluster) if goal.did(RAISE_COPIES) else None
+    if repair:
+        return repair if is_settled or not copies_can_wait(goal, site) else None
+    copies = cluster.copies
+    # While a member is down, a higher count could leave part of the data without a majority.
+    if not copies or not is_settled or "dsm_replication_steps" in site.unset:
+        return None
+    lacking = [site.nodes[host].name for host in site.hosts_with(cluster.name) if copies.lacks(site.nodes[host].name)]
+    if not lacking:
+        return None
+    own = site.nodes[goal.host].name
+    node = min(lacking, key=lambda name: (not copies.is_empty(name), name != own, name))
+    datacenter = copies.datacenters[node]
+    count = copies.choose_next_count(datacenter)
+    step = Step(RAISE_COPIES, node=node, cluster=cluster.name, datacenter=datacenter, copies=count)
+    return None if step in goal.done else step
 
 
 def _plan_announcement(goal: Goal, cluster: Cluster, site: Site) -> Step | None:

@@ -11,11 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._base.problems import DELAY, Fix, Way
+from ....module_utils._base.problems import DATA_LOSS, DELAY, Fix, Problem, Way
 from ..facts.back_out_facts import is_absent_guest, is_store_unread
+from ..facts.expansion_facts import copies_can_wait, find_cluster_to_replicate
 from ..facts.new_members import list_joined_members
 from ..facts.site_facts import find_current_recovery, serves_clients
-from ..plan_types import Goal, Refusal
+from ..plan_types import Goal, Refusal, join_names
 from ..rules import remedies
 from ..rules.rehearsal_rules import spares_are_seen_empty
 from ..rules.setup_rules import goes_without_backups
@@ -101,6 +102,48 @@ def check_expanded_size(goal: Goal, site: Site) -> list[Refusal]:
     remedy = remedies.EXPAND._replace(text="list enough empty nodes in dsm_spare_nodes, then expand without --limit")
     refusal = Refusal("TOO_FEW_NODES", cluster.name, why, remedy, DELAY)
     return [] if refusal.is_accepted(goal.accept) else [refusal]
+
+
+def check_expanded_copies(goal: Goal, site: Site) -> list[Refusal]:
+    """Return a refusal if an expanded cluster serves clients with too few replicas, unless it has been overridden.
+
+    This check is not part of any plan, because it must not keep another host from joining.
+    """
+    refusal = explain_missing_copies(goal, site)
+    if not refusal or goal.only_checks or copies_can_wait(goal, site) or refusal.is_accepted(goal.accept):
+        return []
+    return [refusal]
+
+
+def warn_of_copies(goal: Goal, site: Site) -> list[Problem]:
+    """Return a warning if an expanded cluster's replicas are unknown, or are too few without failing the run."""
+    cluster = find_cluster_to_replicate(goal, site)
+    if cluster and not cluster.copies:
+        why = "the database did not report whether every node holds a copy of the data"
+        return [Problem("COPIES_UNKNOWN", why, "check that nodetool status KEYSPACE shows 100 % for each node")]
+    missing = explain_missing_copies(goal, site)
+    if not missing or check_expanded_copies(goal, site):
+        return []
+    return [Problem(missing.code, missing.message, missing.ways)]
+
+
+def explain_missing_copies(goal: Goal, site: Site) -> Refusal | None:
+    """Return the problem of an expanded cluster that is known to have too few replicas."""
+    cluster = find_cluster_to_replicate(goal, site)
+    if not cluster or not cluster.copies or not cluster.copies.has_too_few(cluster.up):
+        return None
+    why = (
+        f"the cluster has {len(cluster.members)} nodes, but not every node holds a copy of the data. If one node "
+        "fails, keys may become unavailable and recent writes may be lost"
+    )
+    if "dsm_replication_steps" in site.unset:
+        fix = 'set dsm_replication_steps to the commands in the vendor\'s FAQ "How to perform Cassandra replication"'
+    elif cluster.up != cluster.members:
+        fix = f"start or repair {join_names(cluster.members - cluster.up)}"
+    else:
+        fix = "check that dsm_replication_steps change every keyspace"
+    ways = [Way(fix), remedies.EXPAND._replace(text="then raise the replication")]
+    return Refusal("TOO_FEW_COPIES", cluster.name, why, ways, DATA_LOSS)
 
 
 def _refuse_for_the_store(lack: str, site: Site) -> Refusal:

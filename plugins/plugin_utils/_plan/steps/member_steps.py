@@ -185,9 +185,9 @@ REMOVE = StepKind(
 
 
 def _predict_changed_copies(step: Step, site: Site) -> Site:
-    production = site.clusters[site.production().cluster]
-    copies = production.copies and production.copies.with_copy_count(step.datacenter, step.copies, step.subject)
-    return update_site_cluster(site, production._replace(copies=copies))
+    cluster = site.clusters[step.cluster or site.production().cluster]
+    copies = cluster.copies and cluster.copies.with_copy_count(step.datacenter, step.copies, step.subject)
+    return update_site_cluster(site, cluster._replace(copies=copies))
 
 
 RAISE_COPIES = StepKind(

@@ -67,3 +67,14 @@ def test_copies_are_compared_with_the_nodes_of_each_data_centre(copies: dict[str
     text = recorded("status_three").replace("100.0%", "?     ")
     found = told(cluster(text, replication={"dsm": copies}))
     assert (lacking in found) if lacking else (found == "")
+
+
+def test_the_copies_are_counted_from_the_shares_or_else_from_the_keyspaces() -> None:
+    text = recorded("pod_addresses")
+    assert replication.count_copies(cluster(text)) == 2
+    without_shares = text.replace("Owns (effective)", "Owns")
+    (datacenter,) = {node.datacenter for node in nodetool.parse_ring_status(text)}
+    assert replication.count_copies(cluster(without_shares, replication={})) is None
+    assert replication.count_copies(cluster(without_shares, replication={"a": {"": 5}})) == 3
+    thinnest = {"a": {datacenter: 3}, "b": {datacenter: 1, "lost": 3}}
+    assert replication.count_copies(cluster(without_shares, replication=thinnest)) == 1
