@@ -33,6 +33,8 @@
     - name: Set the backup sections of config.yaml and apply them
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_config
+      vars:
+        __backup_config_tests_login: true
       when: inventory_hostname == __dsm_config_first
 
     - name: Set the same backup sections on the other nodes

@@ -29,7 +29,7 @@ attributes:
     details: Writing a record is not reported as a change.
 options:
   scp:
-    description: The C(scp) section of C(dsm_recovery_backup).
+    description: The C(scp) section of C(dsm_recovery_backup) or, with O(production), of C(dsm_backup).
     type: dict
     default: {}
     suboptions:
@@ -74,6 +74,10 @@ options:
     description: The store's known hosts file.
     type: path
     required: true
+  production:
+    description: Test a new login for production. Only the delivery is tested, and the result is not recorded.
+    type: bool
+    default: false
   drill:
     description:
       - The rehearsal in whose record the test results are saved. If omitted, results that have changed are saved in the
@@ -167,11 +171,29 @@ def record_tries(store: ClusterStore, drill_id: str | None, tries: t.Sequence[De
     return drill
 
 
+def build_store_login(params: Params) -> SshTarget:
+    return SshTarget("", "", key_file=params["key_file"], known_hosts=params["known_hosts"], connect_timeout=15)
+
+
+def run_production_trial(context: ModuleContext) -> ModuleOutcome:
+    params = context.params
+    tries = [] if context.check_mode else [delivery_trial.try_delivery(params["scp"], build_store_login(params), 0)]
+    return ModuleOutcome(
+        False,
+        reasons=[delivery_trial.explain_production_failure(one).as_dict() for one in tries if one.result == FAILED],
+        untried=[delivery_trial.explain_production_obstacle(one) for one in tries if one.result == UNTRIED],
+        doubts=[],
+        scp_doubt="",
+        worked=[f"A test delivery to {one.place} worked." for one in tries if one.result == WORKED],
+        drill={},
+    )
+
+
 def run_delivery_tries(context: ModuleContext, store: ClusterStore | None) -> list[DeliveryTry]:
     params = context.params
     sizes = [(drill.get("backup") or {}).get("bytes") for drill in drill_files.read_drills(store)] if store else []
     needed = next(filter(None, reversed(sizes)), 0)
-    login = SshTarget("", "", key_file=params["key_file"], known_hosts=params["known_hosts"], connect_timeout=15)
+    login = build_store_login(params)
     senders = delivery_trial.inspect_senders(context)
     tries = delivery_trial.try_delivery_and_pulls(params["scp"], params["sources"], login, needed, senders)
     playbook = delivery_tries.REHEARSE if params["drill"] else delivery_tries.CHECK_SETUP
@@ -179,6 +201,8 @@ def run_delivery_tries(context: ModuleContext, store: ClusterStore | None) -> li
 
 
 def run_delivery_trial(context: ModuleContext) -> ModuleOutcome:
+    if context.params["production"]:
+        return run_production_trial(context)
     store = find_store(context.params)
     tries = [] if context.check_mode else run_delivery_tries(context, store)
     failed = [Problem(one.code, one.message, one.ways) for one in tries if one.result == FAILED]
@@ -211,6 +235,7 @@ def main() -> None:
         "ssh_versions": {"type": "dict", "default": {}},
         "key_file": {"type": "path", "required": True, "no_log": False},
         "known_hosts": {"type": "path", "required": True},
+        "production": {"type": "bool", "default": False},
         "drill": {"type": "str"},
     }
     run_module(spec, run_delivery_trial, mutually_exclusive=ONE_NAME)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tests whether a restored cluster could deliver its backups and the store could pull them."""
+"""Tests whether a cluster could deliver its backups and the store could pull them."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from dataclasses import replace
 from .._base import names
 from .._base.errors import DsmError
 from .._base.module import ModuleContext
+from .._base.problems import UNCHECKED, Problem
 from .._drills.delivery_tries import DELIVERY, FAILED, PULL, SCP_DOUBT, UNTRIED, WORKED, DeliveryTry
 from .._lifecycle.backup_config_rules import uses_password
 from .._sftp import password_delivery
@@ -103,6 +104,27 @@ def try_delivery(scp: Known, login: SshTarget, needed: int, senders: Senders = _
         return DeliveryTry(DELIVERY, place, UNTRIED, why, doubt=SCP_DOUBT)
     left = "" if is_removed else f"the account cannot remove the test file {TRIAL_FILE}, which shipping ignores"
     return DeliveryTry(DELIVERY, place, WORKED, left)
+
+
+def explain_production_failure(tried: DeliveryTry) -> Problem:
+    """Return the refusal of a new login for production.
+
+    It can be overridden, because the delivery host may admit the DSM nodes but not the store.
+    """
+    message = (
+        f"the new backup settings were not applied, because a test delivery from the store to {tried.place} failed: "
+        f"{tried.why}"
+    )
+    remedy = (
+        "correct the scp section of dsm_backup, or the account on that host. Override this only if the account "
+        "accepts its password from the DSM nodes but not from the store"
+    )
+    return Problem(tried.code, message, remedy, risk=UNCHECKED)
+
+
+def explain_production_obstacle(tried: DeliveryTry) -> str:
+    """Return why a new login for production could not be tested."""
+    return "the store does not have that host's key yet" if tried.why == _UNKNOWN_KEY else tried.why
 
 
 def _judge_exclusions(place: str, senders: Senders) -> DeliveryTry | None:

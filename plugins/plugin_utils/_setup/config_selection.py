@@ -11,12 +11,15 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._base.output.playbook_commands import build_command
 from ...module_utils._base.output.tables import group_by_key
-from ...module_utils._base.problems import Problem, Problems
+from ...module_utils._base.problems import Problem, Problems, Way
 from ...module_utils._base.reasons import read_failure_reasons
 from .._inventory.checks.setup_check import explain_unreachable_host, merge_host_reasons
 
 Result = t.Mapping[str, t.Any]
+
+_LOGIN_KEYS = ("server_ip", "authmode", "username", "path")
 
 
 def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> list[dict[str, t.Any]]:
@@ -78,6 +81,41 @@ def choose_config_host(found: t.Sequence[Result], hosts: t.Sequence[str]) -> str
         )
 
     return min(read, key=order, default="")
+
+
+def has_new_login(found: Result) -> bool:
+    """Return whether applying a host's file may give the cluster another ``scp`` login for its backups.
+
+    :param found: the host's ``backup_config`` result from check mode, which marks a changed password
+    """
+    if "config" not in found:
+        return False
+    before, after = (_read_scp_section(found[state]["backup"]) for state in ("before", "after"))
+    is_in_effect = found["before"]["applied"] and not found.get("inherited")
+    return bool(after) and (before != after or not is_in_effect)
+
+
+def build_new_login(found: Result, backup: Result) -> dict[str, t.Any]:
+    """Return the login that the file will contain. It lacks the password if only the file has it.
+
+    :param backup: the value of ``dsm_backup``
+    """
+    in_file, given = _read_scp_section(found["after"]["backup"]), _read_scp_section(backup)
+    return {**{key: given.get(key) or in_file.get(key) for key in _LOGIN_KEYS}, "password": given.get("password")}
+
+
+def warn_of_untested_login(tried: Result) -> list[dict[str, t.Any]]:
+    """Return a warning unless the ``delivery_trial`` module has tested the new login."""
+    if tried.get("worked") or tried.get("reasons"):
+        return []
+    why = "; ".join(tried.get("untried") or ()) or "the test did not run on the backup store"
+    check = Way("check that a backup arrives", build_command("ship_backups", dsm_backup_now="true"))
+    return [Problem("", f"The new delivery login was not tested: {why}", check).as_dict()]
+
+
+def _read_scp_section(backup: Result | None) -> Result:
+    scp = (backup or {}).get("scp")
+    return scp if isinstance(scp, t.Mapping) else {}
 
 
 def _changes_backup_sections(result: Result) -> bool:

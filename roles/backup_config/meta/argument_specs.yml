@@ -15,6 +15,10 @@ argument_specs:
       - 'C(dsm_config_path): The path of the C(config.yaml) that was used to create the cluster.'
       - 'C(dsm_audit_backup): The C(auditBackup) section of C(config.yaml), in the same format as C(dsm_backup).'
       - 'C(dsm_backup_exclude): File names to ignore on the delivery hosts.'
+      - 'C(dsm_store_path): The backup store''s directory.'
+      - 'C(dsm_store_python): A Python interpreter on the backup store that has paramiko installed.'
+      - 'C(dsm_store_key_file): The SSH private key that the backup store uses to pull backups.'
+      - 'C(dsm_store_known_hosts): The known hosts file that contains the delivery hosts'' SSH keys.'
       - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
     version_added: 0.1.0
     author:

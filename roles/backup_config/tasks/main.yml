@@ -27,6 +27,10 @@
     - name: Run the preflight checks
       ansible.builtin.import_tasks: check.yml
 
+    - name: Test the delivery login if it is new
+      ansible.builtin.include_tasks: try_login.yml
+      when: __backup_config_tests_login | bool and not __dsm_call.is_preview
+
     - name: Set the backup sections of config.yaml and apply them
       kmsops.fortanix_dsm.backup_config:
         path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"

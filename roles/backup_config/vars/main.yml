@@ -15,3 +15,5 @@ __backup_config_nodes: "{{ 'nodes' | kmsops.fortanix_dsm._site if inventory_host
 __backup_config_hosts: "{{ ansible_play_batch | kmsops.fortanix_dsm._list_calling_hosts }}"
 __backup_config_is_first: "{{ not 'backup_config' | kmsops.fortanix_dsm._is_called_directly or inventory_hostname == __backup_config_hosts | first }}"
 __backup_config_applies: "{{ 'backup_config_apply' | kmsops.fortanix_dsm._option(__backup_config_is_first) }}"
+# A failover must not wait for the test. It takes a backup with the new settings instead.
+__backup_config_tests_login: "{{ 'backup_config' | kmsops.fortanix_dsm._is_called_directly }}"
