@@ -52,6 +52,13 @@ class BackendServer(t.TypedDict):
     name: str
 
 
+class SwitchFindings(RedirectFindings):
+    """The findings of a real switch."""
+
+    #: what the operator must do afterwards, for the summary's next steps
+    steps: list[str]
+
+
 class SwitchPlan(t.TypedDict):
     """The servers to change. Both lists are empty in a trial or if there is a problem."""
 
@@ -147,7 +154,7 @@ def plan_server_switch(results: t.Sequence[Data], step: Data) -> SwitchPlan:
     ]
     return SwitchPlan(
         problem="",
-        findings=RedirectFindings(warnings=warnings, untried=[], ttl=0),
+        findings=SwitchFindings(warnings=warnings, untried=[], ttl=0, steps=_list_steps_to_persist(balancers, step)),
         enable=[server for balancer in balancers for server in balancer.servers(balancer.enable)],
         disable=[server for balancer in balancers for server in balancer.servers(balancer.disable)],
     )
@@ -513,11 +520,29 @@ def _warn_of_unreachable(lost: list[str], step: Data) -> list[Data]:
     return [warning] if lost else []
 
 
+def _is_undone_by_reload(balancer: _Balancer) -> bool:
+    """Return whether the configuration file disables a new server or enables an old one."""
+    loses_new = any(row.state & _DISABLED_IN_FILE for row in balancer.enable)
+    gets_old = any(not row.state & _DISABLED_IN_FILE for row in balancer.disable)
+    return loses_new or gets_old
+
+
+def _list_steps_to_persist(balancers: t.Iterable[_Balancer], step: Data) -> list[str]:
+    """Return the step that makes the switch survive a reload.
+
+    It names no servers, so that a run that adds several nodes lists it only once.
+    """
+    hosts = ", ".join(balancer.name for balancer in balancers if _is_undone_by_reload(balancer))
+    text = (
+        f"Make the switch permanent before HAProxy is reloaded. In its configuration on {hosts}, remove 'disabled' "
+        f"from the serving cluster's nodes in {', '.join(_list_backends(step))}, and add it to the other servers there."
+    )
+    return [text] if hosts else []
+
+
 def _warn_of_reload(balancers: t.Iterable[_Balancer]) -> list[Data]:
     def kept_if_the_file_differs(balancer: _Balancer) -> list[str]:
-        loses_new = any(row.state & _DISABLED_IN_FILE for row in balancer.enable)
-        gets_old = any(not row.state & _DISABLED_IN_FILE for row in balancer.disable)
-        return [row.path for row in balancer.enable] if loses_new or gets_old else []
+        return [row.path for row in balancer.enable] if _is_undone_by_reload(balancer) else []
 
     return [
         build_finding(

@@ -143,6 +143,7 @@ def test_clients_move_on_each_balancer_and_a_lost_one_gets_a_warning(site: Site)
     assert site.enabled() == [["dsm/standby", "web/old1", "kmip/standby"]] * 2
     assert "HAProxy on lb1, lb2 also lists the nodes in web, which this step does not switch" in played.output
     assert "HAProxy on lb1, lb2 will undo the switch" in played.output
+    assert "Make the switch permanent" in played.output
     assert "sudo ss -tnp 'dst 127.0.0.11 or dst 127.0.0.12 or dst 127.0.0.22'" in played.output
     assert "HAProxy on lost is unreachable and was not switched" in played.output
     site.listeners["standby"].settimeout(30)

@@ -283,3 +283,14 @@ def test_a_name_keeps_an_address_and_leads_to_one_cluster_if_it_can(existing, ad
 def test_a_silent_balancer_does_not_get_the_whole_wait(attempts: int, is_given_up: bool) -> None:
     enabled = switching("new", "UP 1/3")
     assert haproxy.has_checked_servers({"rc": 1, "attempts": attempts}, "lb1", enabled) == is_given_up
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "trial", "is_listed"),
+    [(0, 5, False, True), (5, 5, False, True), (0, 0, False, True), (5, 0, False, False), (0, 5, True, False)],
+    ids=["both differ", "new is disabled", "old is enabled", "the file agrees", "trial"],
+)
+def test_a_switch_that_a_reload_would_undo_has_a_next_step(old: int, new: int, trial: bool, is_listed: bool) -> None:
+    answer = balancer(server("old", OLD["address"], state=old), server("new", DR1["address"], state=new))
+    findings: Any = haproxy.plan_server_switch([answer], step(backend="dsm", trial=trial))["findings"]
+    assert len(findings.get("steps", ())) == is_listed

@@ -131,3 +131,15 @@
           ansible.builtin.fail:
             msg: "{{ __carry_out_unswitched }} {{ __carry_out_withdrawn | kmsops.fortanix_dsm._describe_withdrawal }}"
           no_log: false
+
+    # The summary keeps only a task's last message, so that message includes every step's entry.
+    - name: Show how to make the switch permanent
+      kmsops.fortanix_dsm.show:
+        next: "{{ __carry_out_persisting_steps }}"
+        # With these two options, the entry stays in the summary after later plans and after a failure.
+        is_lasting: true
+        severity: caution
+      no_log: false
+      when: __carry_out_persisting_steps | length > 0
+      vars:
+        __carry_out_persisting_steps: "{{ __carry_out_findings.values() | map(attribute='steps', default=[]) | flatten | unique | list }}"
