@@ -85,6 +85,7 @@ FILLED_IN: dict[str, Any] = {
     "dsm_backup_now_argv": ["backup-now"],
     "dsm_api_key": "{{ vault_dsm_api_key }}",
     "dsm_restore_steps": [{"name": "restore", "argv": ["restore", "{archive}"], "key_error": "SEALED"}],
+    "dsm_replication_steps": [{"name": "copies", "argv": ["set-copies", "{datacenter}", "{copies}", "{node}"]}],
     "dsm_isolation": "firewall",
     "dsm_rehearsal_allowed": True,
     "dsm_open_service_steps": [{"name": "switch DNS", "argv": ["lead", "{{ dsm_address }}"]}],

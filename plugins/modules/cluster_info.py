@@ -135,6 +135,9 @@ cluster:
           is the type of failure (for example V(tls)), C(why) is the cause (for example the certificate's expiry date)
           and C(remedy) is the fix.
       type: dict
+    copies:
+      description: The number of copies of the data, or null if the database does not report it.
+      type: int
     thin_spots:
       description: Weak points of the cluster, each with C(code) and C(message).
       type: list

@@ -118,7 +118,8 @@ def _fail_over(workspace: Workspace) -> PracticeSite:
 # -- the first day ----------------------------------------------------------------------------------------------------
 
 _SPARES = " and ".join(f"{name} ({OUT_OF_REGION[name]})" for name in SPARE_NODES)
-_SUPPORT_SAYS = {name: value for name, value in FILLED_IN.items() if name.endswith(("_argv", "_restore_steps"))}
+_VENDOR_COMMANDS = ("_argv", "_restore_steps", "_replication_steps")
+_SUPPORT_SAYS = {name: value for name, value in FILLED_IN.items() if name.endswith(_VENDOR_COMMANDS)}
 
 
 def _write_variables(variables: dict[str, object]) -> str:

@@ -63,6 +63,7 @@ class Tried(NamedTuple):
 
     canaries: Table[Table[Any]] = Table()  # the last result for each address
     copies: bool = False  # the database was asked since the last change of a cluster
+    copies_of: str = ""  # the cluster whose database that was, by default production
     this_run: RunIdentity = NO_RUN
     isolations: tuple[str, ...] = ()  # hosts that have tried to reach production
     disaster_at: str = ""  # as the command has it
@@ -114,7 +115,7 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
     )
     if tried.copies:
         production = observation(world, store, tried._replace(copies=False)).site.production().cluster
-        reports["cluster_copies"] = {"": cluster_copies(world, production)}
+        reports["cluster_copies"] = {"": cluster_copies(world, tried.copies_of or production)}
     return Observation(
         hosts, reports, build_observed_site(hosts, reports, store, world.unset, times, (), tried.this_run)
     )

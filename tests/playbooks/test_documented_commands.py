@@ -85,6 +85,7 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
     assert set(filled) == {
         "dsm_backup",
         "dsm_open_service_steps",
+        "dsm_replication_steps",
         *variables.NEEDED["a DR node"],
         *variables.NEEDED["a rehearsal"],
     }

@@ -128,8 +128,9 @@ def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: GuideSite) -> No
     replaced.variables.update(RELEASES)
     replaced.let_delivery_host_survive()
     replaced.world.decommissions = replaced.world.virtual_address = True
-    stopped = replaced.play("fail_back", **HOME, **WHOLE)
-    assert stopped.codes == {"TEMPLATE_MISSING"} and "Cassandra replication" in stopped.output, stopped.output
+    stopped = replaced.play("fail_back", **HOME, **WHOLE, dsm_replication_steps=[])
+    assert stopped.codes == {"NOT_ALL_DATA", "TEMPLATE_MISSING"}, stopped.output
+    assert "Cassandra replication" in stopped.output
     assert members(replaced)[0] == "dr1" and replaced.write("meanwhile")
     played = replaced.play("fail_back", **HOME, **WHOLE, dsm_replication_steps=STEPS)
     assert played.code == 0 and members(replaced) == list(NODES), played.output

@@ -19,6 +19,7 @@ from ...module_utils._drills import delivery_tries
 from ...module_utils._drills.delivery_tries import FAILED, UNTRIED, WORKED
 from ...module_utils._drills.rehearsal_scope import EXPAND
 from ...module_utils._store.drill_kinds import is_rehearsal
+from .checks.production import count_settled_members
 from .checks.redirection import check_redirection
 from .checks.transfers import list_delivery_places
 from .findings import UNKNOWN, Finding
@@ -61,7 +62,15 @@ def list_failover_needs(known: ReadinessInput) -> list[FailoverNeed]:
         *_assess_backup_transfers(known),
         *(need for host in known.standby if host.role == "spare" for need in _assess_spare_node(known, host)),
         _assess_join(known, dr_nodes),
+        *_assess_copies(known),
     ]
+
+
+def _assess_copies(known: ReadinessInput) -> t.Iterator[FailoverNeed]:
+    """Yield an entry if production does not report its copies. A known number is judged by ``check_copies``."""
+    if count_settled_members(known) > 1 and known.production.get("copies") is None:
+        note = "The database does not report it. nodetool status KEYSPACE must show 100 % for each node."
+        yield FailoverNeed("The number of copies of production's data", UNTRIED, note, None, "production's replication")
 
 
 def _assess_store(known: ReadinessInput) -> FailoverNeed:

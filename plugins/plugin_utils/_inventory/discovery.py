@@ -443,10 +443,17 @@ def format_variables_file(
             if name not in _RECOVERY_VARIABLES:
                 state = "set already" if name in set_already else f"UNKNOWN, {variables.describe_variable(name)}"
                 lines.append(f"# {name}: {state}")
+    lines += ["", *_format_replication_variable(set_already)]
     lines += ["", *_format_recovery_variables(found, set_already)]
     schedule = (found.backup or {}).get("cron_schedule")
     lines += ["", *safe_settings.format_safe_settings(schedule, set_already, found.service_name)]
     return "\n".join(lines) + "\n"
+
+
+def _format_replication_variable(set_already: t.Container[str]) -> list[str]:
+    name = "dsm_replication_steps"
+    state = "set already" if name in set_already else "UNKNOWN, the commands that raise the database replication"
+    return ["# For adding nodes, unless DSM adjusts its replication (docs/reference/moves.md):", f"# {name}: {state}"]
 
 
 def _format_login_variables(connection: Result) -> list[str]:

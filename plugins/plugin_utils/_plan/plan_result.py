@@ -22,7 +22,7 @@ from .facts.command_hosts import list_silent_command_hosts
 from .facts.member_serials import list_member_serials
 from .facts.new_members import list_joined_members
 from .facts.site_facts import find_current_recovery, list_running_clusters
-from .goals.result_rules import check_expanded_size
+from .goals.result_rules import check_expanded_copies, check_expanded_size, warn_of_copies
 from .messages import kept_copies_report, move_wording, plan_wording
 from .messages.host_states import build_host_state
 from .messages.plan_summary import build_plan_summary
@@ -100,6 +100,8 @@ def build_plan_result(params: Result, seen: PlannerInput) -> Data:
             **_list_files_to_remove(run, planned, seen.today),
             "too_small": [_serialize_refusal(refusal, seen.today) for refusal in check_expanded_size(goal, site)],
             "leftovers": _list_rehearsal_leftovers(run, seen, planned),
+            "too_few_copies": [_serialize_refusal(one, seen.today) for one in check_expanded_copies(goal, site)],
+            "copy_warnings": [warning.as_dict() for warning in warn_of_copies(goal, site)],
         },
         "previous": params["after"],
         "progress": after.step,
@@ -158,6 +160,7 @@ def _build_observed_values(run: ObservedRun, planned: Plan) -> Data:
         "running": list_running_clusters(run.site),
         "nodes": {node.name: _describe_machine(node) for node in run.site.nodes.values()},
         "machines": {name: list_member_serials(name, run.site) for name in run.site.clusters},
+        "copies_member": next_observation.choose_copies_member(run),
         "clients_were_seen": not run.site.service_is_assumed,
         "canary_address": next_observation.choose_canary_address(run, planned),
         "service_was_silent": next_observation.service_was_silent(run, planned),

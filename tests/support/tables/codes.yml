@@ -65,7 +65,7 @@ Plans:
     The store is unreachable or unreadable, so the playbook cannot check whether it holds a newer backup,
     or a damaged `store.json` cannot be rebuilt.
   STRANDED_MEMBER: The node is a production member that is cut off from the other members. It may hold the last copy of production's data.
-  TOO_FEW_COPIES: A database keyspace has too few replicas to serve clients, or would have too few after this step.
+  TOO_FEW_COPIES: A database keyspace has too few replicas, or would have too few after this step.
   TOO_MANY_TRIES: The node could not decrypt any of the backups that were tried, and the `dsm_tries` limit has been reached.
   WRITES_MISSING: A former production cluster or a restored cluster has no up-to-date final backup, so the latest data that clients wrote to it would be lost.
 
@@ -484,7 +484,7 @@ The API, the canary and the probe:
 Readiness and evidence:
   DATA_LOSS: Reports how much data a recovery would lose, compared with the RPO target.
   HISTORY_REACH: Reports how far back in time the stored backups go.
-  DELIVERY_FAILED: A restored cluster could not deliver its backups to `dsm_recovery_backup`.
+  DELIVERY_FAILED: A test delivery to `dsm_recovery_backup`, or with a new login in `dsm_backup`, failed.
   DRILL_FAILED: The last rehearsal or recovery did not pass.
   EVIDENCE_DAMAGED: A signature was altered.
   EVIDENCE_FOREIGN: A signature does not belong to this cluster's event log.

@@ -66,7 +66,7 @@ sections:
          dsm_isolate_host, dsm_open_service_steps]
     configure_backup:
       does: >-
-        Sets DSM's backup schedule and destination, after comparing `config.yaml` on all nodes. See
+        Sets DSM's backup schedule and destination, after comparing `config.yaml` on all nodes and testing any new login. See
         [First day](../first-day.md).
       changes:
         production: >-
@@ -277,9 +277,11 @@ sections:
         spare nodes, other DR nodes: >-
           **Wipes** any leftover cluster. Joins the nodes to the restored
           cluster, and isolates them if that cluster is isolated.
+        restored cluster: Raises the replication if necessary.
         DNS, load balancer: If clients are being served, runs your task files to add each new node.
       variables:
-        [dsm_join_extra_args, dsm_isolation, dsm_isolation_allow, dsm_isolate_argv, dsm_unisolate_argv,
+        [dsm_replication_steps,
+         dsm_join_extra_args, dsm_isolation, dsm_isolation_allow, dsm_isolate_argv, dsm_unisolate_argv,
          dsm_isolate_host, dsm_open_service_steps, dsm_attested_by, dsm_keep_wiped_days]
     abort_recovery:
       does: >-

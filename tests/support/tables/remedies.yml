@@ -237,7 +237,7 @@ Other refusals and errors:
     Run `verify_backups`, and then `ship_backups`, which fetches the backup again if the delivery host still has it.
   DAMAGED: Repair the backup from the [second store](../options/second-store.md), or restore another backup.
   DELIVERY_FAILED: >-
-    Fix [the reported problem](readiness.md#the-destination-of-a-restored-cluster), then run `check_setup`.
+    Fix [the reported problem](readiness.md#the-destination-of-a-restored-cluster), then run `check_setup` or `configure_backup`.
   HEARTBEAT_FAILED: Check `dsm_heartbeat_url` and [the jobs' proxy settings](schedule.md#a-proxy).
   HOST_UNREACHABLE: >-
     Repair the connection. If the host that runs your commands has been lost, specify another host in

@@ -40,7 +40,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.unreadable_variables import OPEN_THE_VAULT
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts import node_regions
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.result_rules import check_expanded_size
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.goals.result_rules import (
+    check_expanded_copies,
+    check_expanded_size,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import host_states
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.node_configs import NodeConfigs
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.notes.plan_notes import warn_of_accepted_wipes
@@ -711,6 +714,9 @@ def test_each_line_that_refuses_has_a_row() -> None:
     with refusal_places.trace_refusals() as traced:
         takeover = host_states._plan_takeover(Goal("status", "p1"), running(), "p1")
         assert check_expanded_size(Goal("expand", "d1"), lost(recovery()))
+        thin = lost(recovery("d1 n1", copies=copies("d1 n1", "d1", 1)))
+        # No client uses this cluster, so the refusal is only a warning.
+        assert not check_expanded_copies(Goal("expand", "d1"), thin)
         rejected = host_states._plan_takeover(Goal("status", "d1"), running(canary_problems=reported("API")), "d1")
     assert [reason["code"] for reason in rejected["reasons"]] == ["CANARY_NOT_PROVED"]
     assert [reason["code"] for reason in takeover["reasons"]] == ["NODE_IN_USE"]

@@ -21,7 +21,7 @@ STORIES = {
     "backup_ship": ("backup of a1", "ship"),
     "dr_node": ("prepare d1",),
     "dr_restore": RESTORED,
-    "expand_cluster": (*RESTORED, "expand s1 with d1"),
+    "expand_cluster": ("this DSM leaves replication as it is", *RESTORED, "expand s1 with d1"),
     "open_service": (*RESTORED, "open d1 accepting IS_IT_OFF:c1"),
     "rehearsal": ("prepare d1", "rehearse d1"),
     "replace_node": ("prepare d1", "a3 dies", "replace a3 by s1"),

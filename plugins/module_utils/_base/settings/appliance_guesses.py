@@ -356,7 +356,7 @@ GUESSES = (
         "Nodes accept labels, even without a prefix. The data centre label is set before the database starts.",
         'the article "Data Center Labeling"; Kubernetes recommends a prefix but does not enforce it',
         JOINING,
-        "`dsm_replication_steps` for moves",
+        "`dsm_replication_steps`",
     ),
     Guess(
         "etcd_member",

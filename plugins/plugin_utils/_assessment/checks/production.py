@@ -9,10 +9,13 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._base.harm import Harm
+from ....module_utils._base.output.formatting import format_count
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.parsers.entered_times import check_rotation_time, parse_zoned_time
 from ....module_utils._base.parsers.json_documents import format_utc_time, parse_utc_time
 from ....module_utils._base.problems import Way
+from ....module_utils._cluster.database.replication import REMEDIES
+from ....module_utils._cluster.quorum import ENOUGH
 from ..._plan.next_steps.work import MEMBERSHIP_CHANGES, NODES_DOWN, Kind
 from ..findings import BAD, UNKNOWN, Assurance, Evidence, Fact, Facts, Finding, adopt_problem
 from ..readiness_input import ReadinessInput, Result
@@ -46,6 +49,25 @@ def check_members(known: ReadinessInput) -> Facts:
         same_as=known.find_site_problem(Kind.MEMBER_DOWN) if down else None,
         resolved_by=known.find_site_problem(*NODES_DOWN, *MEMBERSHIP_CHANGES),
     )
+
+
+def count_settled_members(known: ReadinessInput) -> int:
+    """Return the number of permanent members that are neither joining nor leaving the database ring."""
+    in_ring = [member for member in known.production.get("nodes") or () if member.get("ring") in ("UN", "DN")]
+    return sum(not member.get("guest") for member in in_ring)
+
+
+def check_copies(known: ReadinessInput) -> Facts:
+    """Report a production cluster whose data survives fewer failures than its size suggests."""
+    copies, size = known.production.get("copies"), count_settled_members(known)
+    if copies is None or copies >= min(size, ENOUGH):
+        return
+    message = (
+        f"production's {size} nodes hold only {format_count(copies, 'copy', 'copies')} of the data: if one node "
+        "fails, keys may become unavailable and recent writes may be lost"
+    )
+    unfinished = known.find_site_problem(*MEMBERSHIP_CHANGES)
+    yield Finding("TOO_FEW_COPIES", Harm.TOO_FEW_NODES, message, REMEDIES["NOT_ALL_DATA"], resolved_by=unfinished)
 
 
 def check_settings(known: ReadinessInput) -> Facts:
@@ -147,4 +169,4 @@ def check_recovery_kit(known: ReadinessInput) -> Facts:
     yield Finding("RECOVERY_KIT_OLD", Harm.CHORE, message, build, evidence=Evidence(since=since))
 
 
-CHECKS = (check_secrets, check_settings, check_members, check_recovery_kit)
+CHECKS = (check_secrets, check_settings, check_members, check_copies, check_recovery_kit)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..facts.expansion_facts import find_cluster_to_replicate
 from ..facts.goal_facts import explain_wipe_token, is_given_up, needs_no_check_of_use
 from ..observe.host_reports import list_reported_endpoints
 from ..plan_types import ObservationScope, Plan, Step, StepKind
@@ -136,6 +137,8 @@ def find_unchecked_join(run: ObservedRun, planned: Plan) -> Step | None:
 
 def _copies_are_needed(run: ObservedRun, planned: Plan) -> bool:
     """Return whether the replica layout must be read, as for a move or before a running member is removed."""
+    if run.goal.kind == "expand":
+        return _expansion_needs_copies(run, planned)
     if run.reports.get("cluster_copies"):
         return False
     first = planned.steps[0] if planned.steps else None
@@ -143,6 +146,21 @@ def _copies_are_needed(run: ObservedRun, planned: Plan) -> bool:
         first is not None and first.kind is REMOVE and first.node in run.site.clusters[first.cluster].up
     )
     return (running_member_leaves or run.goal.traits.exchanges_members) and bool(run.production()["member"])
+
+
+def _expansion_needs_copies(run: ObservedRun, planned: Plan) -> bool:
+    """Return whether an expansion has finished its other steps, and has not yet tried to read the replica layout."""
+    cluster = find_cluster_to_replicate(run.goal, run.site)
+    if not cluster or planned.steps or planned.refusals or "copies" in run.given.tried:
+        return False
+    answer = run.reports.get("cluster_copies", {}).get("", {}).get("copies") or {}
+    return answer.get("cluster") != cluster.name and bool(choose_copies_member(run))
+
+
+def choose_copies_member(run: ObservedRun) -> str:
+    """Return the member on which the ``copies`` probe reads the replica layout, or ""."""
+    cluster = find_cluster_to_replicate(run.goal, run.site)
+    return run.healthy_member(run.site.hosts_with(cluster.name)) if cluster else run.production()["member"]
 
 
 def _canary_will_be_written(run: ObservedRun, planned: Plan) -> bool:

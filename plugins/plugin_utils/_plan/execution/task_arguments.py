@@ -12,6 +12,7 @@ from ....module_utils._base.settings.appliance import ASSUMED
 from ..client_gate import list_newer_backups
 from ..facts import last_copies
 from ..facts.client_facts import is_seen_to_serve, never_had_clients
+from ..facts.expansion_facts import copies_can_wait
 from ..facts.goal_facts import find_move_sides, is_said_not_to_decrypt
 from ..facts.member_serials import list_member_serials
 from ..facts.new_members import is_half_joined
@@ -31,7 +32,7 @@ from ..plan_types import Goal, Step, StepKind
 from ..rules.newer_data import check_rehearsal_fallback
 from ..site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Site, Stage
 from ..steps.host_steps import DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION, RESET
-from ..steps.member_steps import AWAIT_PODS, JOIN, REMOVE
+from ..steps.member_steps import AWAIT_PODS, JOIN, LOWER_COPIES, RAISE_COPIES, REMOVE, REPAIR
 from ..steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from ..steps.service_steps import ACCEPT, ANNOUNCE, ENABLE_BACKUPS, REDIRECT
 from ..steps.store_steps import CATCH_UP, RECORD_DEPARTURE, RECORD_JOIN, RECORD_MEMBERS, RECORD_MOVE, TAKE_LAST_BACKUP
@@ -166,6 +167,10 @@ def _build_removal_arguments(run: ObservedRun, step: Step) -> Data:
         # DSM does not work on the host, so nothing shows that it has received the master key.
         found["machine"] = f"former {step.node}"
     return found
+
+
+def _build_replication_arguments(run: ObservedRun, _step: Step) -> Data:
+    return {"may_fail": copies_can_wait(run.goal, run.site)}
 
 
 def _build_join_arguments(run: ObservedRun, _step: Step) -> Data:
@@ -567,6 +572,9 @@ def _build_missed_approval_events(run: ObservedRun, step: Step, cluster: Cluster
 _OF_KIND: dict[StepKind, t.Callable[[ObservedRun, Step], Data]] = {
     AWAIT_PODS: _build_waiting_arguments,
     REMOVE: _build_removal_arguments,
+    RAISE_COPIES: _build_replication_arguments,
+    LOWER_COPIES: _build_replication_arguments,
+    REPAIR: _build_replication_arguments,
     RECORD_MEMBERS: _build_member_record_arguments,
     RECORD_JOIN: build_join_record_arguments,
     RECORD_DEPARTURE: build_departure_record_arguments,

@@ -12,6 +12,7 @@ from __future__ import annotations
 from ....module_utils._base.output.formatting import format_count
 from ..._common.summary_fields import CAUTION, SummaryFields
 from ..facts.site_facts import find_current_recovery
+from ..goals.result_rules import warn_of_copies
 from ..plan_types import Goal
 from ..site import Cluster, Site, Stage
 from .active_cluster import format_host_names
@@ -27,8 +28,7 @@ def build_goal_result(goal: Goal, site: Site) -> SummaryFields:
     if not cluster:
         return SummaryFields()
     if goal.kind == "expand":
-        size = format_count(len(cluster.up), "node")
-        return SummaryFields(result=[f"The cluster has {size}: {format_host_names(cluster.up, site)}."])
+        return _build_expansion_result(goal, cluster, site)
     if goal.kind == "open":
         return _build_failover_result(goal, cluster, site)
     if cluster.stage is not Stage.RESTORED:
@@ -42,6 +42,13 @@ def find_goal_recovery(goal: Goal, site: Site) -> Cluster | None:
     if goal.traits.is_failover:
         return site.cluster_on(goal.host)
     return find_current_recovery(site) if goal.kind == "expand" and not goal.peer else None
+
+
+def _build_expansion_result(goal: Goal, cluster: Cluster, site: Site) -> SummaryFields:
+    """Return the cluster's size, and any doubt about its replicas that does not fail the run."""
+    size = format_count(len(cluster.up), "node")
+    result = f"The cluster has {size}: {format_host_names(cluster.up, site)}."
+    return SummaryFields(result=[result], warning=warn_of_copies(goal, site))
 
 
 def _describe_back_out(goal: Goal, site: Site) -> str:

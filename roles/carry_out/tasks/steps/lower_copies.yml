@@ -8,4 +8,14 @@
     datacenter: "{{ __carry_out_step.copies_in | string }}"
     copies: "{{ __carry_out_step.copies }}"
   delegate_to: "{{ __carry_out_step.host }}"
+  register: __carry_out_replicated
+  failed_when:
+    - __carry_out_replicated is failed
+    - not __carry_out_step.may_fail
   vars: {__dsm_node_options: true}
+
+- name: Report a failure that must not delay client redirection
+  kmsops.fortanix_dsm.show:
+    warning: "{{ __carry_out_replicated.msg }}"
+  no_log: false
+  when: __carry_out_replicated.copies is not defined
