@@ -41,7 +41,7 @@ class RoleCall:
         return not self.is_withdrawn and not self.is_preview
 
     def after_refusal(self) -> RoleCall:
-        return replace(self, is_withdrawn=True, step="")
+        return replace(self, is_withdrawn=True)
 
     def after_plan(self, step: str, begins_clean_up: bool) -> RoleCall:
         """Return the call with the permission that a new plan gives.

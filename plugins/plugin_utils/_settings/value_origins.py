@@ -153,6 +153,7 @@ def _read_playbook_variables(manager: t.Any, task: t.Any) -> Variables:
 def hide_inventory_decisions(hostvars: t.Any, host: str) -> Variables:
     """Return a host's variables, without the decisions that come from the inventory."""
     known: Variables = hostvars[host]
+    # The first test is only faster, because Ansible collects a host's variables again for each lookup in hostvars.
     hidden = {name for name in COMMAND_ONLY if name in known and is_inventory_value(hostvars, host, name)}
     return _VariablesWithout(known, hidden) if hidden else known
 

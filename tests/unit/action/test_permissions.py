@@ -78,3 +78,10 @@ def test_the_table_names_real_steps_and_every_module_that_changes_a_cluster():
     assert {step for change in permissions.HARMFUL_CHANGES for step in change.steps} <= STEP_KINDS.keys()
     changing = {name for name, handling in MODULES.items() if handling.kind is ModuleKind.CHANGES_CLUSTER}
     assert changing - {change.module for change in permissions.HARMFUL_CHANGES} == {"cluster_wait_for"}
+
+
+def test_a_denial_names_the_module_its_cause_and_a_command():
+    reason = check_change(planned("verify"), "restore", {})
+    assert reason.message.startswith("restore ") and "next step" in reason.message
+    assert reason.ways[-1].text and reason.ways[-1].command.playbook == "cluster_status"
+    assert planned("verify").is_withdrawn is False

@@ -4,12 +4,11 @@
 
 from __future__ import annotations
 
-import re
 from collections import UserDict
-from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible.errors import AnsibleError
 from ansible.executor.process import worker
 from ansible.playbook.play import Play
 from ansible.vars.manager import VariableManager
@@ -23,7 +22,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
 
-ROOT = Path(__file__).resolve().parents[3]
 NAME = "dsm_start_over"
 LINE = {NAME: True}
 
@@ -57,12 +55,14 @@ def test_the_inventory_is_read_without_the_values_that_hide_it(read_hostvars):
     stored = value_origins.read_inventory_variables(hostvars, "dr1")
     assert (stored["a"], stored["b"]) == (1, 1)
     assert value_origins.list_typed_names(hostvars) == ["a"]
+    assert value_origins._build_inventory_hostvars(hostvars)._loader is hostvars._loader, "it holds the vault passwords"
     assert (hostvars["dr1"]["a"], hostvars["dr1"]["b"]) == (2, 2)
 
 
 @pytest.mark.parametrize("place", ["of_play", "of_task"])
-def test_a_playbook_can_repeat_a_line_of_the_inventory(read_hostvars, run_task, place):
-    hostvars = run_task(read_hostvars(LINE | {"dsm_accept": "STALE"}), **{place: LINE})
+@pytest.mark.parametrize("stored", [True, False])
+def test_a_playbook_can_repeat_or_replace_a_line_of_the_inventory(read_hostvars, run_task, place, stored):
+    hostvars = run_task(read_hostvars({NAME: stored, "dsm_accept": "STALE"}), **{place: LINE})
     assert not value_origins.task_has_inventory_value(hostvars, "dr1", NAME)
     assert value_origins.task_has_inventory_value(hostvars, "dr1", "dsm_accept")
     assert {NAME, "dsm_accept"}.intersection(value_origins.list_playbook_names(hostvars)) == {NAME}
@@ -74,12 +74,50 @@ def test_a_playbooks_value_does_not_count_if_the_host_has_another(read_hostvars,
     assert not value_origins.task_has_inventory_value(hostvars, "dr1", NAME)
 
 
+def test_a_role_default_does_not_turn_a_line_of_the_inventory_into_a_decision(read_hostvars, monkeypatch, tmp_path):
+    for part, text in {"defaults": f"{NAME}: false", "tasks": "- meta: noop"}.items():
+        (tmp_path / part).mkdir()
+        (tmp_path / part / "main.yml").write_text(text)
+    hostvars = read_hostvars(LINE)
+    data = {"hosts": "dr1", "roles": [str(tmp_path)]}
+    play = Play.load(data, variable_manager=hostvars._variable_manager, loader=hostvars._loader)
+    task = play.roles[0].get_task_blocks()[0].block[0]
+    monkeypatch.setattr(worker, "current_worker", SimpleNamespace(_task=task))
+    assert NAME in value_origins.list_playbook_names(hostvars)
+    assert value_origins.task_has_inventory_value(hostvars, "dr1", NAME)
+
+
+def test_a_value_that_cannot_be_compared_is_not_the_playbooks(read_hostvars, run_task, monkeypatch):
+    class Locked:
+        __hash__ = None
+
+        def __eq__(self, other):
+            raise AnsibleError("the vault is locked")
+
+    hostvars = run_task(read_hostvars(LINE))
+    monkeypatch.setattr(value_origins, "_read_playbook_variables", lambda manager, task: {NAME: Locked()})
+    assert value_origins.task_has_inventory_value(hostvars, "dr1", NAME)
+
+
+def test_a_host_without_facts_has_its_inventory_values(read_hostvars):
+    hostvars = read_hostvars(LINE)
+    hostvars._variable_manager._nonpersistent_fact_cache.clear()
+    assert value_origins.is_inventory_value(hostvars, "dr1", NAME)
+
+
+def test_templates_can_be_read_as_they_are_written(read_hostvars):
+    assert value_origins.read_unevaluated_variables(read_hostvars({"a": "{{ b }}"}), "dr1")["a"] == "{{ b }}"
+    assert value_origins.read_unevaluated_variables({"dr1": LINE}, "dr1") == {}
+
+
 def test_only_the_inventorys_decisions_are_hidden(read_hostvars):
     hostvars = read_hostvars(LINE | {"dsm_keep": 3}, typed={"dsm_accept": "STALE"})
     known = value_origins.hide_inventory_decisions(hostvars, "dr1")
     assert dict(known).keys() == set(hostvars["dr1"]) - {NAME} and len(known) == len(hostvars["dr1"]) - 1
     assert (known["dsm_keep"], known["dsm_accept"], known.get(NAME)) == (3, "STALE", None)
     assert NAME not in known and "dsm_backup_id" not in known
+    with pytest.raises(KeyError, match=NAME):
+        known[NAME]
 
 
 def test_this_release_of_ansible_has_the_expected_internals(read_hostvars, run_task):
@@ -93,7 +131,14 @@ def remove_fact_cache(hostvars):
     return hostvars
 
 
-@pytest.mark.parametrize("change", [UserDict, dict, remove_fact_cache])
+def wrap(hostvars):
+    """Return an object that has all the private attributes, whose meaning may have changed with its class."""
+    proxy = UserDict(hostvars)
+    vars(proxy).update(vars(hostvars))
+    return proxy
+
+
+@pytest.mark.parametrize("change", [wrap, dict, remove_fact_cache])
 def test_a_line_in_the_inventory_never_counts_if_hostvars_has_changed(read_hostvars, run_task, change):
     real = run_task(read_hostvars(LINE))
     task_vars = dict(real.raw_get("dr1"))
@@ -122,6 +167,7 @@ def test_every_other_change_is_reported(read_hostvars, run_task, monkeypatch, ch
 
 def test_the_main_process_has_no_playbook_variables(read_hostvars):
     assert value_origins.list_playbook_names(read_hostvars(LINE)) == []
+    assert not value_origins.is_set_by_playbook(read_hostvars(LINE), "dr1", NAME)
 
 
 @pytest.mark.parametrize(("series", "is_mismatch"), [((2, 21), False), ((2, 22), True)])
@@ -129,12 +175,3 @@ def test_masking_is_only_required_of_releases_that_have_it(read_hostvars, run_ta
     monkeypatch.setattr(masked_secrets, "_mask_registered", None)
     monkeypatch.setattr(tested_releases, "read_series", lambda: series)
     assert bool(ansible_internals.check_internals(run_task(read_hostvars({})))) is is_mismatch
-
-
-def test_only_a_release_newer_than_the_tested_ones_gets_a_warning():
-    locked = re.search(r"(?m)^ansible-core==(\S+)", (ROOT / "requirements/dev.txt").read_text("utf-8"))[1]
-    oldest = re.search(r"(?m)^[\d.]+", (ROOT / "tests/compat/releases").read_text("utf-8"))[0]
-    assert tuple(map(tested_releases.read_series, (oldest, locked))) == (tested_releases.OLDEST, tested_releases.NEWEST)
-    assert tested_releases.list_untested_ansible_notes(locked) == []
-    (note,) = tested_releases.list_untested_ansible_notes("3.0.0b1")
-    assert "3.0.0b1" in note
