@@ -20,6 +20,7 @@
     __carry_out_awaited: {}
     __carry_out_findings: {}
     __carry_out_has_first_backup: false
+    __carry_out_removed: {}
     __carry_out_restored: {}
     __carry_out_run: "{{ carry_out_goal.run | default('') }}"
     __carry_out_served: {}
