@@ -141,7 +141,7 @@ def test_a_refusal_in_plain_text_is_about_the_credential_unless_everybody_gets_i
     server.answers = [refusal, http(204), refusal, refusal]
     with pytest.raises(ApiError, match="Login to") as caught:
         server.api().log_in(api_key=SECRET)
-    assert caught.value.remedy.startswith("The credential")
+    assert "the credential is" in caught.value.remedy.lower()
     with pytest.raises(ApiError, match="from a firewall or proxy, not from DSM: the health check"):
         server.api().log_in(api_key=SECRET)
 
