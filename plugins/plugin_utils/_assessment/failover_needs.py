@@ -215,7 +215,7 @@ def _assess_release(known: ReadinessInput, host: StandbyHost) -> FailoverNeed:
     release = host.release
     if not release:
         note = "Unknown: dsm_version_argv is not set or prints no version. A node needs the cluster's version to join."
-        return FailoverNeed(what, UNTRIED, note, None, "the spare nodes' DSM version (dsm_version_argv)")
+        return FailoverNeed(what, UNTRIED, note, None, "the standby nodes' DSM version (dsm_version_argv)")
     wanted = known.release
     if not wanted:
         return FailoverNeed(what, UNTRIED, f"It is {release}, but production's version is unknown.")

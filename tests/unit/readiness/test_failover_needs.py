@@ -119,7 +119,7 @@ def test_an_unknown_release_of_a_spare_is_said_and_is_no_risk() -> None:
     report = judge(standby=(host(), SPARES[0], host("spare2", "empty", "spare", version="")))
     assert report["verdict"] == "ready" and need(report, "version of spare1")["result"] == "worked"
     assert "dsm_version_argv" in need(report, "version of spare2")["note"]
-    assert "the spare nodes' DSM version" in "".join(wording.format_readiness_report([report]))
+    assert "the standby nodes' DSM version" in "".join(wording.format_readiness_report([report]))
 
 
 def test_a_spare_that_cannot_join_is_named() -> None:
