@@ -192,6 +192,7 @@ def assert_readme_quotes(output: str) -> None:
     assert mask_times_and_ids(quoted.replace("\\\n", "")) in mask_times_and_ids(output), output
 
 
+@pytest.mark.slow(reason="it guards no data, and CI plays the same disaster without the demo's shell")
 def test_the_demo_ends_with_served_clients_and_pages_that_say_they_are_simulated(shell: Shell) -> None:
     assert "simulator/practice --directory build/demo --exercise demo site solve" in (ROOT / "Makefile").read_text()
     done = shell.open("--exercise", "demo", "site", "solve")
