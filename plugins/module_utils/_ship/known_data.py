@@ -21,7 +21,7 @@ _NEGLIGIBLE = 10
 
 
 def holds_shipped_data(delivery: Delivery, backup_id: str, record: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a delivery's data is still that of a backup that was shipped from the same path.
+    """Return whether a delivery still contains the data that was shipped from the same path.
 
     :param record: the backup's ``oldest_mtime`` and ``bytes``
     """

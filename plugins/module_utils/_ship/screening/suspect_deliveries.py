@@ -127,7 +127,7 @@ class SuspectScreening:
         return [*found, *self._check_parts(delivery)]
 
     def _check_parts(self, delivery: Delivery) -> list[Problem]:
-        """Compare a delivery's number of files with that of the backups that were taken before it."""
+        """Check whether a delivery has fewer files than the preceding backups."""
         is_overridden = any(reason.code == suspects.LACKS_PARTS for reason in delivery.reasons)
         if is_overridden:
             return []

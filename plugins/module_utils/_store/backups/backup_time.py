@@ -150,7 +150,7 @@ def read_id_time(backup_id: str) -> float:
 
 
 def is_dated_by_id(manifest: Manifest) -> bool:
-    """Return whether the time in a backup's ID is that of its data. If not, the event log must record the time."""
+    """Return whether a backup's ID gives the time of its data. If not, the event log must record the time."""
     _first, last = manifest.files.period or (0, 0)
     return not has_inherited_time(manifest) and COPIED not in manifest.accepted and last >= read_id_time(manifest.id)
 
