@@ -115,7 +115,7 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
                 effect=lambda operation, argv: operate(world, here, operation, argv),
                 now=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(world.now())),
             )
-            operations.complaint = lambda argv: complaint_of(world, operations, argv)
+            operations.complaint = lambda argv: complaint_of(world, here, operations, argv)
             operations.restore_error = lambda: restore_error(world, here)
             operations.late_join_error = world.appliance.late_join_error
             end_failing_join(here)

@@ -54,8 +54,11 @@ class Operations(module_run.FakeOperations):
         return result
 
 
-def complaint_of(world: World, operations: Operations, argv: Sequence[str]) -> str:
+def complaint_of(world: World, here: Host, operations: Operations, argv: Sequence[str]) -> str:
     """Return why the appliance refuses a command of the vendor."""
+    peer = world.host_at(argv[2].partition("=")[2]) if argv[1] == "join" else None
+    if peer and peer.release != here.release:
+        return f"error: this node runs {here.release}, and the cluster runs {peer.release}"
     is_down = argv[1] == "remove" and not world.hosts[argv[3]].alive
     return world.appliance.complaint(argv, operations.surroundings, is_down)
 
