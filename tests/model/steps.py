@@ -509,11 +509,11 @@ class Tasks:
         if canary_at and not self._canary(canary_at, wrote=True):
             raise Stopped("the canary cannot be written")
         known, self.world = self.world.stores[self._store].backups, delivered(self.world, cluster)
-        if self.world.clusters[cluster].destination not in self.world.sources:
-            raise Stopped("the backup does not arrive")
         members = [{"name": name} for name in sorted(self.world.clusters[cluster].members)]
         started = {"snapshot_started": self.world.time, "members": members}
         self.world = shipping.recorded(self.world, self._store, "backup_started", cluster, started)
+        if self.world.clusters[cluster].destination not in self.world.sources:
+            raise Stopped("the backup does not arrive")
         self.world = shipping.shipped(self.world, self._store, cluster, self.world.landing[-1].content)
         for one in self.world.stores[self._store].backups[len(known) :]:
             self.world = shipping.verified(self.world, self._store, one)

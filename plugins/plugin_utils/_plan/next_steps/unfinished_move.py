@@ -10,7 +10,9 @@ import typing as t
 
 from ....module_utils._base.harm import Harm
 from ....module_utils._base.manual_steps import Action, Condition, ManualStep, When
+from ....module_utils._base.output.formatting import format_time
 from ....module_utils._base.output.playbook_commands import YOUR_NAME, build_command
+from ....module_utils._base.parsers.json_documents import parse_utc_time
 from ....module_utils._base.problems import Way
 from ....module_utils._cluster.quorum import ENOUGH
 from ..facts.goal_facts import MoveSides, find_move_sides
@@ -39,6 +41,7 @@ def find_unfinished_move(situation: Situation) -> Work | None:
         return None
     hosts = tuple(move.hosts)
     way = _build_stage_way(move.dead, situation)
+    way = way._replace(first=(*_list_delivery_repairs(situation), *way.first))
     unreachable = _list_unreachable_hosts(situation)
     if not unreachable:
         return build_work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, "", way)
@@ -49,6 +52,22 @@ def find_unfinished_move(situation: Situation) -> Work | None:
     given_up = tuple(host for host in unreachable if host not in still_needed)
     without_them = without_them._replace(condition=Condition(When.STAYS_DOWN, given_up or unreachable))
     return build_work(Kind.UNFINISHED_MOVE, Harm.NO_MARGIN, hosts, "", (with_them, without_them))
+
+
+def _list_delivery_repairs(situation: Situation) -> list[ManualStep]:
+    """Return the step that lets backups arrive, if the last one that a run started has not. The move needs one."""
+    site = situation.site
+    started = situation.log.last_backup_start.get("snapshot_started")
+    if not started or site.unshipped:
+        return []
+    since = parse_utc_time(started)
+    if any(not backup.taken or backup.taken.latest >= since for backup in site.backups):
+        return []
+    check = (
+        f"find out why the backup from {format_time(started)} has not arrived: check DSM's backup job, and that "
+        "dsm_backup specifies this cluster's backup destination"
+    )
+    return [ManualStep(Action.REPAIR, detail=check)]
 
 
 def _list_unreachable_hosts(situation: Situation) -> tuple[str, ...]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._base.manual_steps import Condition, When
 from ....module_utils._base.output.playbook_commands import build_rerun
 from ....module_utils._base.problems import DELAY, Fix, Problem, Risk, Way, list_ways
 from ..facts.site_facts import can_serve_again, is_production_inaccessible, list_known_members
@@ -48,8 +49,17 @@ def advise_regaining_quorum(cluster: Cluster, site: Site) -> Fix:
     if cluster.certificate_problem:
         return remedies.TRUST_CERTIFICATE
     if cluster.missing:
-        return remedies.start(join_names(cluster.missing), site)
+        start = remedies.start(join_names(cluster.missing), site)
+        if not _may_clients_use_another(cluster, site):
+            return start
+        members = tuple(sorted(cluster.members | cluster.missing))
+        return [remedies.FIND_CLIENTS, start._replace(condition=Condition(When.KEEP_CLUSTER, members))]
     return remedies.check_pods(min(cluster.members, default=""))
+
+
+def _may_clients_use_another(cluster: Cluster, site: Site) -> bool:
+    """Return whether another cluster that has been production is operational. A load balancer may lead there."""
+    return any(other.has_quorum and other.generation for other in site.clusters.values() if other.name != cluster.name)
 
 
 def advise_starting_former_production(former: Cluster, site: Site, then: Fix = remedies.RERUN) -> Fix:
