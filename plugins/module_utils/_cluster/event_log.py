@@ -50,6 +50,11 @@ class EventLog:
         return self.folded.get("version") or ""
 
     @property
+    def upgrades(self) -> t.Mapping[str, str]:
+        """Each earlier DSM version, with the time (UTC) at which a run first saw that production had left it."""
+        return self.folded.get("upgrades") or {}
+
+    @property
     def observed_at(self) -> str | None:
         """The time (UTC) at which the members were last recorded."""
         return self.folded.get("observed_at")

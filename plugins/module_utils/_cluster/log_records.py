@@ -182,6 +182,7 @@ class FoldedLog(t.TypedDict, total=False):
 
     members: list[MemberRecord]
     version: str
+    upgrades: dict[str, str]
     observed_at: str | None
     production_fingerprint: str | None
     generations: list[GenerationRecord]

@@ -29,6 +29,7 @@ from .checks import (
     spare_nodes,
     stores,
     transfers,
+    upgrades,
 )
 from .findings import ORDER, Fact, Finding, read_state
 from .readiness_input import ReadinessInput
@@ -45,6 +46,7 @@ _SUBJECTS = (
     transfers,
     production,
     spare_nodes,
+    upgrades,
 )
 
 

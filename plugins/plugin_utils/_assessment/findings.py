@@ -21,6 +21,8 @@ VERDICTS = {GOOD: "ready", AT_RISK: "at_risk", BAD: "not_ready"}
 ORDER = tuple(VERDICTS)
 #: The sources of evidence
 OBSERVED, PROVED, ATTESTED, UNKNOWN = "observed", "proved", "attested", "unknown"
+#: The code of the fact about a rollback node, which summaries and pages show even if it is no risk
+ROLLBACK_NODE = "ROLLBACK_NODE"
 
 
 class Evidence(t.NamedTuple):

@@ -33,7 +33,8 @@ from .._plan.facts.backup_choice import (
     surely_decrypts,
 )
 from .._plan.facts.readiness_facts import InventoryFacts, Member
-from .._plan.next_steps.work import list_hosts
+from .._plan.facts.upgrade_facts import OldNode, Upgrade, observe_upgrade, takes_last_way_to_recover
+from .._plan.next_steps.work import Kind, list_hosts
 from .._plan.observe.observed_site import build_site_from_store
 from .._plan.site import Backup, Node, Site
 from .findings import AT_RISK, BAD, GOOD, ORDER
@@ -174,9 +175,44 @@ class ReadinessInput:
         return [self._build_candidate(host, site) for host in self.standby if host.role == "dr"]
 
     @functools.cached_property
+    def upgrade(self) -> Upgrade:
+        site = self.site_with_backups._replace(now=self.now)
+        nodes = {dr_node.host.name: dr_node.node for dr_node in self.dr_nodes}
+        return observe_upgrade(site, self.event_log, nodes, self.release, self.inventory.rollback_window)
+
+    @functools.cached_property
+    def upgraded_first(self) -> str:
+        """The DR node to prepare on production's DSM version, if others are behind and none has been prepared yet."""
+        if self.upgrade.prepared or not self.upgrade.old_nodes:
+            return ""
+        work = self.find_site_problem(Kind.NO_DR_NODE)
+        commands = [way.command for way in work.ways if way.command] if work else []
+        observed = self.site.nodes if self.site else {}
+        for host in (command.variables.get("dsm_confirm") for command in commands):
+            if host in observed:
+                return observed[host].name
+        nodes = {dr_node.host.name: dr_node.node for dr_node in self.dr_nodes}
+        return min(nodes, key=lambda name: takes_last_way_to_recover(name, nodes, self.release, self.site_with_backups))
+
+    @property
+    def held_nodes(self) -> list[OldNode]:
+        """The DR nodes that keep their earlier DSM version for now: as the way to recover, or for a rollback."""
+        return [node for name, node in self.upgrade.old_nodes.items() if name != self.upgraded_first]
+
+    @property
+    def active_dr_nodes(self) -> list[DrNodeCandidate]:
+        """The DR nodes that are meant to decrypt new backups."""
+        held = [node.host for node in self.held_nodes]
+        return [dr_node for dr_node in self.dr_nodes if dr_node.host.name not in held]
+
+    @functools.cached_property
     def chosen(self) -> DrNodeCandidate | None:
         """The DR node that a recovery would use, or None if no eligible node can decrypt a backup."""
-        return max((dr_node for dr_node in self.dr_nodes if dr_node.can_recover), key=self._rank, default=None)
+        return max((dr_node for dr_node in self._eligible if dr_node.can_recover), key=self._rank, default=None)
+
+    @property
+    def _eligible(self) -> list[DrNodeCandidate]:
+        return [dr_node for dr_node in self.dr_nodes if dr_node.host.name not in self.upgrade.rollback_nodes]
 
     @property
     def chosen_backup(self) -> Backup | None:
@@ -185,7 +221,7 @@ class ReadinessInput:
     @property
     def prepared(self) -> DrNodeCandidate | None:
         """The best DR node that can decrypt a backup, even if a refusal rules it out."""
-        return self.chosen or next((dr_node for dr_node in self.dr_nodes if dr_node.backup), None)
+        return self.chosen or next((dr_node for dr_node in self._eligible if dr_node.backup), None)
 
     @property
     def unusable_backup(self) -> Backup | None:

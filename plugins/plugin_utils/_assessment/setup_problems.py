@@ -22,8 +22,11 @@ from .readiness_input import ReadinessInput
 
 
 def list_setup_problems(known: ReadinessInput) -> list[Problem]:
-    too_few = [build_setup_warning(fact) for fact in check_spare_count(known) if isinstance(fact, Finding)]
-    return [*too_few, *_check_versions(known), *_check_prepared_nodes(known), *_check_datacenters(known)]
+    wrong_versions = list(_check_versions(known))
+    # A spare node with the wrong version is not counted, which would report it twice.
+    counted = () if wrong_versions else check_spare_count(known)
+    too_few = [build_setup_warning(fact) for fact in counted if isinstance(fact, Finding)]
+    return [*too_few, *wrong_versions, *_check_prepared_nodes(known), *_check_datacenters(known)]
 
 
 def build_setup_warning(finding: Finding) -> Problem:
@@ -33,7 +36,9 @@ def build_setup_warning(finding: Finding) -> Problem:
 
 def _check_versions(known: ReadinessInput) -> t.Iterator[Problem]:
     production = str(known.production.get("version") or "")
-    for release, hosts in group_by_key((host.release, host.name) for host in known.standby).items():
+    held = [node.host for node in known.held_nodes]
+    checked = [host for host in known.standby if host.name not in held]
+    for release, hosts in group_by_key((host.release, host.name) for host in checked).items():
         if versions.releases_differ(release, production):
             message = (
                 f"DSM {release} is installed on {', '.join(hosts)}, but production runs {production}. A host with "

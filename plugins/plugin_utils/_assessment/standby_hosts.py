@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
+from ...module_utils._base.manual_steps import Action, ManualStep
 from ...module_utils._base.output.playbook_commands import AnsibleCommand, build_prepare_command
 from ...module_utils._base.problems import UNCHECKED, Problem, Way
 from ...module_utils._cluster.parsers import versions
@@ -113,10 +114,13 @@ class DrNodeCandidate(t.NamedTuple):
         # The node must match production, which may have been upgraded since its newest backup.
         needed = self.production_release or (newest.backup.release if newest and newest.code == "VERSION" else "")
         if versions.releases_differ(needed, self.node.release):
-            return [Way(f"install DSM {needed} on {name}, unless you have already done so"), prepare]
+            return [Way(first=(ManualStep(Action.INSTALL, (name,), needed),)), prepare]
         return [prepare]
 
 
 def name_hosts_in_ways(ways: t.Sequence[Way], hosts: t.Sequence[str]) -> list[Way]:
     """Return ways that say which hosts they apply to, because a summary prints them apart from their finding."""
-    return [*(way._replace(text=f"for {', '.join(hosts)}: {way.text}") for way in ways[:1]), *ways[1:]]
+    if not ways or not ways[0].text:
+        # Manual steps name their hosts themselves.
+        return list(ways)
+    return [ways[0]._replace(text=f"for {', '.join(hosts)}: {ways[0].text}"), *ways[1:]]

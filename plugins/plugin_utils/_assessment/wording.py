@@ -12,7 +12,7 @@ from ...module_utils._base.output.formatting import format_duration_range, forma
 from ...module_utils._base.settings.variables import TARGET_WITHOUT_SCHEDULE
 from ...module_utils._drills.delivery_tries import UNTRIED
 from ...module_utils._store.drill_kinds import describe_completeness
-from .findings import GOOD
+from .findings import GOOD, ROLLBACK_NODE
 
 Report = t.Mapping[str, t.Any]
 #: The codes of the facts that name ignored rehearsal records
@@ -37,6 +37,7 @@ def format_readiness_report(reports: t.Sequence[Report]) -> list[str]:
         *(f"Data loss: {loss}" for loss in describe_data_loss(first)),
         *describe_recovery_time(first),
         *(fact["message"] for fact in first["facts"] if fact["code"] == "HISTORY_REACH"),
+        *describe_rollback_nodes(first),
         *_format_findings([fact for fact in first["facts"] if fact["state"] != GOOD]),
         *format_ignored_records(first),
         *format_untried_needs(first),
@@ -74,6 +75,12 @@ def describe_chosen_backup(report: Report) -> list[str]:
     is_unreachable = any(fact["code"] == "NODE_SILENT" and fact["subject"] == node for fact in report["facts"])
     condition = ", but only once it is reachable" if is_unreachable else ""
     return [f"{node} would restore the backup from {format_time(report['recovery']['taken_at'])}{condition}."]
+
+
+def describe_rollback_nodes(report: Report) -> list[str]:
+    """Return a sentence for each rollback node that is no risk. The others are among the findings."""
+    kept = (fact for fact in report["facts"] if fact["code"] == ROLLBACK_NODE and fact["state"] == GOOD)
+    return [f"{fact['message']}." for fact in kept]
 
 
 def _format_findings(facts: t.Sequence[Report]) -> t.Iterator[str]:

@@ -22,6 +22,7 @@ from .facts.command_hosts import list_silent_command_hosts
 from .facts.member_serials import list_member_serials
 from .facts.new_members import list_joined_members
 from .facts.site_facts import find_current_recovery, list_running_clusters
+from .facts.upgrade_facts import observe_site_upgrade
 from .goals.result_rules import check_expanded_copies, check_expanded_size, warn_of_copies
 from .messages import kept_copies_report, move_wording, plan_wording
 from .messages.host_states import build_host_state
@@ -271,8 +272,9 @@ def _build_status(run: ObservedRun, seen: PlannerInput, summary: PlanDigest) -> 
         return dict(build_site_state(_build_situation(run, seen), summary.fields, kept_copies))
     plain_secrets = run.reports["cluster_info"].get(run.goal.host, {}).get("plain_secrets")
     are_of_production = plain_secrets and run.given.restore_needs_secrets
+    upgrade = observe_site_upgrade(run.site, run.log, seen.inventory.dr_nodes, seen.inventory.rollback_window)
     return {
-        **build_host_state(run.goal, run.site, run.reports),
+        **build_host_state(run.goal, run.site, run.reports, upgrade.rollback_nodes.get(run.goal.host)),
         **({"plain_secrets": plain_secrets} if are_of_production else {}),
     }
 

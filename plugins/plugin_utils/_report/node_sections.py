@@ -70,12 +70,17 @@ class NodeMap(t.NamedTuple):
 def list_decrypting_nodes(document: Record) -> list[DecryptingNode]:
     """Return every node for which the report rates a backup."""
     backups = _list_oldest_first(document)
+    rollback_facts = [fact for fact in coerce_records(document.get("facts")) if fact.get("code") == "ROLLBACK_NODE"]
+    rollbacks = {coerce_text(fact.get("subject")): fact for fact in rollback_facts}
     nodes = []
     for name in dict.fromkeys(coerce_text(name) for backup in backups for name in coerce_record(backup.get("pairs"))):
         kinds = [coerce_text(coerce_record(backup.get("pairs")).get(name), "impossible") for backup in backups]
         state, ability = PAIRS.get(kinds[-1], PAIRS["impossible"])
         why = coerce_text(coerce_record(backups[-1].get("why")).get(name))
-        if state == "bad" and why:
+        if name in rollbacks:
+            state = "good" if rollbacks[name].get("state") == "good" else "at_risk"
+            ability = coerce_text(rollbacks[name].get("message")).removeprefix(f"{name} ")
+        elif state == "bad" and why:
             ability += f": {why}"
         nodes.append(DecryptingNode(name, state, ability, len(kinds) - kinds.count("impossible")))
     return nodes

@@ -42,7 +42,7 @@ def build_readiness_summary(found: Result, planned: Result, recorded: RecordedPr
             *wording.describe_recovery_time(report),
         ],
         data_loss=wording.describe_data_loss(report),
-        backups=wording.describe_chosen_backup(report),
+        backups=[*wording.describe_chosen_backup(report), *wording.describe_rollback_nodes(report)],
         severity=_SEVERITIES[report["verdict"]],
     )
     remarks = SummaryFields(

@@ -496,7 +496,7 @@ Readiness and evidence:
   MASTER_KEY: Reports whether a DR node can decrypt DSM's scheduled backups.
   NODE_MACHINE: Reports whether a DR node is still the machine for which the master key was sealed.
   NODE_OCCUPIED: A DR node is not empty.
-  NODE_RELEASE: Reports whether a DR node is still running the DSM version for which the master key was sealed.
+  NODE_RELEASE: Reports whether a DR node or spare node that does not report its DSM version has the right one.
   NODE_SILENT: A DR node is unreachable or was not queried, so the report relies on the event log.
   NOT_A_REPORT: The file is not a report, or cannot be read.
   NO_DR_NODE: Production is running on the DR node, and no new DR node has taken its place.
@@ -505,7 +505,8 @@ Readiness and evidence:
   PAGE_NOT_WRITTEN: A report's HTML page cannot be written.
   PRODUCTION: Reports whether production is responding, and on which nodes.
   RECOVERY_KIT_OLD: The recovery kit is out of date.
-  SETTINGS_CHANGED: A setting that a rehearsal tests has changed since the last rehearsal passed.
+  ROLLBACK_NODE: A DR node runs the previous DSM version. This is a risk only after `dsm_rollback_window`.
+  SETTINGS_CHANGED: The DSM version, or a setting that a rehearsal tests, has changed since the last rehearsal passed.
   RECOVERY_TIME: Reports how long a recovery would take, compared with the recovery time objective (RTO).
   REPORT_MISSING: The report to be signed does not exist.
   SCP_PROTOCOL: A restored cluster's backup account may refuse the nodes' `scp`, and no operator has attested that this DSM version uses SFTP.

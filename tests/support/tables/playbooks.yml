@@ -87,7 +87,7 @@ sections:
       does: >-
         Gives the DR node its own sealed copy of the master key, so that it can decrypt backups. With `dsm_back_out`, it
         [abandons an unfinished preparation](safety.md#backing-out-of-a-preparation). See [First day](../first-day.md)
-        and [Upgrades](upgrades.md).
+        and [Upgrade DSM](../daily-operation.md#upgrade-dsm).
       changes:
         production: >-
           Adds the DR node, takes a backup and removes the node again. The node's sealed master key remains in the

@@ -212,7 +212,7 @@ Refusals that you can override:
     around words such as `NO`.
   VARIABLE_UNKNOWN: >-
     See [Mistyped names](variables.md#mistyped-names).
-  VERSION: Install the correct DSM version on the DR node, or use another DR node. See [Upgrades](upgrades.md).
+  VERSION: Install the correct DSM version on the DR node, or use another DR node. If a DR node has already joined production, it stays a member until you correct its version and rerun `prepare_dr_node`.
   VERSION_UNKNOWN: >-
     Set `dsm_version_argv` to a command that prints an empty node's DSM version, or compare the versions yourself.
   WAS_OPENED: >-
@@ -261,7 +261,7 @@ Other refusals and errors:
     to declare that the hardware has not changed.
   NODE_RELEASE: >-
     Set `dsm_version_argv`, run a rehearsal, or use [`dsm_attested`](readiness.md#where-each-fact-comes-from) to declare
-    that the node's DSM version has not changed.
+    the node's DSM version.
   NOT_ALL_DATA: Raise the [replication factor](moves.md#copies-of-the-data) until each node owns 100 % of the data.
   NOT_ISOLATED: Correct [the isolation](../options/isolation.md) so that the node cannot reach any production address.
   NOT_SEALED: Use the DR node for which the backup was taken.

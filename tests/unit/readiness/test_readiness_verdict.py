@@ -165,7 +165,7 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
     "production was upgraded, a backup came": (
         {"backups": (GOLDEN, backup(2, "2026-12-22T01:13:00Z", NEW)), "production": {"version": NEW}},
         "not_ready",
-        {"STALE", "DATA_LOSS"},
+        {"STALE", "DATA_LOSS", "TOO_FEW_SPARES"},
     ),
     "production was upgraded just now": (
         {"standby": (host(unprepared="production was upgraded"), *SPARES)},
@@ -310,7 +310,7 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
     ),
     "a third spare is dead": ({"standby": (host(), *SPARES, StandbyHost("spare3", "spare"))}, "ready", set()),
     "a spare could not join": (
-        {"standby": (host(lost={"joins": {"spare1": [refusal("VERSION")]}}), *SPARES)},
+        {"standby": (host(lost={"joins": {"spare1": [refusal("PORT_CLOSED")]}}), *SPARES)},
         "at_risk",
         {"TOO_FEW_SPARES"},
     ),
@@ -435,7 +435,7 @@ def test_a_command_that_repairs_several_things_is_shown_once() -> None:
     upgraded = replace(READY, backups=(SCHEDULED, newer), production={**READY.production, "version": NEW})
     found = judge_readiness(replace(upgraded, data_loss_target=600))
     prepare = "ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=dr1"
-    again = f"Install DSM {NEW} on dr1, unless you have already done so. Prepare dr1: {prepare}"
+    again = f"Install DSM {NEW} on dr1. Prepare dr1: {prepare}"
     assert [one["remedy"] for one in found["facts"][:2]] == [again] * 2
     assert wording.format_readiness_report([found]).count(f"  {again}") == 1
 

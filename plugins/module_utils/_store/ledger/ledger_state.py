@@ -147,6 +147,7 @@ class EventLogState:
         return {
             "members": self.members,
             "version": self.version,
+            "upgrades": self.upgrades,
             "observed_at": self.observed_at,
             "production_fingerprint": self.production_fingerprint,
             "generations": self.generations,

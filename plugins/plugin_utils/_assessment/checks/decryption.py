@@ -45,7 +45,7 @@ _IDENTITIES = (
 
 
 def check_decryption(known: ReadinessInput) -> Facts:
-    for dr_node in known.dr_nodes:
+    for dr_node in known.active_dr_nodes:
         if dr_node.backup is None or dr_node.unfit:
             yield build_stale_finding(known, dr_node)
         elif dr_node.relies_on_golden_backup:
@@ -63,7 +63,7 @@ def check_decryption(known: ReadinessInput) -> Facts:
 def rate_unusable_node(known: ReadinessInput) -> str:
     """Rate a problem that rules out one DR node. It is only a risk while a reachable node can take over."""
     # The nodes of a cluster outside this inventory were not queried, so they are not known to be unreachable.
-    reachable = [dr_node for dr_node in known.dr_nodes if dr_node.host.state or not known.is_queried]
+    reachable = [dr_node for dr_node in known.active_dr_nodes if dr_node.host.state or not known.is_queried]
     return AT_RISK if any(dr_node.can_recover_newest for dr_node in reachable) else BAD
 
 
@@ -158,11 +158,7 @@ def find_confirmation(
 ) -> Assurance | None:
     """Return the last drill or attestation that confirms a claim about a node since it joined, if that is recent."""
     moments = [(parse_utc_time(proved_at), PROVED, "proved by a restore") for proved_at in proofs]
-    for statement in known.attested:
-        stated_at = parse_zoned_time(str(statement.get("at") or ""))
-        is_signed = not is_name_placeholder(str(statement.get("by")))
-        if (statement.get("code"), statement.get("subject")) == (code, name) and stated_at is not None and is_signed:
-            moments.append((stated_at.timestamp(), ATTESTED, f"attested by {statement.get('by')}"))
+    moments += [(at, ATTESTED, f"attested by {operator}") for at, operator in list_attestations(known, code, name)]
     joined = _read_join_time(known, name)
     begun = parse_utc_time(joined) if joined else 0.0
     counting = [moment for moment in moments if begun <= moment[0] <= known.now < moment[0] + PROOF_LASTS]
@@ -172,6 +168,15 @@ def find_confirmation(
     since, until = format_utc_time(at), format_utc_time(at + PROOF_LASTS)
     evidence = Evidence(source, since, until, then=f"the proof that {claim} expires")
     return Assurance(code, f"{claim} ({who}, {since[:10]})", evidence, name)
+
+
+def list_attestations(known: ReadinessInput, code: str, name: str) -> t.Iterator[tuple[float, str]]:
+    """Yield the time and the operator of each signed attestation with this code and subject."""
+    for statement in known.attested:
+        stated_at = parse_zoned_time(str(statement.get("at") or ""))
+        is_signed = not is_name_placeholder(str(statement.get("by")))
+        if (statement.get("code"), statement.get("subject")) == (code, name) and stated_at is not None and is_signed:
+            yield stated_at.timestamp(), str(statement.get("by"))
 
 
 def _find_next_backup_time(known: ReadinessInput) -> str | None:

@@ -41,7 +41,7 @@ _OCCUPATIONS = (
 def check_refusals(known: ReadinessInput) -> Facts:
     """Report each reason why a failover would be refused. It is only a risk if another node can take over."""
     # The planner cannot tell whether it would refuse a silent node for the same reason.
-    has_other = any(dr_node.host.state and dr_node.can_recover_newest for dr_node in known.dr_nodes)
+    has_other = any(dr_node.host.state and dr_node.can_recover_newest for dr_node in known.active_dr_nodes)
     refused = group_by_key((refusal, dr_node.host.name) for dr_node in known.dr_nodes for refusal in dr_node.refusals)
     for refusal, names in refused.items():
         is_manual_fix_on_node = refusal.subject in names and not any(way.command or way.first for way in refusal.ways)
@@ -84,7 +84,7 @@ def check_recovery(known: ReadinessInput) -> Facts:
         yield Finding("NO_BACKUP", Harm.NO_BACKUPS, "no intact backup is stored", SHIP, state=BAD, resolved_by=stopped)
     elif known.dr_nodes:
         message = "no DR node can restore a backup"
-        ways = known.dr_nodes[0].preparation
+        ways = known.active_dr_nodes[0].preparation
         same = known.find_site_problem(Kind.NO_DR_NODE)
         yield Finding("NO_RECOVERY", Harm.NO_DR_NODE, message, ways, state=BAD, same_as=same, resolved_by=unprepared)
     else:
@@ -161,7 +161,7 @@ def _choose_way_to_empty(host: StandbyHost) -> Way | None:
 
 def check_recovery_config(known: ReadinessInput) -> Facts:
     """Report an outdated config.yaml for a recovery. An operator can attest that it differs on purpose."""
-    for host in (dr_node.host for dr_node in known.dr_nodes):
+    for host in (dr_node.host for dr_node in known.active_dr_nodes):
         if reason := host.state.get("recovery_config"):
             code = str(reason["code"])
             claim = f"the config.yaml for a recovery on {host.name} is meant to differ from production's"

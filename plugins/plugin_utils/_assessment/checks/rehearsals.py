@@ -28,8 +28,9 @@ _NAMED = 3
 
 
 def build_rehearsal_way(known: ReadinessInput) -> Way:
-    if known.prepared:
-        return Way("run a rehearsal", build_rehearse_command(known.prepared.host.name))
+    prepared = known.prepared.host.name if known.prepared else ""
+    if node := known.upgraded_first or prepared:
+        return Way("run a rehearsal", build_rehearse_command(node))
     return Way("rehearse as soon as a DR node is prepared")
 
 
@@ -55,7 +56,7 @@ def check_recovery_time(known: ReadinessInput) -> Facts:
 def check_last_drills(known: ReadinessInput) -> Facts:
     """Report each DR node whose last drill did not pass."""
     last = {drill.get("node"): drill for drill in sorted(known.drills, key=lambda drill: str(drill.get("began")))}
-    for host in (dr_node.host for dr_node in known.dr_nodes):
+    for host in (dr_node.host for dr_node in known.active_dr_nodes):
         drill = last.get(host.name)
         # A node that holds a recovery has a finding about that, and must not be used for a rehearsal.
         if not drill or drill.get("result") == PASSED or host.state.get("kind") == host_kinds.RECOVERY:

@@ -8,8 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._base.parsers.durations import parse_duration
 from ....module_utils._base.problems import Problem
+from ....module_utils._base.settings.variables import find_variable_default
 from .inventory_choices import InventoryChoice, RemovedOption
+
+ROLLBACK_WINDOW = "dsm_rollback_window"
+DEFAULT_ROLLBACK_WINDOW = parse_duration(find_variable_default(ROLLBACK_WINDOW)) or 0
 
 
 class InventoryFacts(t.NamedTuple):
@@ -30,6 +35,7 @@ class InventoryFacts(t.NamedTuple):
     unreadable: t.Mapping[str, Problem] = {}  # invalid failover or readiness settings, keyed by name
     choices: t.Sequence[InventoryChoice] = ()  # decisions that were left in the inventory
     removed_options: t.Sequence[RemovedOption] = ()
+    rollback_window: float = DEFAULT_ROLLBACK_WINDOW  # seconds
 
 
 class Member(t.NamedTuple):

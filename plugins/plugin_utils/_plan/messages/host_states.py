@@ -15,6 +15,7 @@ from ..facts import recovery_config
 from ..facts.backup_choice import choose_best_backup
 from ..facts.cluster_overview import is_leftover_recovery, service_points_to
 from ..facts.site_facts import find_current_recovery, predict_power_loss, serves_clients
+from ..facts.upgrade_facts import OldNode, describe_rollback_node
 from ..goal_traits import GoalKind
 from ..goals.standby_goals import explain_needed_preparation
 from ..host_kinds import DRILL, PREPARING, RECOVERY, REMOVED
@@ -56,8 +57,11 @@ _PLAYBOOKS: dict[GoalKind, str] = {
 }
 
 
-def build_host_state(goal: Goal, site: Site, reports: ModuleReports) -> Data:
-    """Return the state of a goal's host, in the format of the ``node_state`` role."""
+def build_host_state(goal: Goal, site: Site, reports: ModuleReports, rollback: OldNode | None = None) -> Data:
+    """Return the state of a goal's host, in the format of the ``node_state`` role.
+
+    :param rollback: set if the host is a rollback node
+    """
     node = site.nodes.get(goal.host)
     name = node.name if node else goal.host
     cluster = site.cluster_on(goal.host)
@@ -67,6 +71,9 @@ def build_host_state(goal: Goal, site: Site, reports: ModuleReports) -> Data:
     found = _build_disk_facts(goal, site, reports) if node else _explain_silence(goal.host, site, reports)
     outcomes = _describe_playbook_outcomes(plans, site)
     warnings = list(describe_preparation_interval(site, goal.host))
+    if rollback and not cluster:
+        why = describe_rollback_node(rollback)
+        warnings = []
     if cluster and is_leftover_recovery(cluster, site):
         found["wipe"] = build_command("abort_recovery", dsm_confirm=goal.host, dsm_attested_by=YOUR_NAME).line
         outcomes = [f"To wipe it: {found['wipe']}"]

@@ -14,12 +14,15 @@ from ....module_utils._base.problems import Way
 from ....module_utils._cluster.parsers import versions
 from ..facts.backup_choice import choose_best_backup, should_decrypt
 from ..facts.site_facts import awaits_saving
+from ..facts.upgrade_facts import find_last_version_change, takes_last_way_to_recover
 from ..goals.standby_goals import explain_needed_preparation
 from ..plan_types import Goal
 from .advance_plans import plan_way
 from .common_ways import NEW_HOST, build_failback_way, build_fixing_way
 from .situation import Situation
 from .work import Kind, Work, build_work
+
+_UNPREPARED = "No DR node is prepared. If production's site is lost, no other host will be able to decrypt its backups."
 
 
 def find_missing_dr_node(situation: Situation) -> Work | None:
@@ -36,16 +39,19 @@ def find_missing_dr_node(situation: Situation) -> Work | None:
     if is_rehearsing or not all(reasons.values()):
         return None
 
-    harm = Harm.NO_MARGIN if able else Harm.NO_DR_NODE
-    finding = "No DR node is prepared. If production's site is lost, no other host will be able to decrypt its backups."
-    if able:
-        finding = f"{able[0]} must be prepared again: {reasons[able[0]]}."
-    elif dr_nodes and not reachable:
-        finding = f"No DR node is reachable ({format_hosts(dr_nodes)}), so a failover is not possible."
-    ways = (
-        _list_preparation_ways(able or reachable, situation) if reachable else _list_new_node_ways(dr_nodes, situation)
-    )
-    return build_work(Kind.NO_DR_NODE, harm, dr_nodes, finding, ways)
+    if not reachable:
+        unreachable = f"No DR node is reachable ({format_hosts(dr_nodes)}), so a failover is not possible."
+        ways = _list_new_node_ways(dr_nodes, situation)
+        return build_work(Kind.NO_DR_NODE, Harm.NO_DR_NODE, dr_nodes, unreachable if dr_nodes else _UNPREPARED, ways)
+
+    host, ways = _choose_preparation(reachable, able, situation)
+    cautions = _list_upgrade_cautions(host, reachable, situation)
+    if not able:
+        return build_work(Kind.NO_DR_NODE, Harm.NO_DR_NODE, dr_nodes, _UNPREPARED, ways, cautions)
+    finding = f"No reachable DR node will be able to decrypt new backups, and {host} is not prepared."
+    if host in able:
+        finding = f"{host} must be prepared again: {reasons[host]}."
+    return build_work(Kind.NO_DR_NODE, Harm.NO_MARGIN, dr_nodes, finding, ways, cautions)
 
 
 def _list_dr_nodes(situation: Situation) -> list[str]:
@@ -82,19 +88,62 @@ def _explain_needed_preparation(host: str, situation: Situation) -> str:
     return ""
 
 
-def _list_preparation_ways(hosts: list[str], situation: Situation) -> list[Way]:
-    """Return the steps to prepare whichever DR node needs the least manual work.
+def _choose_preparation(reachable: list[str], able: list[str], situation: Situation) -> tuple[str, list[Way]]:
+    """Return the DR node to prepare, and the ways to do so.
 
-    During initial setup, a test of the node is suggested first.
+    The node that needs the least manual work is chosen, but upgrading the last way to recover is the last resort.
     """
-    planned = {host: plan_way(_build_preparation_way(host, situation), situation) for host in hosts}
-    host = min(hosts, key=lambda name: (bool(planned[name].blocked), len(planned[name].first)))
+    planned = {host: plan_way(_build_preparation_way(host, situation), situation) for host in reachable}
+    last_resorts = [host for host in reachable if _is_last_way_to_recover(host, reachable, situation)]
+
+    def rank(name: str) -> tuple[bool, bool, int, bool]:
+        return name in last_resorts, bool(planned[name].blocked), len(planned[name].first), name not in able
+
+    host = min(reachable, key=rank)
+    if host in last_resorts:
+        return host, _list_ways_past_last_resort(planned[host], situation)
     is_new = situation.site.production().generation <= 1 and not situation.log.find_last_join(host)
-    if not is_new or not situation.is_empty(host):
-        return [planned[host]]
+    if not is_new or not situation.is_empty(host) or _list_upgrade_steps(host, situation):
+        return host, [planned[host]]
     command = build_command("test_dr_node", dsm_confirm=host)
     test = Way(condition=Condition(When.NOT_TESTED, (host,)), command=command, text="test the DR node first")
-    return [test, planned[host]]
+    return host, [test, planned[host]]
+
+
+def _is_last_way_to_recover(host: str, reachable: list[str], situation: Situation) -> bool:
+    """Return whether a host must be upgraded for its preparation, although no other DR node can take its place."""
+    site = situation.site
+    production = site.production_with_quorum()
+    dr_nodes = {name: site.nodes[name] for name in reachable}
+    return production is not None and takes_last_way_to_recover(host, dr_nodes, production.release, site)
+
+
+def _list_ways_past_last_resort(upgrade: Way, situation: Situation) -> list[Way]:
+    """Return the ways to bring back the other DR nodes, so that this one is upgraded only if they stay down."""
+    absent = tuple(host for host in _list_dr_nodes(situation) if host not in situation.site.nodes)
+    if not absent:
+        return [upgrade]
+    returning = [_build_returning_way(host, situation) for host in absent]
+    return [*returning, upgrade._replace(condition=Condition(When.STAYS_DOWN, absent))]
+
+
+def _list_upgrade_cautions(host: str, reachable: list[str], situation: Situation) -> list[str]:
+    """Return what an operator must know before installing another DSM version on a DR node."""
+    if not _list_upgrade_steps(host, situation):
+        return []
+    if _is_last_way_to_recover(host, reachable, situation):
+        node = situation.site.nodes[host]
+        backup = choose_best_backup(situation.site, node)
+        if backup and backup.cluster != situation.production.name:
+            return [
+                f"Backup {backup.name} requires DSM {node.release}. If you need any of its keys, retrieve them first."
+            ]
+        return [f"Nothing can be restored on {host} between its upgrade and its preparation, so do both at once."]
+    unobserved = [name for name in reachable if name != host and not situation.site.nodes[name].reports_release]
+    if unobserved:
+        others = format_hosts(unobserved)
+        return [f"If you have already upgraded {others}, prepare that node instead, and do not upgrade {host}."]
+    return []
 
 
 def _build_preparation_way(host: str, situation: Situation) -> Way:
@@ -116,12 +165,14 @@ def _build_preparation_way(host: str, situation: Situation) -> Way:
 
 
 def _list_upgrade_steps(host: str, situation: Situation) -> list[ManualStep]:
-    """Return the upgrade of a host that last ran another DSM version. A run would notice only after the join."""
+    """Return the upgrade of a host that may run another DSM version. A run would notice only at the join."""
     node = situation.site.nodes.get(host)
     production = situation.site.production_with_quorum()
-    if not node or not production or not versions.releases_differ(node.release, production.release):
+    if not node or not production:
         return []
-    return [ManualStep(Action.INSTALL, (host,), production.release)]
+    was_upgraded = bool(find_last_version_change(situation.log, production.release, situation.site.now or 0.0))
+    is_behind = versions.releases_differ(node.release, production.release) if node.release else was_upgraded
+    return [ManualStep(Action.INSTALL, (host,), production.release)] if is_behind and production.release else []
 
 
 def _list_new_node_ways(unreachable: list[str], situation: Situation) -> list[Way]:

@@ -147,7 +147,9 @@ def _list_other_cluster_work(situation: Situation) -> list[Work]:
 
 def _list_outage_work(of_other_clusters: t.Sequence[Work], situation: Situation) -> list[Work]:
     """Return the work items for a production cluster that is not operational."""
-    if any(work.forbids_start for work in of_other_clusters) or not situation.production_hosts:
+    if not situation.production_hosts:
+        return _drop_missing(protection_gaps.find_missing_records(situation))
+    if any(work.forbids_start for work in of_other_clusters):
         return []
     production = situation.site.production_cluster()
     if production and production.certificate_problem:

@@ -13,6 +13,7 @@ from ....module_utils._base.manual_steps import Action, Condition, ManualStep, W
 from ....module_utils._base.output.playbook_commands import AnsibleCommand, build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way, capitalise
+from ....module_utils._cluster.parsers import versions
 from ....module_utils._cluster.quorum import ENOUGH
 from ..facts.backup_choice import choose_best_backup, list_backups_newest_first
 from ..facts.cluster_overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, ClusterOverview
@@ -113,12 +114,27 @@ def list_failover_ways(situation: Situation) -> list[Way]:
     best = _build_best_failover_way(candidates, situation)
     if able := [host for host in candidates if _rank_backup(host, situation) >= 0]:
         # A host that can decrypt a backup is offered even if its failover is blocked, as the others may be useless.
-        return list(dict.fromkeys([_build_best_failover_way(able, situation), best]))
+        ways = list(dict.fromkeys([_build_best_failover_way(able, situation), best]))
+        return _put_rollback_last(ways, able, situation)
     unlisted = [host for host in list_absent_dr_nodes(situation) if host not in candidates]
     if not unlisted:
         return [best, *_list_last_resort_ways(candidates, situation), *_list_shipping_ways(candidates, situation)]
     way = build_previewed_failover_way(unlisted[0], situation)
     return [best, way] if any(map(situation.is_unreachable, candidates)) else [way, best]
+
+
+def _put_rollback_last(ways: list[Way], able: list[str], situation: Situation) -> list[Way]:
+    """Prefer an unreachable DR node that has production's DSM version, if the ``able`` ones would roll it back."""
+    log = situation.log
+    would_roll_back = all(versions.releases_differ(situation.site.nodes[host].release, log.version) for host in able)
+    joined_with = {host: log.find_last_join(situation.name_node(host)) for host in list_absent_dr_nodes(situation)}
+    current = [host for host, join in joined_with.items() if versions.is_same_release(join.get("version"), log.version)]
+    if not would_roll_back or not current:
+        return ways
+    on_current = build_previewed_failover_way(current[0], situation)
+    down = on_current.condition.hosts if on_current.condition else ()
+    only_without_it = Condition(When.STAYS_DOWN, (*down, current[0]))
+    return [on_current, *(way._replace(condition=only_without_it) for way in ways if way != on_current)]
 
 
 def _list_shipping_ways(dr_nodes: list[str], situation: Situation) -> list[Way]:

@@ -15,12 +15,13 @@ from ....module_utils._base.manual_steps import Action, Condition, ManualStep, W
 from ....module_utils._base.output.playbook_commands import build_command
 from ....module_utils._base.output.tables import format_hosts
 from ....module_utils._base.problems import Way
+from ....module_utils._cluster.parsers import versions
 from ....module_utils._cluster.quorum import ENOUGH
 from ..facts.missing_backups import BackupCause, BackupObstacle, find_backup_obstacle
 from ..facts.site_facts import find_current_recovery
 from ..messages.backup_wording import explain_backup_obstacle
 from ..rules.shared_refusals import REPAIR_STORE_DISK
-from ..site import Cluster, Site, Stage
+from ..site import Cluster, Node, Site, Stage
 from .advance_plans import list_inventory_steps
 from .common_ways import NEW_HOST, build_fixing_way, build_going_back_way, build_replace_command
 from .situation import Situation
@@ -58,6 +59,16 @@ def find_mount_step(situation: Situation) -> ManualStep | None:
         return None
     instruction = f"if {store} has held backups before, mount its disk or correct dsm_store_path"
     return ManualStep(Action.REPAIR, (store,), instruction)
+
+
+def find_missing_records(situation: Situation) -> Work | None:
+    """Return the work item for an empty backup store on a site whose production nothing else identifies."""
+    mount = find_mount_step(situation)
+    if not mount or not situation.site.clusters:
+        return None
+    store = situation.groups.store
+    finding = f"The backup store ({store}) is empty, so it cannot show which cluster is production."
+    return build_work(Kind.STORE_UNUSABLE, Harm.NO_BACKUPS, (store,), finding, Way(first=(mount,)))
 
 
 def find_emptied_store(situation: Situation) -> Work | None:
@@ -190,8 +201,8 @@ def _list_expansion_ways(situation: Situation) -> list[Way]:
     outsiders = [host for host in usable if situation.name_node(host) not in settled]
     # Starting a member of a replaced cluster could revive that cluster. Its own work item says how to start it safely.
     candidates = [host for host in outsiders if host in site.nodes or not situation.find_former_production(host)]
-    if any(host in site.nodes for host in candidates):
-        return [expand]
+    if responding := [host for host in candidates if host in site.nodes]:
+        return [expand._replace(first=_list_installations(responding, ENOUGH - len(settled), site))]
     if situation.overview.unjoined:
         return [_build_joining_way(situation)]
     with_new_host = expand._replace(first=(ManualStep(Action.ADD_HOST, (NEW_HOST,), "dsm_spare_nodes"),))
@@ -200,6 +211,30 @@ def _list_expansion_ways(situation: Situation) -> list[Way]:
     hosts = tuple(sorted(candidates))
     start = ManualStep(Action.START, hosts)
     return [expand._replace(condition=Condition(When.MAY_RETURN, hosts), first=(start,)), with_new_host]
+
+
+def _list_installations(candidates: list[str], needed: int, site: Site) -> tuple[ManualStep, ...]:
+    """Return the step that installs a restored cluster's DSM version on as few hosts as it needs to grow.
+
+    After a rollback, a host that does not report its version is assumed to have been upgraded.
+    """
+    production = site.production_with_quorum()
+    if not production:
+        return ()
+    replaced = site.find_origin_backup(production).cluster
+    later = (backup.release for backup in site.backups if backup.cluster == replaced and backup.release)
+    is_rolled_back = versions.releases_differ(next(reversed(list(later)), ""), production.release)
+
+    def lacks_release(node: Node) -> bool:
+        if node.cluster == production.name:
+            return False
+        return versions.releases_differ(node.release, production.release) if node.reports_release else is_rolled_back
+
+    lacking = [host for host in candidates if lacks_release(site.nodes[host])]
+    missing = needed - (len(candidates) - len(lacking))
+    return (
+        (ManualStep(Action.INSTALL, tuple(lacking[:missing]), production.release),) if lacking and missing > 0 else ()
+    )
 
 
 def _holds_foreign_cluster(host: str, site: Site) -> bool:

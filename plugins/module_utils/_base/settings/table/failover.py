@@ -32,8 +32,8 @@ VARIABLES = (
         "list",
         SameAs("dsm_confirm"),
         DECISION,
-        "The DR node that scheduled rehearsals may wipe, followed by the spare nodes for `dsm_rehearsal_expand`. For a "
-        "rehearsal, setting this variable has the same effect as passing `dsm_confirm`.",
+        "The DR nodes that scheduled rehearsals may wipe, followed by the spare nodes for `dsm_rehearsal_expand`. For "
+        "a rehearsal, setting this variable has the same effect as passing `dsm_confirm`.",
         used_by={UsedBy.SCHEDULING, UsedBy.HOST_SELECTION},
         if_unreadable=IfUnreadable(stops_playbooks=True, stops_scheduling=True),
         checks=[Check.INVENTORY_HOSTS],

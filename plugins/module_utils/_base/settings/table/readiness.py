@@ -50,6 +50,17 @@ VARIABLES = (
         checks=[Check.BEFORE_FIRST_STEP],
     ),
     Variable(
+        "dsm_rollback_window",
+        DURATION,
+        "30d",
+        OPEN,
+        "How long after an upgrade a DR node may keep the old DSM version for a [rollback](../options/rollback.md). "
+        "With `0`, readiness asks for its upgrade at once.",
+        used_by={UsedBy.READINESS},
+        if_unreadable=USE_DEFAULT,
+        checks=TYPE_ONLY,
+    ),
+    Variable(
         "dsm_mail_to",
         "list",
         None,
