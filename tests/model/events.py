@@ -31,6 +31,7 @@ from model.world import (
     WALLED,
     WORDLESS,
     Cluster,
+    Groups,
     Host,
     Store,
     Table,
@@ -211,7 +212,7 @@ def _upgrade_production(world: World) -> World | None:
     one = world.clusters[used]
     new = {name: world.hosts[name]._replace(release=NEXT) for name in one.members}
     targets = {(host.seal_target, one.key) for host in new.values() if not host.join_failed}
-    upgraded = one._replace(release=NEXT, copies=one.copies | targets)
+    upgraded = one._replace(release=NEXT, upgraded_at=world.now, copies=one.copies | targets)
     return world.with_cluster(used, upgraded)._replace(hosts=world.hosts | new)
 
 
@@ -222,6 +223,11 @@ def _upgrade_host(*names: str) -> Event:
         return world.with_hosts(*(one._replace(release=NEXT) for one in hosts)) if is_empty else None
 
     return change
+
+
+def _demote_second_dr_node(world: World) -> World | None:
+    """The site has only one DR node from the first day on."""
+    return None if world.made else world._replace(groups=Groups(dr_nodes=("d1",), spare_nodes=("s1", "d2")))
 
 
 def _strange(name: str) -> Event:
@@ -386,6 +392,7 @@ EVENTS: dict[str, Event] = {
     "load balancer pointed to d1": _pointed("d1"),
     "production upgraded": _upgrade_production,
     **{f"upgrade {name}": _upgrade_host(name) for name in ("d1", "d2", "s1")},
+    "d2 is a spare node": _demote_second_dr_node,
     "upgrade A": _upgrade_host(*PRODUCTION),
     "key rotated": _rotate,
     "API key rotated": _rotate_api_key,

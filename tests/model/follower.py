@@ -13,11 +13,12 @@ from collections.abc import Iterator
 from functools import lru_cache, reduce
 from typing import NamedTuple
 
-from model import safety
-from model.answers import observe
+from model import cover, safety
+from model.answers import Tried, observation, observe
 from model.harm import Finding
 from model.manual import Operator, lead_clients_to_production, repair_store
 from model.playbooks import WAITS, Pasted, list_open_work, list_outright_refusals, run_command
+from model.readiness import list_readiness_steps
 from model.steps import ISOLATE_BY_HAND
 from model.story import ATTESTED, Outcome
 from model.world import BALANCER, World
@@ -54,6 +55,7 @@ class End(enum.Enum):
     NEEDS_HARDWARE = "another machine is needed"
     NOTHING_TO_RESTORE = "nothing is left to restore"
     KEEPS_DATA = "every way forward gives up data"
+    UNOBSERVABLE = "no host reports the upgrade of a DR node"
     FAULT = "the advice has broken a rule"
 
 
@@ -120,6 +122,7 @@ def follow(world: World, operator: Operator) -> Walk:
     while move := choose_move(world, operator):
         moves.append(move)
         findings = [*move.outcome.findings, *_judge_refusals(world, move, operator), *_judge_success(move, operator)]
+        findings += _judge_installations(world, move.way, operator)
         situation = _describe_situation(world, move)
         if situation in visited and (end := _find_hopeless_end(world, operator)):
             return Walk(world, end, tuple(moves))
@@ -129,7 +132,7 @@ def follow(world: World, operator: Operator) -> Walk:
         world = move.outcome.world
         if findings:
             return Walk(world, End.FAULT, tuple(moves), tuple(findings[:1]))
-    end = _judge_end(world, operator)
+    end = next(_judge_installations(world, Way(), operator), None) or _judge_end(world, operator)
     if isinstance(end, Finding):
         return Walk(world, End.FAULT, tuple(moves), (end,))
     return Walk(world, end, tuple(moves))
@@ -196,16 +199,21 @@ def _take_way(world: World, way: Way, operator: Operator) -> Outcome | None:
             return Outcome(world, "done", findings=(Finding("serving", "advice powers off the cluster in use"),))
     # Reading the summary and typing the command takes longer than DSM needs to start.
     world = world.started()
-    outcome = _run_with_overrides(world, way.command, operator) if way.command else Outcome(world, "done")
+    outcome = (
+        _run_with_overrides(world, way.command, operator, bool(way.preview)) if way.command else Outcome(world, "done")
+    )
     if outcome and way.loss and _loses_writes(before, outcome.world, operator):
         return None
     return outcome
 
 
-def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operator) -> Outcome | None:
+def _run_with_overrides(
+    world: World, command: AnsibleCommand, operator: Operator, is_previewed: bool
+) -> Outcome | None:
     """Run a command and answer its questions. Returns None if the answer is no.
 
     If the run complains about something that can be repaired, the operator repairs it instead of overriding it.
+    A host's DSM version is corrected only after a preview, because any other advice has to announce it.
     """
     pasted = Pasted(command)
     outcome = run_command(world, pasted)
@@ -229,6 +237,11 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
             host = before.hosts[outcome.remedy.hosts]
             outcome = run_command(before.with_hosts(host._replace(isolated=True)), pasted)
             continue
+        if is_previewed and (installed := _obey_installations(before, outcome, operator)) != before:
+            if _loses_writes(before, installed, operator):
+                return None
+            outcome = run_command(installed, pasted)
+            continue
         amended = _amend_command(pasted, outcome)
         if amended == pasted:
             break
@@ -240,6 +253,13 @@ def _run_with_overrides(world: World, command: AnsibleCommand, operator: Operato
         if asks_for_older_data and _withholds_writes(before, outcome.world, operator):
             return None
     return outcome
+
+
+def _obey_installations(world: World, outcome: Outcome, operator: Operator) -> World:
+    """Install the DSM version that a refusal asks for."""
+    refusals = [refusal for refusal in outcome.refusals if refusal.code == "VERSION"]
+    steps = [step for refusal in refusals for step in remedies.list_steps(refusal.ways, Action.INSTALL)]
+    return reduce(operator.perform, steps, world)
 
 
 def _asks_to_move_clients(outcome: Outcome) -> bool:
@@ -344,6 +364,15 @@ def _judge_refusals(before: World, move: Move, operator: Operator) -> Iterator[F
         yield Finding(UNANNOUNCED, f"{move.label} is refused with {' '.join(codes)}")
 
 
+def _judge_installations(world: World, taken: Way, operator: Operator) -> Iterator[Finding]:
+    """Neither the way that was taken nor the steps of ``report_readiness`` remove a way to recover."""
+    if len({host.release for host in world.hosts.values()}) == 1 or not world.used():
+        return
+    for step in taken.first:
+        yield from cover.judge_installation(world, step, operator)
+    yield from cover.judge_ordered_steps(world, list_readiness_steps(world), operator)
+
+
 def _judge_success(move: Move, operator: Operator) -> Iterator[Finding]:
     """A successful command resolves its item, unless it is a preview or a wait."""
     command = move.way.command
@@ -365,7 +394,7 @@ def _judge_end(world: World, operator: Operator) -> End | Finding:
         return End.PROTECTED
     items = select_next_work(list_open_work(world))
     if not items:
-        return Finding(NOTHING_TO_DO, exposure)
+        return End.UNOBSERVABLE if _looks_protected(world) else Finding(NOTHING_TO_DO, exposure)
     if end := _find_hopeless_end(world, operator):
         return end
     ways = [way for _work, way in _list_offered_ways(world, operator)]
@@ -376,6 +405,18 @@ def _judge_end(world: World, operator: Operator) -> End | Finding:
     codes = sorted({blocker.code for way in ways for blocker in way.blocked})
     kinds = " ".join(work.code for work in items)
     return Finding(NO_WAY, f"{exposure}, and no way resolves {kinds} {' '.join(codes)}".strip())
+
+
+def _looks_protected(world: World) -> bool:
+    """Return whether a protected site, whose empty hosts have another DSM version, gives the same reports."""
+    empty = [host for host in world.hosts.values() if not host.cluster]
+    twin = (
+        world.with_hosts(*(host._replace(release=world.clusters[world.used()].release) for host in empty))
+        if world.used()
+        else world
+    )
+    has_same_reports = observation(twin, "store", Tried()).reports == observation(world, "store", Tried()).reports
+    return has_same_reports and not safety.find_exposure(twin)
 
 
 def _find_hopeless_end(world: World, operator: Operator) -> End | None:

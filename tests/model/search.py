@@ -79,6 +79,20 @@ LATER = (
     f"{AWAY}; power lost at A; production upgraded; write; backup of d1; ship; power back at A",
     f"{AWAY}; salvage; production upgraded; A burns; power back at A; upgrade A; join at a1,a2,a3",
 )
+#: The sites on which an upgrade begins: with two DR nodes, and with one
+BEFORE_AN_UPGRADE = (SAVED, "d2 is a spare node; prepare d1; write; backup of a1; ship")
+#: These happen in any order, and any number of them.
+UPGRADE = (
+    *("production upgraded", "upgrade d1", "upgrade d2", "upgrade s1", "prepare d1", "prepare d2"),
+    *("write; backup of a1; ship", "backup of a1", "weeks pass; weeks pass", "rehearse d1"),
+)
+#: One of these may interrupt an upgrade.
+DURING_AN_UPGRADE = (
+    *("power lost at A", "A burns"),
+    *("d1 dies", "d2 dies", "d1 dies; power lost at A", "key rotated", "empty hosts tell no release"),
+)
+#: The share of upgrades that begins with production, that is interrupted, and that is rolled back after a disaster
+UPGRADE_FIRST_SHARE, INTERRUPTED_SHARE, ROLLBACK_SHARE = 0.6, 0.6, 0.5
 #: The share of long stories that has each of the traits, and the share of runs that do not go on undisturbed
 TRAIT_SHARE, CUT_SHARE = 0.25, 0.3
 #: After how many steps a documented run is cut off
@@ -436,6 +450,34 @@ class Search:
                 if told.world:
                     world, story = told.world, (*story, typed)
             world, story = self._walk(world, story)
+
+    def follow_advice_in_upgrades(self, walks: int) -> None:
+        """Upgrade production, the DR nodes and the spare node in any order, perhaps lose production, and follow."""
+        for number in range(walks):
+            self.random.seed(f"{self.seed} upgrade {number}")
+            steps = self.random.sample(UPGRADE, self.random.randint(1, len(UPGRADE)))
+            if self.random.random() < UPGRADE_FIRST_SHARE:
+                steps.insert(0, UPGRADE[0])
+            if self.random.random() < INTERRUPTED_SHARE:
+                steps.append(self.random.choice(DURING_AN_UPGRADE))
+            line = "; ".join([self.random.choice(BEFORE_AN_UPGRADE), *steps])
+            *_earlier, (world, story) = self._played(line.split("; "))
+            if story[-1] in DISASTERS and self.random.random() < ROLLBACK_SHARE:
+                world, story = self._roll_back(world, story)
+            self.check(story, Told(world))
+            self._walk(world, story)
+
+    def _roll_back(self, world: World, story: Story) -> tuple[World, Story]:
+        """Fail over to d2, whatever the advice says, and override all questions."""
+        command = Command("open d2")
+        for _try in range(TRIES):
+            outcome, story = try_run(world, command), (*story, str(command))
+            self._keep(outcome.findings, story)
+            world = outcome.world
+            if not outcome.refusals or not all(one.risk for one in outcome.refusals):
+                break
+            command = command._replace(accept=command.accept | {one.token for one in outcome.refusals})
+        return world, story
 
     def _walk(self, world: World, story: Story) -> tuple[World, Story]:
         """Follow the advice once. Returns the world and the story, which is empty unless the site is protected."""

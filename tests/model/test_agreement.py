@@ -5,40 +5,26 @@
 from __future__ import annotations
 
 import html
-import json
 import random
 import re
-from typing import Any
 
 import pytest
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from model.answers import Tried, observation
 from model.events import EVENTS
+from model.readiness import observe, plan_status, report_readiness
 from model.search import DOCUMENTED, try_tell
 from model.world import World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.parsers.json_documents import parse_utc_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups.stored_backups import TimeSettings
-from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.assessment import (
-    assess_site,
     read_problems,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_input import ReadinessInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.readiness_run import add_observed_site
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.report import build_report
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment.standby_hosts import StandbyHost
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import (
     SummaryFields,
     list_commands,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.execution.run_facts import RunSettings
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.readiness_facts import InventoryFacts
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, Work, is_emergency
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.observe.observed_cluster import NO_RUN
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_result import build_plan_result
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.planner_input import PlannerInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._report.page import render_report_page
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_status_summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.readiness_summary import (
@@ -60,40 +46,6 @@ def generate_site(seed: int) -> World:
         if after and after.stores["store"].up:
             world = after
     return world
-
-
-def observe(world: World) -> PlannerInput:
-    hosts, reports, _site = observation(world, "store", Tried())
-    return PlannerInput(**dict.fromkeys(PlannerInput._fields, ()))._replace(
-        hosts=hosts,
-        reports=reports,
-        given=RunSettings(store="store"),
-        inventory=InventoryFacts(**world.listed._asdict(), stores={"store": world.store_site}),
-        times=TimeSettings(world.rotated_at, world.time, target_data_loss=world.target_data_loss),
-        this_run=NO_RUN,
-        runners={},
-        second_store="",
-    )
-
-
-def plan_status(seen: PlannerInput, host: str | None = None) -> dict[str, Any]:
-    options = ArgumentSpecValidator(plan.ARGUMENT_SPEC).validate({"goal": "status", "host": host})
-    return build_plan_result(options.validated_parameters, seen)
-
-
-def report_readiness(world: World, seen: PlannerInput, members: list[str]) -> dict[str, Any]:
-    """Do what the ``readiness`` role does."""
-    roles = {**dict.fromkeys(seen.inventory.spare_nodes, "spare"), **dict.fromkeys(seen.inventory.dr_nodes, "dr")}
-    states = {host: plan_status(seen, host)["state"] for host in roles if host not in members}
-    ledger = seen.reports["ledger"]["store"]
-    known = ReadinessInput(
-        now=parse_utc_time(world.time),
-        folded=ledger["folded"],
-        log={"head": ledger["head"] and ledger["head"]["hash"]},
-        backups=seen.reports["backup_info"].get("store", {}).get("backups", ()),
-        standby=[StandbyHost(host, roles[host], "", {} if "silence" in one else one) for host, one in states.items()],
-    )
-    return dict(json.loads(json.dumps(build_report(assess_site(add_observed_site(known, seen))))))
 
 
 def list_problems(fields: SummaryFields) -> set[tuple[str, str]]:

@@ -109,6 +109,7 @@ class Cluster(NamedTuple):
     key: int = 1
     copies: Copies = frozenset()
     release: str = OLD
+    upgraded_at: int = 0
     generation: int = 0  # that it got when it became production
     labels: Table[int] = Table()  # the generation that Kubernetes has for each node
     purpose: str = ""
