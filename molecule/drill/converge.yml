@@ -107,27 +107,3 @@
           - seen.stdout_lines == before_the_drill
         fail_msg: "before {{ before_the_drill }}, after {{ seen.stdout_lines }}"
         quiet: true
-
-- name: Upgrade DSM on all nodes
-  hosts: localhost
-  gather_facts: false
-  tasks:
-    - name: Install the release
-      ansible.builtin.command:
-        argv: ["{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/lab/lab", release, "{{ item }}", 5.5.2207-standin]
-      loop: "{{ groups.dsm_nodes + groups.dsm_dr_nodes + groups.dsm_spare_nodes }}"
-      changed_when: true
-
-- name: Report that the DR node opens no backup any more
-  ansible.builtin.import_playbook: kmsops.fortanix_dsm.report_readiness
-  vars:
-    dsm_readiness_output: /root/upgraded.json
-    dsm_fail_when: never
-
-- name: Prepare the DR node for the new release
-  ansible.builtin.import_playbook: kmsops.fortanix_dsm.prepare_dr_node
-
-- name: Report that production could be recovered again
-  ansible.builtin.import_playbook: kmsops.fortanix_dsm.report_readiness
-  vars:
-    dsm_readiness_output: /root/prepared.json

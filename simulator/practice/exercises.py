@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 import yaml
+from failures import NEXT_RELEASE
 from guide_site import FILLED_IN, HOST_LIST, LANDING, RECOVERY_PASSWORD, SCP_PASSWORD, SECRETS, VAULT_PASSWORD
 from playbook_site import API_KEY, DR_NODE, NODES, OUT_OF_REGION, SPARE_NODES, STORE_HOST
 from summary_data import Summary, load_summary
@@ -275,6 +276,35 @@ def _solve_way_home(_site: PracticeSite) -> Iterator[str]:
     yield write_command(f"{stage} {OPEN} {ACCEPT}")
 
 
+# -- an upgrade -------------------------------------------------------------------------------------------------------
+
+
+@played_once
+def _begin_upgrade(workspace: Workspace) -> PracticeSite:
+    site = _operate(workspace)
+    _play(site, f"rehearse {CONFIRM}")
+    site.wait(30 * 60)
+    site.upgrade(NEXT_RELEASE, *NODES)
+    site.create_key(LATEST_KEY)
+    release = site.world.hosts[next(iter(NODES))].release
+    site.story.page = f"""\
+TICKET: The DSM team has upgraded {MEMBERS} to DSM {release}. Restore disaster readiness.
+
+A client has since created {LATEST_KEY}. `site do install DSM VERSION on HOST` upgrades a host.
+Follow docs/daily-operation.md, "Upgrade DSM"."""
+    return site
+
+
+def _solve_upgrade(_site: PracticeSite) -> Iterator[str]:
+    yield write_command("report_readiness")
+    yield f"site do install DSM {NEXT_RELEASE} on {DR_NODE}"
+    yield from map(write_command, (f"prepare_dr_node {CONFIRM}", "ship_backups -e dsm_backup_now=true"))
+    yield write_command(f"rehearse -e dsm_rehearsal_host={DR_NODE}")
+    yield f"site do install DSM {NEXT_RELEASE} on {', '.join(SPARE_NODES)}"
+    yield "echo 'dsm_version_argv: [dsm-release]' > inventory/group_vars/all/version.yml"
+    yield write_command("report_readiness")
+
+
 # -- an ordinary failure, and the demo --------------------------------------------------------------------------------
 
 
@@ -350,6 +380,13 @@ _ALL = (
         _begin_way_home,
         (*_AS_BEFORE, verdict.has_stored_former_keys),
         _solve_way_home,
+    ),
+    Exercise(
+        "upgrade",
+        "production has been upgraded",
+        _begin_upgrade,
+        (*_AS_BEFORE, verdict.has_spare_nodes, verdict.has_stored_all_keys, verdict.has_rehearsed_release),
+        _solve_upgrade,
     ),
     Exercise(
         "random",

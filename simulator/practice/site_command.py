@@ -19,7 +19,7 @@ from .workspace import Refusal, Workspace
 sys.path.append(str(Workspace.of_shell().top))
 
 from person import Person
-from playbook_site import Host
+from playbook_site import RELEASE, Host
 from summary_data import Clause
 
 from . import breakdowns, exercises, verdict
@@ -50,6 +50,7 @@ def _describe_host(site: PracticeSite, host: Host) -> str:
         "no quorum": has_cluster and not site.world.works(host.cluster),
         "database down": has_cluster and not host.database,
         "isolated": host.isolated,
+        f"DSM {host.release}": host.has_dsm and not host.release.startswith(RELEASE),
     }
     return ", ".join(trait for trait, is_so in traits.items() if is_so)
 

@@ -129,7 +129,9 @@ def has_ready_dr_node(site: PracticeSite) -> Finding:
 
 def has_spare_nodes(site: PracticeSite) -> Finding:
     spares = [site.world.hosts[name] for name in SPARE_NODES]
-    return Finding(all(host.alive and not host.cluster for host in spares), "The spare nodes are running and empty.")
+    releases = {host.release for host in (*spares, *site.world.members(site.served_by()))}
+    are_ready = len(releases) == 1 and all(host.alive and not host.cluster for host in spares)
+    return Finding(are_ready, "The spare nodes are running and empty, and have the serving cluster's DSM version.")
 
 
 def has_stored_all_keys(site: PracticeSite) -> Finding:
@@ -154,3 +156,9 @@ def has_recovery_account(site: PracticeSite) -> Finding:
 def has_rehearsed(site: PracticeSite) -> Finding:
     has_log = any(site.file(STORE_HOST, STORE).glob("*/ledger.jsonl"))
     return Finding(has_log and bool(site.events("proved")), "A backup was restored and passed the key check.")
+
+
+def has_rehearsed_release(site: PracticeSite) -> Finding:
+    kinds = [kind for kind, subject in site.events("joined", "proved") if subject == DR_NODE]
+    is_rehearsed = has_ready_dr_node(site).is_met and kinds[-1:] == ["proved"]
+    return Finding(is_rehearsed, f"{DR_NODE} has restored a backup of the serving cluster's DSM version.")

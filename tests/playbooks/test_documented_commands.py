@@ -200,6 +200,7 @@ def test_no_job_fails_after_an_upgrade_by_the_guide(just_prepared: Site) -> None
     site.wait(1800)
     site.upgrade("5.5.100", *(name for name, host in site.world.hosts.items() if host.has_dsm))
     succeeded(site, afterwards)
+    site.variables["dsm_version_argv"] = ["dsm-release"]
     site.wait(86400)
     site.deliver_scheduled("on the next day")
     for job in ("ship_backups", "verify_backups", "prune_backups", "clean_sources", "report_readiness"):

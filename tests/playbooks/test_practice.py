@@ -218,6 +218,7 @@ def test_the_demo_ends_with_served_clients_and_pages_that_say_they_are_simulated
         pytest.param("deleted-keys", RECOVERY, ["webshop-key"], marks=whole_story),
         pytest.param("false-alarm", PRODUCTION, [], marks=whole_story),
         pytest.param("way-home", PRODUCTION, ["signing-key"], marks=whole_story),
+        pytest.param("upgrade", PRODUCTION, [], marks=whole_story),
         pytest.param("random", PRODUCTION, [], marks=whole_story),
     ],
 )

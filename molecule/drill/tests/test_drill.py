@@ -6,8 +6,6 @@ from __future__ import annotations
 
 import json
 
-import pytest
-
 
 def test_the_dr_node_holds_nothing_of_a_cluster(host, of):
     of("dr1")
@@ -36,22 +34,18 @@ def test_each_drill_left_a_record(host, of):
     assert passed["result"] == "passed" and passed["objects"] and passed["differences"] == []
 
 
-@pytest.mark.parametrize(
-    ("when", "verdict", "node"),
-    [("rehearsed", "ready", "dr1"), ("upgraded", "not_ready", None), ("prepared", "ready", "dr1")],
-)
-def test_production_can_be_recovered_unless_it_was_upgraded_since(host, of, when, verdict, node):
+def test_production_can_be_recovered(host, of):
     of("store")
     with host.sudo():
-        report = json.loads(host.file(f"/root/{when}.json").content_string)
-    assert (report["verdict"], report["recovery"]["node"]) == (verdict, node), report["facts"]
+        report = json.loads(host.file("/root/rehearsed.json").content_string)
+    assert (report["verdict"], report["recovery"]["node"]) == ("ready", "dr1"), report["facts"]
     assert report["recovery_time"]["low"] > 0 and len(report["drills"]) == 2
 
 
 def test_every_command_ran_as_often_as_it_had_to_and_no_more(commands):
-    """The first drill lost its controller and was wiped, the second one was complete. Then comes the upgrade."""
+    """The first drill lost its controller and was wiped, the second one was complete."""
     prepared, cut_off, repeated = ["join", "reset"], ["create", "reset"], ["create", "restore-all", "reset"]
-    assert commands("dr1") == prepared + cut_off + repeated + prepared
+    assert commands("dr1") == prepared + cut_off + repeated
 
 
 def test_the_isolation_of_the_drill_is_lifted(host, of):

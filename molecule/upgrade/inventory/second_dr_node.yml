@@ -1,0 +1,6 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+dsm_dr_nodes:
+  hosts:
+    spare1:
