@@ -147,7 +147,7 @@ def play_stories(
         if not steps:
             continue
         with copy_site(directory) as site, share_payload_costs(site):
-            _apply_settings(site, size)
+            apply_settings(site, size)
             for step in steps:
                 if step.name not in chosen and not step.is_needed:
                     continue
@@ -164,7 +164,7 @@ def _cut_after_last_chosen(story: Sequence[Step], chosen: Collection[str]) -> Se
     return story[: max((number for number, step in enumerate(story, 1) if step.name in chosen), default=0)]
 
 
-def _apply_settings(site: GuideSite, size: Size) -> None:
+def apply_settings(site: GuideSite, size: Size) -> None:
     """Set the variables of the guide's last step."""
     site.variables.update(dsm_source_clean_older_than="7d", dsm_rehearsal_host="dr1", dsm_version_argv=["dsm-release"])
     site.variables["dsm_max_age"] = f"{size.backups - EXPIRED - 1}h"

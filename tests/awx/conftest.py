@@ -16,3 +16,4 @@ _fixtures = importlib.util.module_from_spec(_spec)
 _spec.loader.exec_module(_fixtures)
 preparation, prepared = _fixtures.preparation, _fixtures.prepared
 recovery, recovered = _fixtures.recovery, _fixtures.recovered
+recording = _fixtures.recording

@@ -84,7 +84,7 @@ class Operator(NamedTuple):
             Action.KEEP_OFF: lambda: _power_off(world, hosts),
             Action.POINT_DNS: lambda: world._replace(service=names),
             Action.ADD_TO_DNS: lambda: world._replace(service=world.service | names),
-            Action.INSTALL: lambda: world.with_hosts(*(host._replace(release=step.detail) for host in hosts)),
+            Action.INSTALL: lambda: _install(world, hosts, step.detail),
             Action.ADD_TO_GROUP: lambda: _add_to_group(world, step.hosts, step.detail),
             Action.LIST_AS_PRODUCTION: lambda: _list_as_production(world, step.hosts or _name_production(world)),
             Action.UPDATE_INVENTORY: lambda: update_inventory(world),
@@ -186,6 +186,14 @@ def _has_clients(world: World, cluster: str) -> bool:
     if world.used():
         return world.used() == cluster
     return any(world.hosts[name].cluster == cluster for name in world.service)
+
+
+def _install(world: World, hosts: list[Host], release: str) -> World:
+    """Install a DSM version. A cluster whose only member gets it has that version too."""
+    for host in hosts:
+        if host.cluster and world.clusters[host.cluster].members == {host.name}:
+            world = world.with_cluster(host.cluster, world.clusters[host.cluster]._replace(release=release))
+    return world.with_hosts(*(host._replace(release=release) for host in hosts))
 
 
 def _power_off(world: World, hosts: list[Host]) -> World:

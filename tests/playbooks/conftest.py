@@ -12,6 +12,7 @@ import site_shortcuts
 from guide_site import GuideSite, UndiscoveredSite
 from playbook_site import Played
 from run_judge import list_untruths
+from run_recording import record_if_requested
 from run_records import Record, record_runs
 
 
@@ -20,6 +21,12 @@ def run_records() -> Iterator[list[Record]]:
     """The runs that are not judged yet. That of a shared situation counts for the first test that needs it."""
     with record_runs() as records:
         yield records
+
+
+@pytest.fixture(scope="session", autouse=True)
+def recording() -> Iterator[None]:
+    with record_if_requested():
+        yield
 
 
 @pytest.fixture(autouse=True)
