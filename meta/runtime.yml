@@ -37,6 +37,7 @@ action_groups:
     - kmsops.fortanix_dsm.drill
     - kmsops.fortanix_dsm.evidence
     - kmsops.fortanix_dsm.goal_check
+    - kmsops.fortanix_dsm.host_survey
     - kmsops.fortanix_dsm.ledger
     - kmsops.fortanix_dsm.plan
     - kmsops.fortanix_dsm.recovery_account
@@ -80,6 +81,7 @@ plugin_routing:
     evidence: *plain
     generation_label: *plain
     health_info: *plain
+    host_survey: *plain
     join_token: *plain
     ledger: *plain
     node_firewall: *plain

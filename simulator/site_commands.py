@@ -18,7 +18,7 @@ from site_accounts import build_account_answers
 from site_appliance import DOCKER0
 from site_constants import NODES, OUT_OF_REGION, STORE_HOST, TLS
 from site_operations import write_database
-from site_programs import command
+from site_programs import command, run_script
 from site_world import Cluster, Host, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import TimedOut
@@ -51,6 +51,8 @@ class Commands(module_run.FakeRunner):
             return site_firewall.answer(here, words, self._input)
         if words[:4] == ["env", "-u", "TZ", "date"]:
             return 0, time.strftime("%Y%m%d%H%M", time.gmtime(time.time() + 12 * 3600)), ""
+        if words[:2] == ["sh", "-c"] and words[3:4] == ["sh"]:
+            return run_script(self._world, words)
         if here.kubectl_error and words[0] == "kubectl":
             return 1, "", here.kubectl_error
         # A real API server stops answering within 30 seconds after etcd has lost its quorum, even from its cache.

@@ -12,7 +12,9 @@ import re
 import time
 from collections.abc import Callable
 from functools import partialmethod
+from pathlib import Path
 from signal import SIGKILL
+from types import SimpleNamespace
 from typing import Any
 from unittest import mock
 
@@ -23,6 +25,7 @@ from site_world import opened
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.observation_cache import ObservationCache
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan import plan_options
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import run_state
 
 
 def resolve(name: str, *_unused: Any, **_more: Any) -> list[Any]:
@@ -56,7 +59,13 @@ def copy_observations() -> None:
         with open(TOP / "observations", "a", encoding="utf-8") as file:
             print(kind, host, json.dumps(more, default=str), file=file)
 
+    def publish_and_copy(source: str, path: str) -> None:
+        with open(TOP / "observations", "a", encoding="utf-8") as file:
+            print(Path(source).read_text("utf-8"), file=file)
+        os.replace(source, path)
+
     mock.patch.object(ObservationCache, "_write", write_and_copy).start()
+    mock.patch.object(run_state, "os", SimpleNamespace(**{**vars(os), "replace": publish_and_copy})).start()
 
 
 def kill_controller() -> None:

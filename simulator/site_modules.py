@@ -42,11 +42,12 @@ from site_controller import between_retries, copy_observations, kill_controller,
 from site_files import TOP, files_of
 from site_network import Network, connect, real_buckets
 from site_operations import Operations, complaint_of, end_failing_join, operate, restore_error, write_database
-from site_programs import built, command, looked
+from site_programs import built, command, is_missing, looked
 from site_staging import push
 from site_world import Host, World, opened
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.firewall import node_firewall
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.survey import host_facts
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import controller_probe
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan import plan_result
 
@@ -56,6 +57,7 @@ BUILTIN = ("copy", "file", "find", "lineinfile", "ping", "slurp", "stat", "tempf
 #: All modules that can run on a host, imported only once.
 MODULES = {name: importlib.import_module(f"{module_run.PACKAGE}.modules.{name}") for name in OURS}
 MODULES.update({name: importlib.import_module(f"ansible.modules.{name}") for name in BUILTIN})
+_CHECK_CANARY = controller_probe.check_canary
 
 
 def _lock_store(world: World) -> ExitStack:
@@ -109,6 +111,7 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
         if name in OURS:
             # The hosts have the same Python and the same user on every machine that runs the tests.
             patches.enter_context(mock.patch.object(platform, "python_version", lambda: HOST_PYTHON))
+            patches.enter_context(mock.patch.object(host_facts, "find_interpreter", lambda: "/usr/bin/python3"))
             patches.enter_context(mock.patch.object(os, "geteuid", lambda: 0))
             operations = Operations(
                 records=here.operations,
@@ -142,7 +145,7 @@ def _log_in(world: World, where: str) -> Host:
     return here
 
 
-def _start_python(action: ActionBase, here: Host, name: str) -> dict[str, Any]:
+def _start_python(action: ActionBase, here: Host, name: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """Return the result of a module that does not start, or of pip. It is empty for all others."""
     if here.module_error:
         message = "Module result deserialization failed: No start of json char found"
@@ -150,7 +153,9 @@ def _start_python(action: ActionBase, here: Host, name: str) -> dict[str, Any]:
     if name == "pip":
         no_index = {"failed": True, "msg": ":stderr: ERROR: No matching distribution found for bcrypt"}
         return {"changed": True} if here.reaches_index else no_index
-    if not here.has_packages and "store_python" in str(action._task.get_vars().get("ansible_python_interpreter")):
+    of_host = task_vars["ansible_delegated_vars"][action._task.delegate_to] if action._task.delegate_to else task_vars
+    pythons = [known.get("ansible_python_interpreter") for known in (action._task.get_vars(), of_host)]
+    if not here.has_packages and re.search("store_python|/store-venv/", str(pythons)):
         message = "Failed to import the required Python library (paramiko>=3.5)"
         return {"failed": True, "changed": False, "error_code": "NO_PARAMIKO", "msg": message}
     return {}
@@ -197,14 +202,14 @@ def _run_program(world: World, here: Host, args: dict[str, Any]) -> dict[str, An
         said = looked(world, args)
     else:
         said = command(world, argv)
-    is_missing = "/missing" in argv[-1] or ("sdkms-cluster" in argv[-1] and not here.has_dsm)
     complains = argv[0] == "complain" or (argv[0] == "lead" and world.redirection == "fails")
+    has_failed = is_missing(here, argv) or complains
     return {
         "cmd": argv,
         "invocation": {"module_args": args},
         "start": "2030-01-01 00:00:00",
-        "rc": int(is_missing or complains),
-        "failed": is_missing or complains,
+        "rc": int(has_failed),
+        "failed": has_failed,
         "stdout": said,
         "stdout_lines": said.splitlines(),
         "stderr": f"cannot do that: {shlex.join(argv)}" if complains else "",
@@ -224,6 +229,11 @@ def _request_from_loopback(args: dict[str, Any]) -> dict[str, Any]:
     allowed_port = mock.patch.dict(os.environ, SITE_BUCKET_PORTS=" ".join(ports))
     with allowed_port, mock.patch.object(socket, "getaddrinfo", resolve_loopback):
         return module_run.call(importlib.import_module("ansible.modules.uri").main, args, check=False).result
+
+
+def _log_call(*call: object) -> None:
+    with open(TOP / "calls", "a", encoding="utf-8") as log:
+        log.write(json.dumps(call, default=str) + "\n")
 
 
 def execute(
@@ -250,11 +260,10 @@ def execute(
         if here.name == "localhost" and self._connection.become and not world.controller_has_sudo:
             # Not a result, which failed_when could hide
             raise AnsibleError(f"sudo: a password is required on the controller, for: {self._task.name}")
-        if result := _start_python(self, here, name):
+        if result := _start_python(self, here, name, task_vars or {}):
             return result
         clock.enter_context(site_clock.wrong_by(here.clock_ahead))
-        with open(TOP / "calls", "a", encoding="utf-8") as log:
-            log.write(json.dumps([called, where, args, check, bool(self._connection.become)], default=str) + "\n")
+        _log_call(called, where, args, check, bool(self._connection.become))
         script = next((one for one in world.scripted if (one.module, one.host) == (called, where)), None)
         world.here = here.name
         clock.enter_context(system_log(self._task.no_log))
@@ -285,6 +294,15 @@ def start_probe(arguments: Mapping[str, Any]) -> Any:
     return SimpleNamespace(result=lambda: {} if result.get("failed") else result)
 
 
+def check_canary(arguments: Mapping[str, Any]) -> dict[str, Any]:
+    """Run the controller's own check of the canary on the site's network. Tests see it like a module call."""
+    _log_call("canary", "localhost", arguments, True)
+    with opened(TOP) as world, ExitStack() as patches:
+        for patch in Network(world, world.hosts["localhost"]).patches():
+            patches.enter_context(patch)
+        return _CHECK_CANARY(arguments)
+
+
 def take_over() -> None:
     """Run all modules of this process on the simulated site, and do not wait between retries."""
     plan_result.build_plan = remembered(plan_result.build_plan)
@@ -299,6 +317,7 @@ def take_over() -> None:
     site_cron.take_over()
     socket.getaddrinfo = resolve
     controller_probe.start_probe = start_probe
+    controller_probe.check_canary = check_canary
     ActionBase._execute_module = execute
     ActionBase._low_level_execute_command = with_simulated_raw(ActionBase._low_level_execute_command)
     task_executor.time = SimpleNamespace(sleep=between_retries)

@@ -20,7 +20,7 @@ from unittest import mock
 from site_constants import TLS
 from site_files import TOP, files_of, is_own_path
 from site_network import Network
-from site_world import World
+from site_world import Host, World
 
 
 def command(world: World, argv: Sequence[str]) -> str:
@@ -45,6 +45,8 @@ def command(world: World, argv: Sequence[str]) -> str:
         return f"{user}{world.hosts['localhost'].address} 50000 {world.hosts[world.here].address} 22"
     if program == "ssh-keyscan":
         return scan_host_key(world, words[-1], int(words[words.index("-p") + 1]))
+    if any("$(ssh-keyscan" in word for word in words):
+        return scan_host_key(world, words[-1], int(words[-2]))
     if any("/proc/$PPID/exe" in word for word in words):
         return "/usr/bin/python3"
     if any("df --output" in word for word in words):
@@ -75,6 +77,19 @@ def command(world: World, argv: Sequence[str]) -> str:
     elif not program.endswith("/python3") and program not in ("sh", "complain"):
         raise NotImplementedError(f"{program} is no command of the simulated site")
     return ""
+
+
+def is_missing(here: Host, argv: Sequence[str]) -> bool:
+    """Whether a command looks for a program that the host does not have."""
+    return "/missing" in argv[-1] or ("sdkms-cluster" in argv[-1] and not here.has_dsm)
+
+
+def run_script(world: World, argv: Sequence[str]) -> tuple[int, str, str]:
+    """Return the exit code, the output and the errors of a shell script of ``host_survey``."""
+    here = world.hosts[world.here]
+    if "import paramiko" in argv[2] and not here.has_packages:
+        return 1, "", "ModuleNotFoundError: No module named 'paramiko'"
+    return int(is_missing(here, argv)), command(world, argv), ""
 
 
 def scan_host_key(world: World, address: str, port: int) -> str:

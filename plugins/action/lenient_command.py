@@ -24,7 +24,7 @@ from ..plugin_utils._action import call_registry, ssh_arguments
 class ActionModule(CommandAction):
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         known = task_vars or {}
-        if denial := call_registry.check_permission(self._task, known, "lenient_command"):
+        if denial := call_registry.check_permission(self._task, known, "lenient_command", self._task.args):
             return call_registry.build_denial_result(denial)
         if not self._task.args.pop("is_change", False):
             return self._run_command(tmp, known)

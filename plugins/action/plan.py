@@ -35,8 +35,8 @@ from ..plugin_utils._plan.planner_input import PlannerInput
 from ..plugin_utils._settings.duration_settings import require_valid_step_durations
 from ..plugin_utils._settings.setting_lookup import Settings
 
-#: A task variable: the run only collects the plan's refusals.
-_IS_NOT_FOLLOWED = "__dsm_plan_is_not_followed"
+#: A task variable: ``check_setup`` only collects the plan's refusals for this playbook.
+_IS_NOT_FOLLOWED = "__dsm_checked_playbook"
 _REQUIRED_IF = [("goal", goal, [traits.needs]) for goal, traits in GOAL_TRAITS.items() if traits.needs]
 
 

@@ -40,8 +40,5 @@ class ActionModule(ActionBase):
         known = task_vars or {}
         refused = build_result(self._task.args)
         if refused["reasons"] and not known.get(STEP_MAY_FAIL):
-            # Ansible applies the result of such a task to every host of the batch.
-            hosts = known["ansible_play_batch"] if self._task.run_once else [known["inventory_hostname"]]
-            for host in hosts:
-                call_registry.withdraw_permission(host)
+            call_registry.withdraw_permission_of_task(self._task, known)
         return {**result, "changed": False, "failed": bool(refused["reasons"]), **refused}

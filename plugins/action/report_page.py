@@ -9,16 +9,19 @@ from __future__ import annotations
 import typing as t
 
 from ..plugin_utils._action.module_action import ModuleAction
+from ..plugin_utils._action.module_call import ModuleCall
 from ..plugin_utils._report.page import write_report_page
 
 
-class ActionModule(ModuleAction):
+class PageCall(ModuleCall):
     def _call(self, **_unused: t.Any) -> dict[str, t.Any]:
-        return write_report_page(self._task.args, read=self._read_report, write=super()._call)
+        return write_report_page(self._arguments, read=self._read_report, write=super()._call)
 
     def _read_report(self, **more: t.Any) -> dict[str, t.Any]:
         """Run the module and wait for it, even if the task is asynchronous."""
-        result: dict[str, t.Any] = self._execute_module(
-            "kmsops.fortanix_dsm.report_page", {**self._task.args, **more}, task_vars=self._vars
-        )
-        return result
+        arguments = {**self._arguments, **more}
+        return self._task.execute_module("kmsops.fortanix_dsm.report_page", arguments, self._is_preview)
+
+
+class ActionModule(ModuleAction):
+    CALL = PageCall

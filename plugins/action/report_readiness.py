@@ -18,6 +18,7 @@ from ..module_utils._base.settings import variables
 from ..modules import plan
 from ..plugin_utils._action import planner_observations
 from ..plugin_utils._action.module_action import ModuleAction
+from ..plugin_utils._action.module_call import ModuleCall
 from ..plugin_utils._assessment import readiness_run
 from ..plugin_utils._assessment.readiness_input import ReadinessInput
 from ..plugin_utils._common.unreadable_variables import SECRETS
@@ -31,17 +32,17 @@ _DR_NODES = "__dsm_assessed_dr_nodes"
 _RESTORE_STEPS = "dsm_restore_steps"
 
 
-class ActionModule(ModuleAction):
-    _supports_async = False
-
+class ReadinessCall(ModuleCall):
     def _call(self, **_unused: t.Any) -> dict[str, t.Any]:
-        of_run = self._observe_site() if _DR_NODES in self._vars else ReadinessInput()
-        return readiness_run.report_on_store(self._task.args, of_run, super()._call, write=not self._task.check_mode)
+        of_run = self._observe_site() if _DR_NODES in self._task.variables else ReadinessInput()
+        return readiness_run.report_on_store(self._arguments, of_run, super()._call, write=not self._is_preview)
 
     def _observe_site(self) -> ReadinessInput:
         """Return the inventory's settings, and the site as a status plan sees it."""
-        settings = Settings(self._vars, self._templar.template)
-        of_nodes = [settings.read_for_host(host, (_RESTORE_STEPS, SECRETS)) for host in self._variable(_DR_NODES)]
+        settings = self._task.settings
+        of_nodes = [
+            settings.read_for_host(host, (_RESTORE_STEPS, SECRETS)) for host in self._task.read_variable(_DR_NODES)
+        ]
         known = ReadinessInput(
             restores_secrets=any("{secrets}" in str(given.get(_RESTORE_STEPS)) for given in of_nodes),
             has_secrets_in_vault=any(str(given.get(SECRETS) or "").strip() for given in of_nodes),
@@ -49,17 +50,17 @@ class ActionModule(ModuleAction):
         params = dict(ArgumentSpecValidator(plan.ARGUMENT_SPEC).validate({"goal": "status"}).validated_parameters)
         try:
             seen = planner_observations.collect_planner_input(
-                ModuleContext(params, self._task.check_mode),
-                self._vars,
+                ModuleContext(params, self._is_preview),
+                self._task.variables,
                 settings,
-                window=planner_observations.choose_observation_window(params, self._vars),
-                places=self._variable("__dsm_backup_places") or {},
-                typed=self._task.get_variable_manager().extra_vars,
+                window=planner_observations.choose_observation_window(params, self._task.variables),
+                places=self._task.read_variable("__dsm_backup_places") or {},
+                typed=self._task.definition.get_variable_manager().extra_vars,
             )
         except DsmError:
             # The plans for the DR nodes have failed in the same way, so the report is not "ready".
             return known
-        planner_observations.expect_new_store(seen, "status", self._vars)
+        planner_observations.expect_new_store(seen, "status", self._task.variables)
         if not seen.hosts:
             return known
         known = readiness_run.add_observed_site(known, seen)
@@ -68,6 +69,11 @@ class ActionModule(ModuleAction):
 
     def _check_inventory(self, settings: Settings) -> list[Problem]:
         names = {group: str(settings.value_of_play(f"{group}_group")) for group in GROUPS}
-        of_play = [name for name in variables.BY_NAME if name in self._vars]
-        site = SiteInventory(self._vars["hostvars"], self._vars["groups"], names, of_play)
-        return list_inventory_refusals(site, self._vars.get("ansible_inventory_sources") or ())
+        of_play = [name for name in variables.BY_NAME if name in self._task.variables]
+        site = SiteInventory(self._task.variables["hostvars"], self._task.variables["groups"], names, of_play)
+        return list_inventory_refusals(site, self._task.variables.get("ansible_inventory_sources") or ())
+
+
+class ActionModule(ModuleAction):
+    _supports_async = False
+    CALL = ReadinessCall

@@ -34,15 +34,14 @@ import typing as t
 
 from ansible.plugins.callback.default import CallbackModule as UsualOutput
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.entry_wording import format_fields
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import SummaryFields
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.terminal import format_terminal_diff
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import stdout_owner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.step_view import StepView
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import (
     SHOWING,
+    is_job,
     read_result_attribute,
-    read_returned_values,
+    read_task_messages,
 )
 
 
@@ -61,17 +60,12 @@ class CallbackModule(UsualOutput):
         self._pass_on("v2_playbook_on_start", playbook)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        """Print the text of module ``show``, which leaves that to this callback even with the default output."""
-        if (
-            not self._view
-            and stdout_owner.is_steps_callback_active()
-            and read_result_attribute(result, "task").action in SHOWING
-        ):
-            found = read_returned_values(result)
-            for one in found.get("results") or [found]:
-                lines = [*format_fields(SummaryFields.from_result(one.get("fields") or {})), *one.get("details", ())]
-                if text := "\n".join(lines):
-                    self._display.display(text)
+        """Print the messages of jobs and of ``show``, which leave that to this callback even with the usual output."""
+        action = read_result_attribute(result, "task").action
+        is_left_to_callback = stdout_owner.is_steps_callback_active() and (action in SHOWING or is_job(action))
+        if is_left_to_callback and not self._view:
+            for text in filter(None, (message.text for message in read_task_messages(result))):
+                self._display.display(text)
         self._pass_on("v2_runner_on_ok", result)
 
     def v2_on_file_diff(self, result: t.Any) -> None:

@@ -17,7 +17,7 @@ READING = {
     "id",
     "sh",
     "ssh-keyscan",
-    "stat",
+    "host_survey",
     "cluster_info",
     "backup_info",
     "ledger",

@@ -99,9 +99,9 @@ def test_every_state_is_observed_and_leads_to_its_plans(name: str, request: pyte
 
 AS_UNDER_2_23 = """
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import module_action
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import module_call
 
-module_action.SHOWN_AS_SKIPPED.clear()
+module_call.SHOWN_AS_SKIPPED.clear()
 
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0

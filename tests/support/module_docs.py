@@ -16,11 +16,13 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import JOBS
+
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTION = "kmsops.fortanix_dsm"
-#: ``job_schedule`` and ``lenient_command`` have no code: their actions do the work.
+#: The jobs, ``job_schedule`` and ``lenient_command`` have no code: their actions do the work.
 MODULES = sorted(
-    {path.stem for path in (ROOT / "plugins" / "modules").glob("*.py")} - {"job_schedule", "lenient_command"}
+    {path.stem for path in (ROOT / "plugins" / "modules").glob("*.py")} - {*JOBS, "job_schedule", "lenient_command"}
 )
 #: Return values of all modules. A module documents them only if it has something to add.
 BASE_RETURNS = {"changed", "actions", "before", "after", "diff", "invocation", "warnings", "deprecations"}

@@ -27,7 +27,7 @@ DIRECTORY = "RUN_RECORDING"
 READ = "read: "
 #: Modules and programs that change nothing
 _READING = re.compile(
-    r"\w+_info|backup_table|cluster_wait_for|find|ping|slurp|source_hash|stat|date|dsm-release|id|sh|ssh-keyscan"
+    r"\w+_info|backup_table|cluster_wait_for|find|host_survey|ping|slurp|source_hash|stat|date|dsm-release|id|sh|ssh-keyscan"
 )
 #: Patterns of text that differs in each run, with a fixed replacement
 _VARYING = (
@@ -39,6 +39,7 @@ _VARYING = (
     (r"\b\d+\.\d{3,}\b(?![.-])", "NUMBER"),
     (r"\b[0-9a-f]{16,64}\b", "DIGEST"),
     (r"\b[\d.]+ [GMT]iB\b", "SIZE"),
+    (r'(?<="inode": )\d+', "NUMBER"),
     (r"(?<=127\.0\.0\.1:)\d+", "PORT"),
 )
 

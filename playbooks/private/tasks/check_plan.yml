@@ -19,6 +19,6 @@
 - name: Run the preflight checks
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.preflight
-    tasks_from: collect.yml
+    rolespec_validate: false
   vars:
     preflight_reasons: "{{ carry_out_plan.refusals }}"

@@ -25,13 +25,13 @@ def run_and_read_back(argument_spec: Data, body: t.Callable[[ModuleContext], Mod
         if context.params["read_back"]:
             # A failure to read the state must not fail the change. cluster_info will then run and report the problem.
             with contextlib.suppress(Exception):
-                outcome.returns["node_state"] = _read_node_state(context)
+                outcome.returns["node_state"] = read_back_node_state(context)
         return outcome
 
     module.run_module({**argument_spec, "read_back": {"type": "dict"}}, act_and_read, **rules)
 
 
-def _read_node_state(context: ModuleContext) -> Data | None:
+def read_back_node_state(context: ModuleContext) -> Data | None:
     # Imported here so that calls without this option do not have to compile the survey code.
     from .survey import node_state
 

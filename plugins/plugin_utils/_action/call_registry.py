@@ -60,16 +60,22 @@ def withdraw_permission(host: str) -> None:
     write_remaining_work(host, "")
 
 
+def withdraw_permission_of_task(task: t.Any, task_vars: Variables) -> None:
+    """Record the refusal of a task. With ``run_once``, Ansible applies its result to every host of the batch."""
+    for host in task_vars["ansible_play_batch"] if task.run_once else [task_vars["inventory_hostname"]]:
+        withdraw_permission(host)
+
+
 def is_role_task(task: t.Any, task_vars: Variables) -> bool:
     """Return whether a task belongs to one of the collection's roles. A site's task file that they include does not."""
     return task_vars.get("ansible_collection_name") == COLLECTION and is_collection_file(task.get_path())
 
 
-def check_permission(task: t.Any, task_vars: Variables, module: str) -> Problem | None:
+def check_permission(task: t.Any, task_vars: Variables, module: str, arguments: Variables) -> Problem | None:
     """Return the reason why a task must not run its module. Direct module calls have only the module's own guards."""
     if task.check_mode or not is_role_task(task, task_vars):
         return None
-    return permissions.check_change(read_call(task_vars["inventory_hostname"]), module, task.args)
+    return permissions.check_change(read_call(task_vars["inventory_hostname"]), module, arguments)
 
 
 def build_denial_result(reason: Problem) -> dict[str, t.Any]:

@@ -4,9 +4,10 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Runs ``health_info`` in a controller thread while another host runs it as a module.
+"""Queries the DSM API from the controller's own process, which saves a module call.
 
-A loop visits its hosts one at a time, so each host would otherwise wait in turn for the same unreachable endpoints.
+``health_info`` runs in a thread while another host runs it as a module. A loop visits its hosts one at a time, so each
+host would otherwise wait in turn for the same unreachable endpoints.
 """
 
 from __future__ import annotations
@@ -18,8 +19,11 @@ from concurrent.futures import Future, ThreadPoolExecutor
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
+from ...module_utils._base.errors import DsmError
 from ...module_utils._base.module import ModuleContext, build_module_result
-from ...modules import health_info
+from ...module_utils._base.parsers.secret_trimming import trim_secrets
+from ...module_utils._base.process.site_commands import redact_texts
+from ...modules import canary, health_info
 
 Data = t.Dict[str, t.Any]
 
@@ -56,3 +60,24 @@ def probe_endpoints(arguments: Data) -> Data:
         return build_module_result(health_info.probe_endpoints(context), context)
     except Exception:
         return {}
+
+
+def check_canary(arguments: t.Mapping[str, t.Any]) -> Data:
+    """Return the result of ``canary`` in check mode.
+
+    After an unexpected error, return an empty result so that the real module call reports the error.
+    """
+    plain = json.loads(json.dumps(arguments, default=str))
+    checked = ArgumentSpecValidator(canary.ARGUMENT_SPEC, **canary.MODULE_RULES).validate(plain)
+    if checked.error_messages:
+        return {}
+    params = checked.validated_parameters
+    secrets = [*trim_secrets(params, canary.ARGUMENT_SPEC), params["api_key"]]
+    try:
+        context = ModuleContext(params, check_mode=True)
+        result = build_module_result(canary.run_canary(context), context)
+    except DsmError as error:
+        result = {"failed": True, "changed": False, "actions": [], **error.as_result()}
+    except Exception:
+        return {}
+    return dict(redact_texts(result, [secret for secret in secrets if secret]))

@@ -1,136 +1,52 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
-
 # This plugin util is PRIVATE to the collection. It can change at any time.
-
-"""Runs a module and caches its result for plans and safety checks, as specified in ``module_table.py``.
-
-A module receives its task's arguments, with durations converted to seconds. Only this run's observations and the
-contents of ``dsm_api_ca`` are added automatically. A task requests anything else through the variables below.
-"""
+"""The action plugin of all modules in ``module_table.py``. It turns a task's variables into :class:`CallOptions`."""
 
 from __future__ import annotations
 
-import time
 import typing as t
 
-from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible.module_utils.compat.version import LooseVersion
-from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
-from ansible.release import __version__ as ansible_version
 
-from ...module_utils._base.errors import Refused
-from ...module_utils._base.filesystem import text_encoding
-from ...module_utils._base.parsers import pem
-from ...modules import node_firewall
-from .._common import host_access
-from .._common.host_access import AccessProblem
-from .._output import transfer_progress
-from .._output.masked_secrets import mask_secrets
-from .._settings import controller_files, duration_settings
-from .._settings.setting_lookup import Settings
-from . import call_registry, controller_probe, observation_reuse, ssh_arguments, status_probes
-from .module_table import MODULES, ModuleHandling, ModuleKind
-from .observation_cache import MAX_AGE, ObservationCache
-from .read_back import build_read_back_options, forget_node_state, keep_node_state, take_node_state
-from .stopwatch import Stopwatch
+from .module_call import CallOptions, Data, ModuleCall
+from .module_table import MODULES
+from .read_back import build_read_back_options
+from .running_task import RunningTask
 
-Data = t.Dict[str, t.Any]
-#: Reuse a result of the host that is at most this many seconds old, unless a cluster has changed since.
-#: A reused event log includes the events of this run. Hosts that did not respond within this time are skipped.
 REUSE = "__dsm_reuse_seconds"
-#: With REUSE: skip the host if one of these hosts has already described a healthy cluster.
 ONE_OF = "__dsm_one_of"
-#: Skip the host if this other one, which the same task has just asked, is still a healthy member of their cluster.
 SPOKEN_FOR_BY = "__dsm_spoken_for_by"
-#: Return ``no_response`` for a host that cannot be queried. That is expected in a disaster, and is not an error.
 SKIP_SILENT = "__dsm_skip_if_silent"
-#: The task queries the nodes and starts a new observation of the site.
 BEGINS_OBSERVATION = "__dsm_begins_observation"
-#: The task is repeated until the service name points to a cluster. The wait is attributed to the site.
 WAITS_FOR_SITE = "__dsm_waits_for_site"
-#: The task's loop ends with localhost, which can probe in parallel with the preceding host.
 CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
-#: The task probes from an isolated node. Its results show whether the isolation holds, not the endpoints' health.
 PROBES_ISOLATION = "__dsm_probes_isolation"
-#: The task probes for the status report, not for a plan. With REUSE, it skips endpoints known to be unreachable.
 PROBES_FOR_STATUS = "__dsm_probes_for_status"
-#: The task lists backups only for plans, which read the list from the cache.
 LISTS_FOR_PLANS = "__dsm_lists_for_plans"
-#: The task opens a new SSH connection instead of reusing a persistent one.
 NEW_LOGIN = "__dsm_new_login"
-#: The options in the row of the module get the variables of the node. It is true, or has the values that the role has
-#: for some of them. As arguments of the task, these could not be told from the ``module_defaults`` of the play.
+TAKES_READ_BACK = "__dsm_takes_read_back"
+#: It is true, or has the values that the role has for some of the node options. As arguments of the task, these could
+#: not be told from the ``module_defaults`` of the play.
 NODE_OPTIONS = "__dsm_node_options"
 #: The task is the last of its step that changes the node. Its module then reads the node, as an observation does.
 READS_BACK = "__dsm_reads_back"
-#: The task skips its module call if the node's state was just read back.
-TAKES_READ_BACK = "__dsm_takes_read_back"
-#: Lets Ansible print "skipping" for a host that has not answered, in place of "ok". Nothing may depend on this key,
-#: because ansible-core 2.23 deprecates it in the result of an action.
-SHOWN_AS_SKIPPED = {"skipped": True} if LooseVersion(ansible_version) < LooseVersion("2.23") else {}
-#: Keys that Ansible adds to the result of a module
-_OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
 
 class ModuleAction(ActionBase):
-    """The action plugin shared by all modules listed in ``module_table.py``."""
+    """Runs the module of its task."""
 
     TRANSFERS_FILES = False
     _supports_check_mode = True
     _supports_async = True
+    #: A module that does part of its work on the controller has a subclass.
+    CALL: type[ModuleCall] = ModuleCall
 
     def run(self, tmp: t.Any = None, task_vars: Data | None = None) -> Data:
         result: Data = super().run(tmp, task_vars)
-        self._vars = task_vars or {}
-        self._cache = ObservationCache()
-        self._module = self._resolve_module()
-        self._handling = MODULES[self._module]
-        self._host = str(self._task.delegate_to or self._vars.get("inventory_hostname") or "")
-        if denial := call_registry.check_permission(self._task, self._vars, self._module):
-            return {**result, **call_registry.build_denial_result(denial)}
-        self._task.args, unclear = duration_settings.convert_duration_options(
-            self._task.args, self._vars, self._handling.retention_ages
-        )
-        try:
-            if unclear and not self._handling.reports_unclear_durations:
-                raise duration_settings.build_duration_error(unclear)
-            if node_options := self._variable(NODE_OPTIONS):
-                self._fill_in_node_options(of_role={} if node_options is True else node_options)
-        except Refused as error:
-            return {**result, **error.as_result(), "failed": True, "changed": False}
-        if unclear:
-            self._task.args["unclear"] = [reason.as_dict() for reason in unclear]
-        handlers: dict[ModuleKind, t.Callable[[], Data]] = {
-            ModuleKind.REPORTS: self._report,
-            ModuleKind.PROBES: self._probe,
-            ModuleKind.CHANGES_CLUSTER: self._change_cluster,
-            ModuleKind.CHANGES_STORE: self._change_store,
-            ModuleKind.USES_FIREWALL: self._use_firewall,
-            ModuleKind.SHIPS: self._ship,
-            ModuleKind.LISTS_BACKUPS: self._list_backups,
-            ModuleKind.USES_CANARY: self._use_canary,
-            ModuleKind.COUNTS_COPIES: self._count_copies,
-            ModuleKind.UNRELATED: self._call,
-        }
-        if self._variable(WAITS_FOR_SITE):
-            Stopwatch().note_attempt(self._task._uuid)
-        ssh_arguments.add_ssh_arguments(self._connection, ssh_arguments.KEEP_ALIVE)
-        ssh_arguments.allow_time_for_jump_host(self._connection)
-        if self._variable(NEW_LOGIN):
-            ssh_arguments.add_ssh_arguments(self._connection, ssh_arguments.OWN_CONNECTION)
-        self._read_back: Data = {}
-        if self._variable(READS_BACK):
-            self._read_back = build_read_back_options(Settings(self._vars, self._templar.template), self._host)
-        began = time.monotonic()
-        result.update(handlers[self._handling.kind]())
-        self._note_vendor_time(result, whole_call=time.monotonic() - began)
-        if state := result.pop("node_state", None):
-            question = observation_reuse.build_report_cache_key("cluster_info", self._read_back)
-            keep_node_state(self._cache, self._host, state, question)
-        return result
+        task = RunningTask(self._task, self._connection, task_vars or {}, self._templar.template, self._execute_module)
+        return {**result, **self.CALL(task, self._resolve_module(), self._task.args, _read_call_options(task)).run()}
 
     def _resolve_module(self) -> str:
         """Return the module's name, following any redirect in ``meta/runtime.yml``."""
@@ -141,282 +57,22 @@ class ModuleAction(ActionBase):
         found = loader.find_plugin_with_context(self._task.action, collection_list=self._task.collections)
         return str(found.resolved_fqcn).rpartition(".")[2]
 
-    def _fill_in_node_options(self, of_role: Data) -> None:
-        """Fill in each node option from the role, falling back to the node's variables.
 
-        ``module_defaults`` override only the collection's defaults.
-        """
-        settings = Settings(self._vars, self._templar.template)
-        for option, variable in self._handling.node_options.items():
-            module_default = self._task.args.pop(option, None)
-            if module_default and variable in settings.read_for_host(self._host, [variable]):
-                module_default = None
-            if value := of_role.get(option) or module_default or settings.read_for_module(self._host, variable):
-                self._task.args[option] = value
-
-    def _note_vendor_time(self, result: Data, whole_call: float) -> None:
-        """Record the time spent waiting for DSM. A failed module does not report it, so the whole call counts."""
-        if not self._handling.vendor_seconds or self._task.check_mode:
-            return
-        reported = result.get(self._handling.vendor_seconds) or 0.0
-        Stopwatch().note_vendor(whole_call if result.get("failed") else reported)
-
-    def _report(self) -> Data:
-        """Return the state that a module reports, and cache it unless the module fails or runs asynchronously."""
-        if self._variable(BEGINS_OBSERVATION):
-            self._cache.note_observation(self._task._uuid)
-        question = observation_reuse.build_report_cache_key(self._module, self._task.args)
-        appends = observation_reuse.appends_event(self._task.args)
-        if question and not appends and (known := self._known_report(question)):
-            return known
-        read_back = take_node_state(self._cache, self._host, question) if self._variable(TAKES_READ_BACK) else {}
-        try:
-            result = read_back or self._call()
-        except AnsibleError as error:
-            unasked = self._note_unasked(_diagnose_error(error))
-            if not self._variable(SKIP_SILENT):
-                raise
-            return unasked
-        if problem := host_access.diagnose_result(result):
-            unasked = self._note_unasked(problem)
-            return unasked if self._variable(SKIP_SILENT) else result
-        store_problem = host_access.diagnose_missing_store(result)
-        if self._module == "ledger" and not appends:
-            store_problem = store_problem or host_access.diagnose_unread_store(result)
-        if store_problem:
-            self._cache.put("missing_store", self._host, store_problem.as_dict())
-        if "catalogue" in result:
-            self._keep_catalogue(result)
-        if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:
-            as_if_read = {"changed": False, "events": []} if appends else {}
-            self._cache.put(self._module, self._host, {**_strip_ansible_keys(result), **as_if_read}, question)
-        elif self._module == "cluster_info" and result.get("failed"):
-            self._cache.put("failed", self._host, host_access.describe_module_failure(result).as_dict())
-        return result
-
-    def _note_unasked(self, problem: AccessProblem) -> Data:
-        """Record that the host could not be queried, and return the corresponding result."""
-        self._cache.note_silence(self._host, problem)
-        if self._module == "ledger":
-            # The next plan must not count on a store that was lost since it was read.
-            self._cache.put(self._module, self._host, {})
-        return self._silence(problem)
-
-    def _keep_catalogue(self, log: Data) -> None:
-        """Extract the backup list from a ``ledger`` result, and cache it as if ``backup_info`` had run."""
-        arguments = {"store": self._task.args.get("store"), "cluster_id": log["cluster_id"], "brief": True}
-        listed = {**log.pop("catalogue"), "changed": False}
-        self._cache.put(
-            "backup_info", self._host, listed, observation_reuse.build_backup_list_cache_key(arguments, log)
-        )
-        log["has_listed"] = True
-
-    def _probe(self) -> Data:
-        """Probe the endpoints from a host. If the task allows it, the controller probes them in parallel."""
-        if self._variable(PROBES_FOR_STATUS):
-            max_age = float(self._variable(REUSE) or 0)
-            return status_probes.probe_unknown_endpoints(
-                self._cache, self._host, self._task.args, max_age, self._probe_endpoints
-            )
-        if self._variable(PROBES_ISOLATION):
-            result = self._call()
-            self._cache.put("isolation_probe", self._host, {"endpoints": result.get("endpoints") or []})
-            return result
-        if not self._variable(CONTROLLER_PROBES_TOO) or not controller_probe.can_probe_in_thread(
-            self._task.environment
-        ):
-            return self._report()
-        if self._host == "localhost":
-            return self._cache.take("probed_ahead", self._vars["inventory_hostname"]) or self._report()
-        probe = controller_probe.start_probe(self._task.args)
-        result = self._report()
-        if answer := probe.result():
-            self._cache.put(self._module, "localhost", answer)
-            self._cache.put("probed_ahead", self._vars["inventory_hostname"], answer)
-        return result
-
-    def _probe_endpoints(self, endpoints: list[Data]) -> Data:
-        """Probe these endpoints.
-
-        The controller does so without a module call, and an unreachable host is not retried.
-        """
-        needs_no_module = self._host == "localhost" and controller_probe.can_probe_in_thread(self._task.environment)
-        arguments = {**self._task.args, "endpoints": endpoints}
-        if needs_no_module and (answer := controller_probe.start_probe(arguments).result()):
-            return answer
-        if problem := self._cache.silence(self._host, MAX_AGE):
-            return self._silence(problem)
-        try:
-            return self._call(endpoints=endpoints)
-        except AnsibleError as error:
-            return self._silence(_diagnose_error(error))
-
-    def _known_report(self, question: str) -> Data:
-        """Return a cached result if the task allows it, otherwise an empty dictionary."""
-        speaker = self._variable(SPOKEN_FOR_BY)
-        if speaker and observation_reuse.share_healthy_cluster(self._cache, speaker, self._host):
-            return self._not_queried(speaker)
-        max_age = float(self._variable(REUSE) or 0)
-        if not max_age:
-            return {}
-        known = self._cache.recall(self._module, self._host, question, max_age)
-        if known is not None and (
-            self._module != "ledger" or observation_reuse.is_log_of_cluster(known, self._task.args)
-        ):
-            return known
-        if problem := self._cache.silence(self._host, max_age):
-            return self._silence(problem)
-        if other := observation_reuse.find_healthy_member(self._cache, self._variable(ONE_OF) or (), max_age):
-            return self._not_queried(other)
-        return {}
-
-    def _not_queried(self, other: str) -> Data:
-        return {**SHOWN_AS_SKIPPED, "msg": f"{self._host} was not queried because {other} has already responded"}
-
-    def _silence(self, problem: AccessProblem) -> Data:
-        message = f"no response ({problem.message})" if problem.is_silence else problem.message
-        return {**SHOWN_AS_SKIPPED, "no_response": self._host, "msg": message, "access": problem.as_dict()}
-
-    def _change_cluster(self) -> Data:
-        gets_observations = self._handling.gets_observations
-        if gets_observations and "testimony" in self._task.args:
-            remedy = "Omit testimony, and run cluster_info (and ledger) on the required hosts before this task."
-            message = f"testimony is collected from the results of this run and cannot be set. {remedy}"
-            return dict(Refused(message, "TESTIMONY_GIVEN", remedy).as_result(), failed=True, changed=False)
-        run_name = call_registry.identify_run(self._vars["inventory_hostname"])
-        observations = {"testimony": self._cache.build_testimony(run_name)} if gets_observations else {}
-        try:
-            result = self._call(**observations)
-        finally:
-            if not self._task.check_mode:
-                self._cache.note_change()
-        if self._task.check_mode:
-            self._cache.put(self._module, self._host, _strip_ansible_keys(result))
-        return result
-
-    def _use_firewall(self) -> Data:
-        """Run the module, unless the controller only needs its own source address."""
-        arguments = self._task.args
-        asks_only_source = arguments.get("state") == "source" and set(arguments) == {"state", "address"}
-        is_own_question = asks_only_source and self._host == "localhost" and self._connection.transport == "local"
-        if is_own_question and controller_probe.can_probe_in_thread(self._task.environment):
-            source = node_firewall.find_source_address(str(arguments["address"]))
-            return {"changed": False, "source": source, "is_translated": False}
-        return self._call()
-
-    def _change_store(self) -> Data:
-        result = self._call()
-        if not self._task.check_mode:
-            self._cache.note_change(self._host)
-        return result
-
-    def _ship(self) -> Data:
-        if not self._task.check_mode:
-            with transfer_progress.follow_transfer(self._task, self._connection):
-                return self._change_store()
-        result = self._change_store()
-        # If there are no deliveries, it fails, but has listed them.
-        self._cache.put(self._module, self._host, _strip_ansible_keys(result))
-        return result
-
-    def _list_backups(self) -> Data:
-        """Omit the packed list if only plans need it, because Ansible searches every result for secrets."""
-        result = self._recall_or_list_backups()
-        return {**result, "packed": ""} if self._variable(LISTS_FOR_PLANS) else result
-
-    def _recall_or_list_backups(self) -> Data:
-        """Return the list of backups. If the task allows it, a brief list is reused until the event log changes."""
-        arguments = self._task.args
-        question = ""
-        if arguments.get("brief"):
-            question = observation_reuse.build_backup_list_cache_key(arguments, self._cache.last("ledger", self._host))
-            max_age = float(self._variable(REUSE) or 0)
-            if max_age and (known := self._cache.recall(self._module, self._host, question, max_age)):
-                return known
-        result = self._call()
-        has_details = boolean(arguments.get("details", True), strict=False) and "deliveries" not in arguments
-        serves_plans = arguments.get("brief") or has_details
-        if serves_plans and not result.get("failed"):
-            self._cache.put(self._module, self._host, _strip_ansible_keys(result), question)
-        return result
-
-    def _use_canary(self) -> Data:
-        result = self._call()
-        checked = bool(self._task.check_mode)
-        wrote = self._task.args.get("state") == "written" and not checked
-        address = str((self._task.args.get("endpoint") or {}).get("address"))
-        writings = list(self._cache.last(self._module, address).get("writings", ()))
-        if wrote and result.get("writing"):
-            writings.append(result["writing"])
-        kept = {**_strip_ansible_keys(result), "wrote": wrote, "checked": checked, "writings": writings}
-        self._cache.put(self._module, address, kept)
-        return result
-
-    def _count_copies(self) -> Data:
-        result = self._call()
-        self._cache.put(self._module, "", _strip_ansible_keys(result))
-        return result
-
-    def _call(self, **more: t.Any) -> Data:
-        """Run the module on its host and return the result."""
-        arguments = self._add_api_ca({**self._task.args, **more}, self._handling)
-        if failure := arguments.get(self._handling.recorded_failure):
-            arguments[self._handling.recorded_failure] = mask_secrets(str(failure))
-        forget_node_state(self._cache, self._host)
-        if self._read_back:
-            arguments["read_back"] = self._add_api_ca(self._read_back, MODULES["cluster_info"])
-        result: Data = self._execute_module(
-            module_name=f"kmsops.fortanix_dsm.{self._module}",
-            module_args=arguments,
-            task_vars=self._vars,
-            wrap_async=self._task.async_val,
-        )
-        return result
-
-    def _add_api_ca(self, arguments: Data, handling: ModuleHandling) -> Data:
-        """Add the contents of ``dsm_api_ca`` to a module's arguments if the module needs them."""
-        if not arguments.get("ca_path") and not handling.gets_api_ca:
-            return arguments
-        given = Settings(self._vars, self._templar.template).read_for_play(["dsm_api_ca"]).get("dsm_api_ca")
-        path = controller_files.find_controller_file(given, self._vars.get("ansible_inventory_sources") or ())
-        return {**arguments, **_build_ca_options(arguments, self._host, path, handling.gets_api_ca)}
-
-    def _variable(self, name: str) -> t.Any:
-        return self._templar.template(self._vars.get(name))
-
-
-def _diagnose_error(error: AnsibleError) -> AccessProblem:
-    """Return the reason why a host could not be queried. Errors that are unrelated to the host are re-raised."""
-    if isinstance(error, AnsibleConnectionFailure):
-        return host_access.diagnose_connection(str(error))
-    if problem := host_access.recognise_complaint(str(error)):
-        return problem
-    raise error
-
-
-def _strip_ansible_keys(result: t.Mapping[str, t.Any]) -> Data:
-    """Return a module's result without the keys that Ansible adds."""
-    return {key: value for key, value in result.items() if key not in _OF_ANSIBLE}
-
-
-def _build_ca_options(arguments: t.Mapping[str, t.Any], host: str, path: str, by_default: bool) -> dict[str, t.Any]:
-    """Return the options that replace ``ca_path`` with the file's contents, or {} if the file is not needed.
-
-    :param path: the file on the controller
-    :param by_default: pass the file to the module even if the task does not specify a CA
-    """
-    named = arguments.get("ca_path")
-    is_named_elsewhere = bool(named) and named == path and host != "localhost"
-    is_default = by_default and not named and not arguments.get("ca_pem")
-    if not is_named_elsewhere and not is_default:
-        return {}
-    try:
-        with open(path, "rb") as handle:
-            data = handle.read()
-    except OSError:
-        return {}
-    try:
-        return {"ca_path": None, "ca_pem": pem.normalise_certificates(data)}
-    except ValueError:
-        # The module reports what is wrong with the file. For an empty one, it needs a line end to notice it.
-        return {"ca_path": None, "ca_pem": text_encoding.decode_text(data) or "\n"}
+def _read_call_options(task: RunningTask) -> CallOptions:
+    node_options = task.read_variable(NODE_OPTIONS)
+    return CallOptions(
+        node_options={} if node_options is True else node_options or None,
+        reuse_seconds=float(task.read_variable(REUSE) or 0),
+        one_of=task.read_variable(ONE_OF) or (),
+        spoken_for_by=task.read_variable(SPOKEN_FOR_BY) or "",
+        skips_if_silent=bool(task.read_variable(SKIP_SILENT)),
+        begins_observation=bool(task.read_variable(BEGINS_OBSERVATION)),
+        waits_for_site=bool(task.read_variable(WAITS_FOR_SITE)),
+        controller_probes_too=bool(task.read_variable(CONTROLLER_PROBES_TOO)),
+        probes_isolation=bool(task.read_variable(PROBES_ISOLATION)),
+        probes_for_status=bool(task.read_variable(PROBES_FOR_STATUS)),
+        lists_for_plans=bool(task.read_variable(LISTS_FOR_PLANS)),
+        new_login=bool(task.read_variable(NEW_LOGIN)),
+        takes_read_back=bool(task.read_variable(TAKES_READ_BACK)),
+        read_back=build_read_back_options(task.settings, task.target) if task.read_variable(READS_BACK) else {},
+    )

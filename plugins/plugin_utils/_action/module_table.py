@@ -99,6 +99,7 @@ MODULES = {
     "evidence": ModuleHandling(ModuleKind.CHANGES_STORE),
     "generation_label": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
     "health_info": ModuleHandling(ModuleKind.PROBES, APPLIANCE),
+    "host_survey": ModuleHandling(ModuleKind.UNRELATED),
     "join_token": ModuleHandling(ModuleKind.UNRELATED, KUBECONFIG),
     "ledger": ModuleHandling(ModuleKind.REPORTS),
     "node_firewall": ModuleHandling(ModuleKind.USES_FIREWALL, APPLIANCE),

@@ -41,17 +41,31 @@ def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:
 
     :param known: the host's variables, including the results of ``try_connections.yml``
     """
-    found: dict[str, t.Any] = {}
     python = _find_host_result(known.get("__discover_pythons"), host)
-    if python.get("rc") == 0 and python["stdout"].startswith("/"):
-        found[PYTHON] = python["stdout"].strip()
-    pipelined = _find_host_result(known.get("__discover_pipelining"), host)
+    interpreter = python["stdout"].strip() if python.get("rc") == 0 else ""
+    return propose_from_tests(known, interpreter, _find_host_result(known.get("__discover_pipelining"), host))
+
+
+def propose_from_tests(known: t.Container[str], interpreter: str, pipelined: Result) -> dict[str, t.Any]:
+    """Return the connection variables that a host lacks.
+
+    :param known: the names of the host's variables
+    :param pipelined: the result of ``id -u`` with pipelining
+    """
+    found: dict[str, t.Any] = {}
+    if interpreter.startswith("/"):
+        found[PYTHON] = interpreter
     # The result says nothing about sudo unless the command ran as root.
     if pipelined.get("rc") == 0 and pipelined["stdout"].strip() == "0":
         found[PIPELINING] = True
     elif needs_terminal(pipelined):
         found[PIPELINING] = False
-    return {name: value for name, value in found.items() if not any(one in known for one in _SPELLINGS[name])}
+    return {name: value for name, value in found.items() if not is_chosen(name, known)}
+
+
+def is_chosen(name: str, known: t.Container[str]) -> bool:
+    """Return whether a host has a connection variable, under any of its names."""
+    return any(spelling in known for spelling in _SPELLINGS[name])
 
 
 def needs_terminal(result: Result) -> bool:
@@ -59,25 +73,30 @@ def needs_terminal(result: Result) -> bool:
     return any("must have a tty" in str(result.get(key)) for key in ("msg", "module_stderr", "module_stdout"))
 
 
-def describe_slow_hosts(hosts: t.Mapping[str, Result]) -> list[str]:
+class ConnectionDefaults(t.NamedTuple):
+    """How Ansible is configured to connect to a host that has no variables for it."""
+
+    uses_pipelining: bool
+    discovers_python: bool
+
+
+def list_faster_settings(proposed: Result, defaults: ConnectionDefaults) -> list[str]:
+    """Return a YAML line for each proposed variable, unless Ansible's configuration already has the same effect."""
+    lines = []
+    if proposed.get(PIPELINING) and not defaults.uses_pipelining:
+        lines.append(f"{PIPELINING}: true")
+    if PYTHON in proposed and defaults.discovers_python:
+        lines.append(f"{PYTHON}: {proposed[PYTHON]}")
+    return lines
+
+
+def describe_slow_hosts(settings: t.Mapping[str, t.Sequence[str]]) -> list[str]:
     """Suggest connection variables that would speed up an existing inventory.
 
-    :param hosts: the variables of each host
+    :param settings: the result of :func:`list_faster_settings` for each host
     """
-    lacking = group_by_key(
-        (line, host) for host, known in hosts.items() for line in _list_missing_variables(host, known)
-    )
+    lacking = group_by_key((line, host) for host, lines in settings.items() for line in lines)
     return [f"For a faster failover, set this for {', '.join(names)}: {line}" for line, names in lacking.items()]
-
-
-def _list_missing_variables(host: str, known: Result) -> t.Iterator[str]:
-    """Yield a YAML line for each useful variable, unless Ansible's configuration already has the same effect."""
-    proposed = propose_connection_variables(host, known)
-    configured = known.get("__setup_check_configured") or {}
-    if proposed.get(PIPELINING) and not configured.get("pipelining"):
-        yield f"{PIPELINING}: true"
-    if PYTHON in proposed and str(configured.get("python")).startswith("auto"):
-        yield f"{PYTHON}: {proposed[PYTHON]}"
 
 
 def _find_host_result(loop: Result | None, host: str) -> Result:

@@ -23,7 +23,7 @@ from .._settings import derived_variables, host_variables, value_checks, value_o
 from .._status.production_hosts import find_production_hosts
 from .._status.second_cluster import find_second_cluster
 from . import backup_destinations, connection_variables, discovery, home_destination, inventory_file, safe_settings
-from .checks import command_checks, recovery_destination, setup_check, target_checks
+from .checks import setup_check, target_checks
 from .host_selection import list_own_hosts
 
 #: Connection variables. If all hosts have the same value, ``discover`` writes it only once.
@@ -427,22 +427,8 @@ _READ_LENIENTLY = [
     for name, variable in BY_NAME.items()
     if variable.if_unreadable.stops_playbooks or variable.if_unreadable.locked_vault_stops_playbooks
 ]
-#: Where commands run, by the default name of the group
-RUNS_ON = {"dsm_nodes": "production", "dsm_dr_nodes": "dr"}
 #: Addresses that do not identify a host
 _SHARED = frozenset(("localhost", "127.0.0.1", "::1"))
-
-
-def read_host_setup(variables: t.Mapping[str, t.Any], groups: t.Mapping[str, str] | None = None) -> dict[str, t.Any]:
-    """Return a host's variables and the programs that it needs."""
-    found, _broken = host_variables.read_dsm_variables(variables)
-    mine = variables.get("group_names") or ()
-    places = [place for group, place in RUNS_ON.items() if (groups or {}).get(group, group) in mine]
-    found["kinds"] = [group for group in discovery.GROUPS if (groups or {}).get(group, group) in mine]
-    found["programs"] = [program for place in places for program in command_checks.list_needed_programs(found, place)]
-    found["controller_programs"] = command_checks.list_needed_programs(found, "controller")
-    found["recovery_directories"] = recovery_destination.list_directories_on_store(found)
-    return found
 
 
 def read_datacenter_labels(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> dict[str, str]:

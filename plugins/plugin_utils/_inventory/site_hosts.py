@@ -12,6 +12,7 @@ import jinja2
 
 from .._settings import setting_lookup
 from .._shipping.known_sources import merge_sources
+from . import discovery
 from .inventory_filters import list_api_endpoints, list_backup_sources
 
 #: The localhost fact in which the ``site_check`` role has compared the inventory with the event log
@@ -22,9 +23,10 @@ _USUAL_GROUPS = ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes", "dsm_backup_sou
 class SiteHosts:
     """The parts of the site. Each property is available to templates through :func:`read_site_part`."""
 
-    def __init__(self, context: t.Any) -> None:
-        self._hostvars = context.get("hostvars") or {}
-        self._settings = setting_lookup.build_template_settings(context)
+    def __init__(self, variables: t.Mapping[str, t.Any], settings: setting_lookup.Settings) -> None:
+        self._hostvars = variables.get("hostvars") or {}
+        self._groups = variables.get("groups") or {}
+        self._settings = settings
 
     @property
     def group_names(self) -> dict[str, str]:
@@ -67,6 +69,14 @@ class SiteHosts:
     @property
     def delivery_hosts(self) -> list[str]:
         return self._settings.list_hosts("dsm_backup_sources_group")
+
+    @property
+    def setup_groups(self) -> list[str]:
+        """The groups whose hosts ``check_setup`` surveys."""
+        names = self.group_names
+        return discovery.select_groups_to_read(
+            self._groups, names["dsm_nodes"], map(names.__getitem__, discovery.GROUPS)
+        )
 
     @property
     def deliveries(self) -> list[dict[str, t.Any]]:
@@ -133,4 +143,4 @@ class SiteHosts:
 def read_site_part(context: t.Any, name: str) -> t.Any:
     """Return a property of :class:`SiteHosts`: ``'dr_nodes' | kmsops.fortanix_dsm._site``."""
     with setting_lookup.refuse_in_template():
-        return getattr(SiteHosts(context), name)
+        return getattr(SiteHosts(context, setting_lookup.build_template_settings(context)), name)

@@ -28,12 +28,13 @@ from .masked_secrets import mask_secrets
 from .summarizer import Summarizer
 from .summary_layout import BANNER
 from .task_results import (
+    TaskMessage,
     format_failure_details,
     read_result_attribute,
     read_returned_values,
     read_task_failure,
     read_task_host,
-    read_task_message,
+    read_task_messages,
 )
 
 #: The loop variable with which role carry_out includes the files of a round, and the folder of the step files
@@ -157,13 +158,16 @@ class StepView(Summarizer):
         # A status query, such as the one after a failure, does not end a step.
         if action == "kmsops.fortanix_dsm.plan" and "round" in found and not found["state"]:
             self._note_plan(host, found)
-        message = read_task_message(result)
+        for message in read_task_messages(result):
+            self._queue_message(host, message)
+
+    def _queue_message(self, host: str, message: TaskMessage) -> None:
         for field in LABELS:
             if entries := getattr(message.fields, field):
                 self._show(host, PendingMessage(field, entries, message.is_lasting))
-        if message.details and not found.get("details_are_extra"):
+        if message.details and not message.details_are_extra:
             self._show(host, PendingMessage(_DETAILS, message.details, is_lasting=False))
-        if found.get("shows_at_once"):
+        if message.shows_at_once:
             self.make_room()
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:

@@ -29,12 +29,13 @@ from .summary_layout import BANNER
 from .task_results import (
     DEBUG,
     SHOWING,
+    is_job,
     read_failure_message,
     read_result_attribute,
     read_returned_values,
     read_task_failure,
     read_task_host,
-    read_task_message,
+    read_task_messages,
 )
 
 #: Actions that do not contact the host.
@@ -194,9 +195,9 @@ class Summarizer:
         """Record the messages, plans, facts and changes of a successful task."""
         found, host = read_returned_values(result), read_task_host(result)
         task = read_result_attribute(result, "task")
+        for number, message in enumerate(read_task_messages(result)):
+            self._run.note_message(f"{task.get_path()}:{number}", host, message.fields, message.is_lasting)
         if task.action in (*SHOWING, *DEBUG):
-            message = read_task_message(result)
-            self._run.note_message(str(task.get_path()), host, message.fields, message.is_lasting)
             return
         self._note_response(result)
         if "page" in found and task.action.endswith(".report_page") and not self._run.check:
@@ -286,6 +287,8 @@ class Summarizer:
             self._run.note_unasked(found["no_response"], problem)
         # A command without a module also fails if the login does not get as far as a shell.
         has_run = not problem and not (action == "raw" and found.get("rc"))
+        if is_job(read_result_attribute(result, "task").action):
+            has_run = bool(found.get("has_responded"))
         if host != "localhost" and "{{" not in host and action not in ON_CONTROLLER and has_run:
             self._run.note_response(host)
 

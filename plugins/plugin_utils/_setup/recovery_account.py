@@ -46,7 +46,7 @@ def read_account_options(
         "reasons": [reason.as_dict() for reason in reasons],
         "scp": {} if reasons else (given.get(BACKUP) or {}).get("scp") or {},
         "host_names": [store, *map(str, _read_addresses(hostvars, store).values())],
-        "clients": _list_addresses(hostvars, standby),
+        "clients": list_addresses(hostvars, standby),
         "cluster": {name: str(value) for name, value in cluster.items() if value},
         "production": list(filter(None, production)),
     }
@@ -67,7 +67,7 @@ def read_sender_options(
     :param results: the results of ``ssh -V`` on these nodes, unless each node has registered its own
     """
     options = {
-        "clients": _list_addresses(hostvars, standby),
+        "clients": list_addresses(hostvars, standby),
         "ssh_versions": _read_ssh_versions(hostvars, standby, results),
     }
     return dict(host_variables.protect_from_templating(options))
@@ -77,7 +77,7 @@ def _read_addresses(hostvars: ByHost, host: str) -> Known:
     return host_variables.evaluate_variables(hostvars[host], ("ansible_host", "dsm_address"))
 
 
-def _list_addresses(hostvars: ByHost, hosts: t.Iterable[str]) -> list[str]:
+def list_addresses(hostvars: ByHost, hosts: t.Iterable[str]) -> list[str]:
     return [derived_variables.derive_host_address(host, _read_addresses(hostvars, host)) for host in hosts]
 
 
@@ -89,12 +89,13 @@ def _read_ssh_versions(
     return {host: str(result.get("stdout") or "") for host, result in zip(hosts, results)}
 
 
-def describe_scp_doubt(hostvars: ByHost, standby: t.Collection[str], account: Known) -> str:
+def describe_scp_doubt(ssh_versions: t.Mapping[str, str], account: Known) -> str:
     """Return why the account's sshd rule may reject a node's ``scp``, or "". Used by runs that do not test delivery.
 
+    :param ssh_versions: the output of ``ssh -V`` on each node
     :param account: the ``recovery_account`` module's result
     """
-    doubtful = old_scp.describe_doubtful_nodes(_read_ssh_versions(hostvars, standby))
+    doubtful = old_scp.describe_doubtful_nodes(ssh_versions)
     if not doubtful or not account.get("is_sftp_only"):
         return ""
     return f"the recovery account accepts only SFTP, and {doubtful}"
@@ -102,7 +103,7 @@ def describe_scp_doubt(hostvars: ByHost, standby: t.Collection[str], account: Kn
 
 def list_scp_notes(hostvars: ByHost, standby: t.Collection[str], account: Known) -> list[str]:
     """Return the result of :func:`describe_scp_doubt` as a note."""
-    doubt = describe_scp_doubt(hostvars, standby, account)
+    doubt = describe_scp_doubt(_read_ssh_versions(hostvars, standby), account)
     return [f"{capitalise(doubt)}. {old_scp.SEE}."] if doubt else []
 
 

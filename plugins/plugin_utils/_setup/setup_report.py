@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 import typing as t
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timezone
 
 from ...module_utils._base import module
@@ -18,7 +18,6 @@ from ...module_utils._base.settings.variables import find_variable_default
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._cluster.local_node import resolve_host_name
 from ...module_utils._cluster.log_records import FoldedLog
-from ...module_utils._cluster.parsers import versions
 from ...module_utils._ship import recovery_places
 from ...module_utils._store.packed_catalogue import unpack_backups
 from .._assessment.checks.transfers import judge_scp_doubt
@@ -30,6 +29,13 @@ from .._common.hostnames import check_hostname
 from .._common.summary_fields import CAUTION, Entry, SummaryFields
 from .._inventory import backup_destinations, connection_variables, inventory_filters, safe_settings
 from .._inventory.checks import recovery_destination, setup_check
+from .._inventory.checks.setup_findings import (
+    ApiFindings,
+    ControllerFindings,
+    HostFindings,
+    NextPlaybookFindings,
+    StoreFindings,
+)
 from .._inventory.inventory_problems import HostResponses, list_inventory_problems
 from .._inventory.site_inventory import SiteInventory
 from .._plan.facts.readiness_facts import InventoryFacts, Member
@@ -53,38 +59,47 @@ Known = t.Mapping[str, t.Any]
 ByHost = t.Mapping[str, Known]
 #: Working directory of all execution environments that ansible-builder creates
 EXECUTION_ENVIRONMENT = "/runner"
-#: What role ``setup_check`` registers on each host, besides its searches for programs
-_RESULTS = (
-    "user",
-    "cluster",
-    "config",
-    "authority",
-    "version",
-    "free",
-    "backups",
-    "events",
-    "canary",
-    "sections",
-    "listings",
-    "directories",
-    "delivery",
-    "account",
-    "service",
-    "host_keys",
-    "routes",
-)
+
+
+@dataclass(frozen=True)
+class SetupFindings:
+    """Everything that ``check_setup`` has found. Hosts without an entry were not surveyed."""
+
+    hosts: t.Mapping[str, HostFindings] = field(default_factory=dict)
+    store: StoreFindings = field(default_factory=StoreFindings)
+    controller: ControllerFindings = field(default_factory=ControllerFindings)
+    api: ApiFindings = field(default_factory=ApiFindings)
+    next_playbooks: t.Mapping[str, NextPlaybookFindings] = field(default_factory=dict)
+    #: By production node: the result with which ``configure_backup`` would begin
+    configs: t.Mapping[str, Known] = field(default_factory=dict)
+    #: By host: the connection variables that would speed it up
+    faster_settings: t.Mapping[str, t.Sequence[str]] = field(default_factory=dict)
+
+
+class SetupReport(t.NamedTuple):
+    #: The problems that block the setup
+    reasons: list[Problem]
+    fields: SummaryFields
 
 
 class _Setup(SiteInventory):
-    """The inventory, together with the ``setup_check`` role's results for each host."""
+    """The inventory, together with the findings on each host."""
 
-    def __init__(self, hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], renamed: t.Mapping[str, str]) -> None:
+    def __init__(
+        self,
+        hostvars: ByHost,
+        groups: t.Mapping[str, t.Sequence[str]],
+        renamed: t.Mapping[str, str],
+        found: SetupFindings,
+    ) -> None:
         super().__init__(hostvars, groups, renamed)
-        self.results = {host: _read_results(hostvars[host]) for host in self.hosts}
+        self.found = found
+        self.results = {host: found.hosts.get(host, HostFindings()) for host in self.hosts}
         self.store_host = next(iter(self.members["dsm_store"]), "")
-        self.store = self.results[self.store_host] if self.store_host else _read_results({})
-        self.backups: t.Sequence[Known] = unpack_backups(self.store["backups"]).get("backups") or []
-        self.folded_log: FoldedLog = self.store["events"].get("folded") or FoldedLog()
+        self.store = found.store
+        self.store_survey = self.results.get(self.store_host, HostFindings())
+        self.backups: t.Sequence[Known] = unpack_backups(dict(self.store.backups)).get("backups") or []
+        self.folded_log: FoldedLog = self.store.events.get("folded") or FoldedLog()
 
     def node_name(self, host: str) -> str:
         """Return a host's Kubernetes name."""
@@ -103,7 +118,7 @@ class _Setup(SiteInventory):
 
     def _recovery_address_owner(self, node: str) -> str:
         """Return the store or delivery host that already uses a node's recovery address."""
-        report = self.results[node]["cluster"]
+        report = self.results[node].cluster
         if not observed_appliance.read_recovery_address(report):
             return ""
 
@@ -116,7 +131,7 @@ class _Setup(SiteInventory):
         addresses = derived_variables.list_store_and_delivery_addresses(
             variables_in("dsm_store"), variables_in("dsm_backup_sources")
         )
-        reported = (self.store["cluster"].get("host") or {}).get("addresses") or ()
+        reported = (self.store_survey.cluster.get("host") or {}).get("addresses") or ()
         addresses += [(self.store_host, address) for address in reported]
         return observed_appliance.find_recovery_address_owner(addresses, report)
 
@@ -134,27 +149,27 @@ class _Setup(SiteInventory):
 
     def clusters(self) -> list[Known]:
         """Return the cluster as reported by each production node. The entry for an unreachable node is empty."""
-        return [self.results[host]["cluster"].get("cluster") or {} for host in self.members["dsm_nodes"]]
+        return [self.results[host].cluster.get("cluster") or {} for host in self.members["dsm_nodes"]]
 
 
 def build_setup_report(
     hostvars: ByHost,
     groups: t.Mapping[str, t.Sequence[str]],
     names: t.Mapping[str, str],
-    accept: t.Any = (),
+    found: SetupFindings,
+    accept: t.Sequence[str] = (),
     inventories: t.Sequence[str] = (),
-) -> dict[str, t.Any]:
+) -> SetupReport:
     """Return all setup problems, plus notes for the user."""
-    setup = _Setup(hostvars, groups, names)
+    setup = _Setup(hostvars, groups, names, found)
     known = _describe_site(setup)
     forecast, lack_of_room = _forecast_store_space(setup)
     notes: list[Entry] = [*forecast]
     notes += _advise_on_safe_settings(setup)
-    by_host = {host: hostvars[host] for host in setup.hosts}
-    notes += connection_variables.describe_slow_hosts(by_host)
-    notes += connection_variables.describe_missing_forks(by_host)
+    notes += connection_variables.describe_slow_hosts(found.faster_settings)
+    notes += connection_variables.describe_missing_forks({host: hostvars[host] for host in setup.hosts})
     notes += _list_delivery_notes(setup)
-    notes += recovery_account.list_confinement_notes(setup.store["account"])
+    notes += recovery_account.list_confinement_notes(setup.store.account)
     scp_notes, scp_risks = _judge_scp_protocol(setup, known)
     notes += scp_notes
     notes += host_text.list_unpatched_ansible_notes()
@@ -175,8 +190,8 @@ def build_setup_report(
         *lack_of_room,
     ]
     standing, _accepted = split_by_acceptance(list(dict.fromkeys(reasons)), accept)
-    hard = [reason.as_dict() for reason in standing if reason.is_hard]
-    hard += setup_check.merge_refusals(_list_refusals(setup))
+    hard = [reason for reason in standing if reason.is_hard]
+    hard += map(Problem.from_dict, setup_check.merge_refusals(_list_refusals(setup)))
     # They block nothing here, so no option is offered: in a job template, a bare code accepts too much.
     soft = [reason for reason in standing if not reason.is_hard]
     fields = SummaryFields(warning=soft, note=notes)
@@ -184,45 +199,39 @@ def build_setup_report(
         fields = fields._replace(result=["Nothing blocks the setup, but review these warnings."], severity=CAUTION)
     elif not hard:
         fields = fields._replace(result=["Nothing is wrong with the setup."])
-    return {"reasons": hard, "fields": fields.as_result()}
+    return SetupReport(hard, fields)
 
 
 def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
     """Yield the refusals found by the preflight checks of the playbooks that run next."""
-    nodes = [host for host in setup.members["dsm_nodes"] if "backup_config_look" in setup.hostvars[host]]
-    configs = [setup.hostvars[host]["backup_config_look"] for host in nodes]
+    nodes = [host for host in setup.members["dsm_nodes"] if host in setup.found.configs]
+    configs = [setup.found.configs[host] for host in nodes]
     path = str(setup.given.get("dsm_config_path") or find_variable_default("dsm_config_path"))
-    for reason in config_selection.check_config_files(configs, nodes, path):
-        yield setup_check.ForeseenRefusal("configure_backup", "production", reason)
+    for of_files in config_selection.check_config_files(configs, nodes, path):
+        yield setup_check.ForeseenRefusal("configure_backup", "production", of_files)
     # On the first day, configure_backup runs before the preparation.
     ended_before = ("BACKUP_NOT_CONFIGURED", "BACKUP_NOT_APPLIED") if nodes else ()
-    for host in setup.hosts:
-        for collected in setup.hostvars[host].get("__preflight_collected") or ():
-            for reason in collected["reasons"]:
+    for host, found in setup.found.next_playbooks.items():
+        for playbook, reasons in found.refusals.items():
+            for reason in reasons:
                 if reason["code"] not in ended_before:
-                    yield setup_check.ForeseenRefusal(collected["playbook"], host, reason)
+                    yield setup_check.ForeseenRefusal(playbook, host, reason)
 
 
 def _check_preflight_ended(setup: _Setup) -> list[Problem]:
     """Return a reason if any host failed or became unreachable during the next playbooks' preflight checks."""
-    begun = [host for host in setup.hosts if not setup.hostvars[host].get("__dsm_is_blocked", True)]
-    unfinished = [host for host in begun if "__dsm_preflight_ended" not in setup.hostvars[host]]
+    unfinished = [host for host, found in setup.found.next_playbooks.items() if found.pending]
     if not unfinished:
         return []
     message = f"{', '.join(unfinished)}: the preflight checks for the next playbooks did not finish"
     return [Problem("NOT_READ", message, "fix the failure on these hosts and rerun")]
 
 
-def _read_results(variables: Known) -> Known:
-    """Return a host's registered results. A task that did not run has an empty result."""
-    return {name: variables.get(f"__setup_check_{name}") or {} for name in _RESULTS}
-
-
 def _check_groups(setup: _Setup) -> list[Problem]:
     """Report groups that contradict the event log."""
     node_groups = [setup.names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
     production = inventory_filters.find_current_production(
-        setup.store["events"], setup.groups, setup.hostvars, node_groups, "refuse"
+        setup.store.events, setup.groups, setup.hostvars, node_groups, "refuse"
     )
     return [Problem.from_dict(reason) for reason in production["reasons"]]
 
@@ -236,18 +245,17 @@ def _check_inventory_choices(setup: _Setup) -> list[Problem]:
 
 def _collect_responses(setup: _Setup) -> HostResponses:
     return HostResponses(
-        searches=[search for host in setup.hosts for search in _list_program_searches(setup.hostvars[host], host)],
-        sections=[results["sections"] for results in setup.results.values()],
-        listings=setup.store["listings"].get("results") or (),
+        searches=list(_list_program_searches(setup)),
+        sections=[results.sections for results in setup.results.values()],
+        listings=setup.store.listings,
     )
 
 
 def _check_store_routes(setup: _Setup) -> t.Iterator[Problem]:
     """Report the DR nodes to which the store cannot copy a backup."""
     for host in setup.members["dsm_dr_nodes"]:
-        results = setup.results[host]
-        host_keys = str(results["host_keys"].get("stdout") or "")
-        yield from store_routes.check_store_route(setup.store_host, host, results["routes"], host_keys)
+        scans = {"results": setup.store.routes.get(host, ())}
+        yield from store_routes.check_store_route(setup.store_host, host, scans, setup.results[host].host_keys)
 
 
 def _check_recovery_backups(setup: _Setup) -> list[Problem]:
@@ -256,26 +264,25 @@ def _check_recovery_backups(setup: _Setup) -> list[Problem]:
     if not host or not setup.broken[host].keys().isdisjoint(recovery_destination.VARIABLES):
         return []
     given = setup.variables[host]
-    reports = {name: results["cluster"] for name, results in setup.results.items()}
+    reports = {name: results.cluster for name, results in setup.results.items()}
     places = backup_destinations.read_delivery_places(
         setup.hostvars, setup.store_host, setup.members["dsm_backup_sources"], setup.members["dsm_nodes"], reports
     )
     # A wrong key or type is reported with the variables.
     reported = {reason.code for reason in setup_check.check_variables({host: given}, {})}
     refused = recovery_destination.check_recovery_backup_settings(given, places.production)
-    looked = setup.store["directories"].get("results") or ()
     return [
         *(replace(reason, risk=UNCHECKED) for reason in refused if reason.code not in reported),
         *recovery_destination.check_recovery_destination(given, places),
-        *setup_check.check_recovery_directories(setup.store_host, looked),
-        *recovery_account.check_account_owner(setup.store["account"]),
+        *setup_check.check_recovery_directories(setup.store_host, setup.store_survey),
+        *recovery_account.check_account_owner(setup.store.account),
         *_check_delivery_trial(setup),
     ]
 
 
 def _check_delivery_trial(setup: _Setup) -> list[Problem]:
     """Return the failed delivery tests as warnings. A module that could not run is reported elsewhere."""
-    tried = setup.store["delivery"]
+    tried = setup.store.delivery
     failed = tried["reasons"] if "worked" in tried else ()
     return [replace(Problem.from_dict(reason), risk=UNCHECKED) for reason in failed]
 
@@ -283,8 +290,10 @@ def _check_delivery_trial(setup: _Setup) -> list[Problem]:
 def _judge_scp_protocol(setup: _Setup, known: ReadinessInput) -> tuple[list[str], list[Problem]]:
     """Return a reason if the recovery account may refuse the nodes' ``scp``, or a note if DSM does not use it."""
     standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
-    of_rule = recovery_account.describe_scp_doubt(setup.hostvars, standby, setup.store["account"])
-    doubt = setup.store["delivery"].get("scp_doubt") or of_rule
+    of_rule = recovery_account.describe_scp_doubt(
+        {host: setup.results[host].openssh for host in standby}, setup.store.account
+    )
+    doubt = setup.store.delivery.get("scp_doubt") or of_rule
     if not doubt:
         return [], []
     fact = judge_scp_doubt(known, doubt)
@@ -293,7 +302,7 @@ def _judge_scp_protocol(setup: _Setup, known: ReadinessInput) -> tuple[list[str]
 
 def _list_delivery_notes(setup: _Setup) -> list[str]:
     """Return notes on which delivery tests passed and which were not run."""
-    tried = setup.store["delivery"]
+    tried = setup.store.delivery
     if not tried or tried.get("skipped"):
         return []
     if "worked" in tried:
@@ -318,17 +327,16 @@ def _check_hosts(setup: _Setup) -> list[Problem]:
     nodes = setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
     reasons = []
     for host in setup.hosts:
-        config_path = str(setup.variables[host].get("dsm_config_path") or find_variable_default("dsm_config_path"))
         is_only_a_store = host in setup.members["dsm_store"] and host not in nodes
-        results = {**setup.results[host], "cluster": {}} if is_only_a_store else setup.results[host]
-        found = setup_check.check_host_results(host, results, config_path, setup.is_prepared(host))
-        identity = results["cluster"].get("host")
+        results = replace(setup.results[host], cluster={}) if is_only_a_store else setup.results[host]
+        found = setup_check.check_host_findings(host, results, setup.is_prepared(host))
+        identity = results.cluster.get("host")
         serial = setup.variables[host].get("dsm_serial")
         if identity and serial:
             found += module.check_reported_identity(identity, serial=serial)
         reasons += [replace(reason, subject=host) for reason in found]
     reasons += _check_hostnames(setup, nodes)
-    reports = {host: setup.results[host]["cluster"] for host in nodes}
+    reports = {host: setup.results[host].cluster for host in nodes}
     described = [setup.described(host) for host in nodes]
     replaces_an_address = any(map(observed_appliance.read_recovery_address, reports.values()))
     service = _resolve_service(setup) if replaces_an_address else []
@@ -339,7 +347,7 @@ def _check_hostnames(setup: _Setup, nodes: t.Iterable[str]) -> list[Problem]:
     """Report nodes whose hostname differs from the inventory. A mismatch blocks the setup only on a DR node."""
     found = []
     for host in nodes:
-        hostname = (setup.results[host]["cluster"].get("host") or {}).get("name") or ""
+        hostname = (setup.results[host].cluster.get("host") or {}).get("name") or ""
         found += [(host, reason) for reason in check_hostname(host, setup.node_name(host), str(hostname))]
     of_dr_nodes = [reason for host, reason in found if host in setup.members["dsm_dr_nodes"]]
     return [replace(reason, subject=host, risk=None if reason in of_dr_nodes else UNCHECKED) for host, reason in found]
@@ -350,9 +358,8 @@ def _resolve_service(setup: _Setup) -> list[ReportedEndpoint]:
     name = str(setup.given.get("dsm_service_name") or "").strip()
     if not name or setup.given.get("dsm_service_address"):
         return []
-    of_api_host = (results["service"].get("endpoints") for results in setup.results.values())
-    if endpoints := next(filter(None, of_api_host), None):
-        return list(endpoints)
+    if setup.found.api.service:
+        return t.cast("list[ReportedEndpoint]", list(setup.found.api.service))
     try:
         return [ReportedEndpoint(address=address, service=True) for address in resolve_host_name(name)]
     except UnicodeError:  # an invalid DNS name, such as one with two consecutive dots
@@ -387,10 +394,10 @@ def _describe_site(setup: _Setup) -> ReadinessInput:
 
 def _describe_standby_host(setup: _Setup, host: str, role: str) -> StandbyHost:
     """Return a host with as much of its state as is known. Unreachable hosts are reported by the host checks."""
-    report = setup.results[host]["cluster"]
+    report = setup.results[host].cluster
     state = {
         "kind": "empty" if report.get("membership") == "none" else "unknown",
-        "version": versions.find_version_in_output(str(setup.results[host]["version"].get("stdout") or "")),
+        "version": setup.results[host].version,
         "platform_id": (report.get("host") or {}).get("serial"),
     }
     return StandbyHost(setup.node_name(host), role, setup.datacenter(host), state)
@@ -416,22 +423,21 @@ def _check_canary(setup: _Setup) -> list[Problem]:
     """Return the reasons why the canary cannot be written. An unreadable API key is reported by the variable checks."""
     if any("dsm_api_key" in broken for broken in setup.broken.values()):
         return []
-    answer: Known = next((results["canary"] for results in setup.results.values() if results["canary"]), {})
-    return setup_check.check_canary_app(bool(setup.given.get("dsm_api_key")), answer)
+    return setup_check.check_canary_app(bool(setup.given.get("dsm_api_key")), setup.found.api.canary)
 
 
-def _list_program_searches(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:
-    """Yield the results of searching for a host's programs, both on the host and on the controller."""
-    for name, where in (("programs", host), ("controller_programs", "")):
-        for search in (seen.get(f"__setup_check_{name}") or {}).get("results") or ():
-            if "rc" in search:
-                yield {"program": search["__setup_check_program"], "host": where, "rc": search["rc"]}
+def _list_program_searches(setup: _Setup) -> t.Iterator[Known]:
+    """Yield the results of searching for the commands' programs. The controller's have no host."""
+    by_host = {host: results.programs for host, results in setup.results.items()}
+    for host, programs in {**by_host, "": setup.found.controller.programs}.items():
+        for program, is_found in programs.items():
+            yield {"program": program, "host": host, "rc": 0 if is_found else 1}
 
 
 def _forecast_store_space(setup: _Setup) -> tuple[list[str], list[Problem]]:
     """Return a forecast of the store's space, and a reason if it is too small for the backups that retention keeps."""
-    output_of_df = str(setup.store["free"].get("stdout") or "").split()
-    if not output_of_df or not output_of_df[-1].isdigit():
+    free_bytes = setup.store_survey.free_bytes
+    if free_bytes is None:
         return [], []
     known = setup.variables[setup.store_host]
     sizes = [int(backup["bytes"]) for backup in setup.backups if backup.get("published") and backup.get("bytes")]
@@ -450,9 +456,7 @@ def _forecast_store_space(setup: _Setup) -> tuple[list[str], list[Problem]]:
         history = sum(backup_size.read_history_counts(known).values())
     except ValueError as error:
         return [f"Cannot estimate the backup size: {error}."], []
-    lines, reasons = backup_size.forecast_store_space(
-        size, kept, int(output_of_df[-1]), sum(sizes), setup.store_host, history
-    )
+    lines, reasons = backup_size.forecast_store_space(size, kept, free_bytes, sum(sizes), setup.store_host, history)
     return assumptions + lines, reasons
 
 
@@ -476,7 +480,7 @@ def _advise_on_safe_settings(setup: _Setup) -> list[str]:
 
 def _find_configured_schedule(setup: _Setup) -> t.Any:
     """Return the backup schedule from a member's ``config.yaml``, if there is one."""
-    configs = (results["sections"].get("before") or {} for results in setup.results.values())
+    configs = (results.sections.get("before") or {} for results in setup.results.values())
     schedules = ((config.get("backup") or {}).get("cron_schedule") for config in configs)
     return next(filter(None, schedules), "")
 

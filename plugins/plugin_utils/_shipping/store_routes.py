@@ -23,6 +23,8 @@ Known = t.Mapping[str, t.Any]
 
 _CONNECTION = ("inventory_hostname", "ansible_ssh_host", "ansible_host", "ansible_ssh_port", "ansible_port")
 _SSH_PORT = 22
+#: The key under which the result of a scan has its route, which is also the loop variable of ``copy_backup.yml``
+ROUTE = "__dsm_route"
 
 
 class Route(t.TypedDict):
@@ -77,7 +79,7 @@ def choose_store_route(routes: t.Sequence[Route], scans: Known, host_keys: str) 
 
     :param scans: the results of ``ssh-keyscan`` in a loop over the routes
     """
-    working = (scan["__dsm_route"] for scan in scans.get("results") or () if _shows_host_key(scan, host_keys))
+    working = (scan[ROUTE] for scan in scans.get("results") or () if _shows_host_key(scan, host_keys))
     return next(working, routes[0])
 
 
@@ -112,6 +114,6 @@ def _list_scanned_keys(scan: Known) -> list[str]:
 
 
 def _describe_failed_scan(scan: Known) -> str:
-    route = scan["__dsm_route"]
+    route = scan[ROUTE]
     outcome = "presents another host key" if _list_scanned_keys(scan) else "cannot be reached"
     return f"{route['address']} port {route['port']} {outcome}"

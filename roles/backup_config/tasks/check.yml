@@ -2,9 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Run the preflight checks
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: kmsops.fortanix_dsm.preflight
-    tasks_from: "{{ __dsm_preflight_tasks | default('main.yml') }}"
     rolespec_validate: false
   vars:
     preflight_config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"

@@ -32,7 +32,6 @@
 - name: Run the preflight checks
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.preflight
-    tasks_from: "{{ __dsm_preflight_tasks | default('main.yml') }}"
     rolespec_validate: false
   vars:
     preflight_python: "{{ backup_store_system_python }}"

@@ -1,4 +1,5 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-setup_check_groups: {}
+# The role has no options.
+{}

@@ -15,29 +15,17 @@ argument_specs:
       - name: Check the setup of each host
         hosts: all
         gather_facts: false
-        vars: &groups
-          setup_check_groups:
-            dsm_nodes: my_dsm_nodes
-            dsm_dr_nodes: my_dr_nodes
-            dsm_spare_nodes: my_spare_nodes
-            dsm_backup_sources: my_delivery_hosts
-            dsm_store: my_store
         roles:
           - role: kmsops.fortanix_dsm.setup_check
       - name: Report all setup problems
         hosts: localhost:all
         gather_facts: false
-        vars: *groups
         tasks:
           - name: Evaluate the results of the hosts
             ansible.builtin.include_role:
               name: kmsops.fortanix_dsm.setup_check
               tasks_from: report.yml
-    options:
-      setup_check_groups: &groups
-        description: Maps each default group name to the group's name in this inventory.
-        type: dict
-        default: {}
+    options: {}
   report:
     short_description: Report all setup problems
     description:
@@ -45,5 +33,4 @@ argument_specs:
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors
-    options:
-      setup_check_groups: *groups
+    options: {}

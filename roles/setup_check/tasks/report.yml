@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Show the result
-  kmsops.fortanix_dsm.show:
-    fields: "{{ __setup_check_report.fields }}"
+  kmsops.fortanix_dsm.setup_report:
   no_log: false
   run_once: true
+  register: __setup_check_report
 
 - name: Fail if the setup has problems
   kmsops.fortanix_dsm.refuse:

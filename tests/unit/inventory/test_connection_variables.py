@@ -19,11 +19,10 @@ AS_ROOT = {"rc": 0, "stdout": "0"}
 REQUIRETTY = {"rc": 1, "msg": "MODULE FAILURE", "module_stderr": "sudo: sorry, you must have a tty to run sudo\n"}
 
 
-def variables_after(pipelined: dict[str, Any], **configured: Any) -> dict[str, Any]:
+def variables_after(pipelined: dict[str, Any]) -> dict[str, Any]:
     return {
         "__discover_pythons": {"results": [{"__discover_tried": "dr1", "rc": 0, "stdout": "/usr/bin/python3"}]},
         "__discover_pipelining": {"results": [{"__discover_tried": "dr1", **pipelined}]},
-        "__setup_check_configured": {"pipelining": False, "python": "auto", **configured},
     }
 
 
@@ -55,11 +54,16 @@ def test_the_choice_of_the_user_stays(name: str) -> None:
 
 
 def test_an_existing_inventory_is_told_only_what_would_help() -> None:
-    assert len(connection_variables.describe_slow_hosts({"dr1": variables_after(AS_ROOT)})) == 2
-    assert not connection_variables.describe_slow_hosts({"dr1": variables_after(REQUIRETTY, python="/bin/python3")})
-    assert not connection_variables.describe_slow_hosts(
-        {"dr1": variables_after(AS_ROOT, python="/bin/py", pipelining=True)}
-    )
+    def describe(pipelined: dict[str, Any], uses_pipelining: bool, discovers_python: bool) -> list[str]:
+        proposed = connection_variables.propose_from_tests((), "/usr/bin/python3", pipelined)
+        defaults = connection_variables.ConnectionDefaults(uses_pipelining, discovers_python)
+        return connection_variables.describe_slow_hosts(
+            {"dr1": connection_variables.list_faster_settings(proposed, defaults)}
+        )
+
+    assert len(describe(AS_ROOT, uses_pipelining=False, discovers_python=True)) == 2
+    assert not describe(REQUIRETTY, uses_pipelining=False, discovers_python=False)
+    assert not describe(AS_ROOT, uses_pipelining=True, discovers_python=False)
 
 
 def test_requiretty_that_came_later_names_the_variable() -> None:

@@ -15,7 +15,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.inv
     list_inventory_refusals,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.site_inventory import SiteInventory
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.setup_report import build_setup_report
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._setup.setup_report import (
+    SetupFindings,
+    build_setup_report,
+)
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.readiness.test_readiness_verdict import (
     READY,
     SPARES,
@@ -73,16 +76,16 @@ def list_refusals(**changes: Any) -> list[Problem]:
     ],
 )
 def test_what_check_setup_refuses_is_a_risk(changes: dict[str, Any], code: str) -> None:
-    of_setup = build_setup_report(build_hostvars(**changes), {**GROUPS, "all": HOSTS}, {})["reasons"]
-    assert code in [reason["code"] for reason in of_setup]
+    of_setup = build_setup_report(build_hostvars(**changes), {**GROUPS, "all": HOSTS}, {}, SetupFindings()).reasons
+    assert code in [reason.code for reason in of_setup]
     report = judge_readiness(replace(READY, setup_refusals=list_refusals(**changes)))
     assert report["verdict"] == "at_risk" and list(list_remedies(report)) == [code]
 
 
 def test_readiness_misses_no_refusal_of_a_setup_whose_hosts_were_not_queried() -> None:
     wrong = dict.fromkeys(SOUND) | {"dsm_address": "192.0.2.1", "dsm_kep": 3, "dsm_max_age": "soon"}
-    of_setup = build_setup_report(build_hostvars(**wrong), {**GROUPS, "all": HOSTS}, {})["reasons"]
-    expected = {reason["code"] for reason in of_setup} - {"HOST_UNREACHABLE"}
+    of_setup = build_setup_report(build_hostvars(**wrong), {**GROUPS, "all": HOSTS}, {}, SetupFindings()).reasons
+    expected = {reason.code for reason in of_setup} - {"HOST_UNREACHABLE"}
     assert len(expected) > 3 and {problem.code for problem in list_refusals(**wrong)} == expected
 
 

@@ -44,7 +44,7 @@ def test_a_plan_is_read_and_its_texts_stay_masked() -> None:
 
 def test_a_warning_in_a_loop_is_read() -> None:
     result = build_result(results=[{"fields": {"warning": ["Mind."]}}])
-    assert task_results.read_task_message(result).fields.warning == ("Mind.",)
+    assert task_results.read_task_messages(result)[0].fields.warning == ("Mind.",)
 
 
 def test_a_command_loses_no_option_unnoticed() -> None:

@@ -12,12 +12,18 @@ import pytest
 from playbook_files import read_with_imports
 from playbook_site import ROOT
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.task_results import JOBS
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.become import uses_become
 
 Task = dict[str, Any]
 CHILDREN = ("tasks", "handlers", "pre_tasks", "post_tasks", "block", "rescue", "always")
 INHERITED = ("hosts", "delegate_to", "become", "ignore_unreachable", "any_errors_fatal")
+#: The jobs that run no module
+ON_CONTROLLER = {
+    path.stem for path in (ROOT / "plugins/action").glob("*.py") if "_requires_connection = False" in path.read_text()
+} & set(JOBS)
 WITHOUT_CONNECTION = {
+    *ON_CONTROLLER,
     "assert",
     "debug",
     "fail",

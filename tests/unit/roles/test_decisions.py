@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import pathlib
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks.preflight import check_preconditions
+
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
 GOOD = {
@@ -15,9 +17,9 @@ GOOD = {
     "preflight_python_minimum": "3.8",
     "preflight_dsm_minimum": "3.15",
     "preflight_dsm_version": "5.4.2031-standin",
-    "dsm_confirm": "dr1",
+    "preflight_confirm": "dr1",
     "preflight_confirm_required": True,
-    "dsm_node_name": "dr1",
+    "preflight_host_name": "dr1",
     "preflight_allowed_hosts": ["localhost"],
     "preflight_config_path": "/etc/dsm/config.yaml",
     "preflight_config_remedy": "copy it there",
@@ -30,26 +32,31 @@ GOOD = {
     "preflight_production_nodes": [{"name": n, "datacenter": n[:3]} for n in ("dc1-n1", "dc2-n1", "dc3-n1")],
     "preflight_datacenter": "oor",
     "preflight_store_datacenter": "oor",
-    "__preflight_python": {"rc": 0, "stdout": "3.8\r\n"},
-    "__preflight_config": {"stat": {"exists": True, "roth": False, "woth": False}},
+    "python": {"rc": 0, "stdout": "3.8\r\n"},
+    "config": {"stat": {"exists": True, "roth": False, "woth": False}},
 }
 
 
-def test_preflight_lets_the_good_case_pass_without_a_word(decide):
-    answer = decide("preflight", GOOD, "__preflight_reasons", "__preflight_warnings")
-    assert answer == {"__preflight_reasons": [], "__preflight_warnings": []}
+def check(given):
+    options = {name: value for name, value in given.items() if name.startswith("preflight_")}
+    return check_preconditions(options, "localhost", given["python"], given["config"])
 
 
-def test_preflight_tells_every_reason_at_once_with_a_remedy(decide):
+def test_preflight_lets_the_good_case_pass_without_a_word():
+    answer = check(GOOD)
+    assert answer == {"reasons": [], "warnings": []}
+
+
+def test_preflight_tells_every_reason_at_once_with_a_remedy():
     bad = {
         "preflight_dsm_version": "3.10.16",
-        "dsm_confirm": "dr2",
+        "preflight_confirm": "dr2",
         "preflight_allowed_hosts": ["dr1"],
         "preflight_templates": [{"name": "dsm_backup_now_argv", "value": [], "article": "an-article"}],
-        "__preflight_python": {"rc": 0, "stdout": "Welcome to dr1\r\n3.7\r\n"},
-        "__preflight_config": {"stat": {"exists": True, "roth": True, "woth": False}},
+        "python": {"rc": 0, "stdout": "Welcome to dr1\r\n3.7\r\n"},
+        "config": {"stat": {"exists": True, "roth": True, "woth": False}},
     }
-    reasons = decide("preflight", {**GOOD, **bad}, "__preflight_reasons")["__preflight_reasons"]
+    reasons = check({**GOOD, **bad})["reasons"]
     assert [reason["code"] for reason in reasons] == [
         "PYTHON_TOO_OLD",
         "CONFIRM_OTHER_HOST",
@@ -62,16 +69,14 @@ def test_preflight_tells_every_reason_at_once_with_a_remedy(decide):
     assert "https://support.example/an-article" in reasons[-1]["remedy"]
 
 
-def test_preflight_knows_which_python_the_controller_needs_on_the_nodes(decide):
+def test_preflight_knows_which_python_the_controller_needs_on_the_nodes():
     newer = {**GOOD, "preflight_ansible_version": "2.20.1"}
-    (reason,) = decide("preflight", newer, "__preflight_reasons")["__preflight_reasons"]
+    (reason,) = check(newer)["reasons"]
     assert reason["code"] == "PYTHON_TOO_OLD" and "3.8 is older than 3.9" in reason["message"]
-    assert decide("preflight", {**newer, "__preflight_python": {"rc": 0, "stdout": "3.9"}}, "__preflight_reasons") == {
-        "__preflight_reasons": []
-    }
+    assert check({**newer, "python": {"rc": 0, "stdout": "3.9"}})["reasons"] == []
 
 
-def test_preflight_refuses_a_python_on_which_the_modules_would_crash(decide_all):
+def test_preflight_refuses_a_python_on_which_the_modules_would_crash():
     codes = {
         ("2.18.20", "3.15"): [],
         ("2.19.15", "3.14"): [],
@@ -80,14 +85,14 @@ def test_preflight_refuses_a_python_on_which_the_modules_would_crash(decide_all)
         ("2.22.0", "3.15"): [],
     }
     cases = [
-        {**GOOD, "preflight_ansible_version": ansible, "__preflight_python": {"rc": 0, "stdout": python}}
+        {**GOOD, "preflight_ansible_version": ansible, "python": {"rc": 0, "stdout": python}}
         for ansible, python in codes
     ]
-    decided = decide_all("preflight", cases, "__preflight_reasons")
-    assert [[reason["code"] for reason in one["__preflight_reasons"]] for one in decided] == list(codes.values())
+    decided = map(check, cases)
+    assert [[reason["code"] for reason in one["reasons"]] for one in decided] == list(codes.values())
 
 
-def test_preflight_suggests_an_older_ansible_only_where_that_helps(decide_all):
+def test_preflight_suggests_an_older_ansible_only_where_that_helps():
     remedies = {
         ("2.20.1", "3.8", "3.8"): "Python 3.9 or newer, or use an ansible-core version older than 2.20",
         ("2.20.1", "3.8", "3.7"): "Python 3.9 or newer",
@@ -99,46 +104,46 @@ def test_preflight_suggests_an_older_ansible_only_where_that_helps(decide_all):
             **GOOD,
             "preflight_ansible_version": ansible,
             "preflight_python_minimum": minimum,
-            "__preflight_python": {"rc": 0, "stdout": found},
+            "python": {"rc": 0, "stdout": found},
         }
         for ansible, minimum, found in remedies
     ]
-    for case, decided in zip(remedies, decide_all("preflight", cases, "__preflight_reasons"), strict=False):
-        (reason,) = decided["__preflight_reasons"]
+    for case, decided in zip(remedies, map(check, cases), strict=False):
+        (reason,) = decided["reasons"]
         assert reason["remedy"].rstrip(".").endswith(remedies[case]), case
 
 
-def test_preflight_misses_a_confirmation_an_interpreter_and_a_configuration(decide):
+def test_preflight_misses_a_confirmation_an_interpreter_and_a_configuration():
     bad = {
-        "dsm_confirm": "",
-        "__preflight_python": {"rc": 127, "stdout": ""},
-        "__preflight_config": {"stat": {"exists": False}},
+        "preflight_confirm": "",
+        "python": {"rc": 127, "stdout": ""},
+        "config": {"stat": {"exists": False}},
     }
-    reasons = decide("preflight", {**GOOD, **bad}, "__preflight_reasons")["__preflight_reasons"]
+    reasons = check({**GOOD, **bad})["reasons"]
     assert [reason["code"] for reason in reasons] == ["PYTHON_MISSING", "CONFIRM_MISSING", "CONFIG_MISSING"]
 
 
-def test_preflight_tells_what_its_caller_found_among_its_own_reasons(decide):
+def test_preflight_tells_what_its_caller_found_among_its_own_reasons():
     found = {"code": "SOURCE_MISSING", "message": "nothing is there", "remedy": "put it there"}
     more = {
-        "dsm_confirm": "",
+        "preflight_confirm": "",
         "preflight_checks": [
             {**found, "refuse": True},
             {**found, "code": "QUIET", "refuse": False},
             {"code": "MODULE_SAID", "message": "It is gone.", "remedy": "Bring it back.", "refuse": True},
         ],
     }
-    reasons = decide("preflight", {**GOOD, **more}, "__preflight_reasons")["__preflight_reasons"]
+    reasons = check({**GOOD, **more})["reasons"]
     assert [reason["code"] for reason in reasons] == ["CONFIRM_MISSING", "SOURCE_MISSING", "MODULE_SAID"]
     assert reasons[0]["ways"][0]["command"]["variables"] == {"dsm_confirm": "dr1"}
     assert [reason["remedy"] for reason in reasons[1:]] == ["put it there", "Bring it back."]
 
 
-def test_preflight_warns_where_one_disaster_takes_everything(decide):
+def test_preflight_warns_where_one_disaster_takes_everything():
     thin = {
         "preflight_production_nodes": [{"name": "a", "datacenter": "oor"}, {"name": "b", "datacenter": None}],
     }
-    warnings = decide("preflight", {**GOOD, **thin}, "__preflight_warnings")["__preflight_warnings"]
+    warnings = check({**GOOD, **thin})["warnings"]
     assert len(warnings) == 4
     assert "localhost is in oor" in warnings[0]
     assert "store is in oor" in warnings[1]

@@ -26,6 +26,7 @@ from ..._plan.observe.node_identities import NodeIdentities
 from ..._plan.site import InventoryHost
 from ..._settings import derived_variables, retention_mistakes, value_checks
 from ..._shipping.ship_plan import read_source_location
+from .setup_findings import HostFindings
 
 Known = t.Mapping[str, t.Any]
 
@@ -96,33 +97,28 @@ def explain_unreachable_host(host: str, result: Known) -> Problem:
     )
 
 
-def check_host_results(host: str, seen: Known, config_path: str, needs_config: bool) -> list[Problem]:
-    """Return the problems found in a host's results.
+def check_host_findings(host: str, seen: HostFindings, needs_config: bool) -> list[Problem]:
+    """Return the problems that the survey of a host shows.
 
-    :param seen: the results named ``user`` (``id -u``), ``cluster`` (``cluster_info``), ``config`` and ``authority``
-        (both ``stat``)
     :param needs_config: whether the host is a prepared DR node, which should have a ``config.yaml``
     """
-    user = seen.get("user") or {}
-    if "rc" not in user or user["rc"] != 0:
-        return [explain_unreachable_host(host, user)]
-    if str(user.get("stdout")).strip() != "0":
+    if seen.user_id is None:
+        return [explain_unreachable_host(host, seen.failure)]
+    if seen.user_id != 0:
         return [Problem("NOT_PERMITTED", "commands do not run as root", "run with ansible_become: true")]
     reasons = Problems()
-    cluster = seen.get("cluster") or {}
-    config = seen.get("config") or {}
-    authority = seen.get("authority") or {}
+    cluster = seen.cluster
     if cluster.get("error_code"):
         reasons.add(str(cluster["error_code"]), _read_error_line(cluster), read_ways(cluster))
     has_its_own_config = bool((cluster.get("create_config") or {}).get("is_own"))
-    if needs_config and not has_its_own_config and "stat" in config and not config["stat"]["exists"]:
+    if needs_config and not has_its_own_config and seen.is_missing(seen.config_path):
         reasons.add(
             "CONFIG_MISSING",
-            f"{config_path} is missing, but rehearse and fail_over require it",
+            f"{seen.config_path} is missing, but rehearse and fail_over require it",
             Way("copy it from production", build_prepare_command(host)),
             risk=UNCHECKED,
         )
-    if "stat" in authority and not authority["stat"]["exists"]:
+    if seen.is_missing(seen.authority_path):
         reasons.add(
             "CA_MISSING",
             "the file specified in dsm_node_api_ca is missing",
@@ -242,23 +238,20 @@ def check_kubernetes_secrets(modes: t.Collection[str], steps: t.Any, backups: t.
     return reasons
 
 
-def check_recovery_directories(store: str, looked: t.Iterable[Known]) -> list[Problem]:
-    """Find the ``dsm_recovery_sources`` directories that are missing on the store.
-
-    :param looked: the ``stat`` results for those directories
-    """
+def check_recovery_directories(store: str, seen: HostFindings) -> list[Problem]:
+    """Find the ``dsm_recovery_sources`` directories that are missing on the store."""
     return [
         Problem(
             "SOURCE_UNREADABLE",
-            f"{store}: {result['__setup_check_directory']}, the backup destination for a restored cluster, is missing",
+            f"{store}: {directory}, the backup destination for a restored cluster, is missing",
             Way(
                 "create the directory and the account specified in dsm_recovery_backup",
                 build_command("create_recovery_account"),
             ),
             risk=UNCHECKED,
         )
-        for result in looked
-        if "stat" in result and not result["stat"]["exists"]
+        for directory in seen.recovery_directories
+        if seen.is_missing(directory)
     ]
 
 

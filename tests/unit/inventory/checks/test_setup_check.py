@@ -12,6 +12,7 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_app
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks import command_checks, setup_check
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks.setup_findings import HostFindings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import backup_size
 
 NOW = datetime(2030, 1, 1, tzinfo=UTC)
@@ -150,10 +151,11 @@ def test_the_member_with_the_best_view_tells_where_production_is_thin() -> None:
 
 
 def test_a_host_without_rights_says_nothing_else() -> None:
-    seen = {"user": {"rc": 0, "stdout": "1000"}, "config": {"stat": {"exists": False}}}
-    reasons = setup_check.check_host_results("a", seen, "/c", True)
+    seen = HostFindings(user_id=1000, config_path="/c", files={"/c": {"exists": False, "is_open": False}})
+    reasons = setup_check.check_host_findings("a", seen, True)
     assert [one.code for one in reasons] == ["NOT_PERMITTED"] and "ansible_become" in reasons[0].remedy
-    assert setup_check.check_host_results("a", {"user": {"msg": "timed out"}}, "/c", True)[0].code == "HOST_UNREACHABLE"
+    silent = HostFindings(failure={"msg": "timed out"})
+    assert setup_check.check_host_findings("a", silent, True)[0].code == "HOST_UNREACHABLE"
 
 
 def test_permissions_are_those_of_the_default_group() -> None:

@@ -1,0 +1,25 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: api_survey
+short_description: (Private) Test access to the API
+version_added: 0.9.0
+description:
+  - Records the addresses of the service name, and whether the API key could write the canary.
+  - Runs on the controller, and may run modules that only read on the task's host.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Test access to the API
+  kmsops.fortanix_dsm.api_survey:
+"""
+
+RETURN = r""""""

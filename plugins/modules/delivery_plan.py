@@ -1,0 +1,30 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: delivery_plan
+short_description: (Private) Plan a delivery trial
+version_added: 0.9.0
+description:
+  - Returns the options of M(kmsops.fortanix_dsm.delivery_trial) for the store, except the login.
+  - Always runs on the controller.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Plan a delivery trial
+  kmsops.fortanix_dsm.delivery_plan:
+"""
+
+RETURN = r"""
+  is_possible:
+    description: Whether a restored cluster has a destination that this run may test.
+    returned: success
+    type: bool
+"""

@@ -1,0 +1,31 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: setup_report
+short_description: (Private) Judge the setup
+version_added: 0.9.0
+description:
+  - Judges the inventory and the findings of the surveys, and shows the result.
+  - Always runs on the controller.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Judge the setup
+  kmsops.fortanix_dsm.setup_report:
+"""
+
+RETURN = r"""
+  reasons:
+    description: The problems that block the setup.
+    returned: success
+    type: list
+    elements: dict
+"""

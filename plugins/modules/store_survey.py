@@ -1,0 +1,29 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: store_survey
+short_description: (Private) Survey a backup store
+version_added: 0.9.0
+description:
+  - Records the store's routes to the DR nodes, its recovery account, its buckets, its backups and its event log.
+  - Runs on the controller, and may run modules that only read on the task's host.
+options:
+  delivery:
+    description: The result of M(kmsops.fortanix_dsm.delivery_trial).
+    type: dict
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Survey a backup store
+  kmsops.fortanix_dsm.store_survey:
+"""
+
+RETURN = r""""""

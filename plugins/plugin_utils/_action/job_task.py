@@ -1,0 +1,155 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection. It can change at any time.
+"""What a job can do: read its options and the settings, and query the host of its task."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible import template
+from ansible.errors import AnsibleError, AnsibleUndefinedVariable
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+from ...module_utils._base.errors import Refused
+from ...module_utils._base.problems import Problem
+from ...module_utils._base.reasons import parse_accepted_codes
+from ...module_utils._base.settings import variables as settings_table
+from .._common import host_access
+from .._inventory.site_hosts import SiteHosts
+from .._plan.observe.host_reports import Result
+from .._settings import controller_files
+from .module_call import CallOptions, ModuleCall, build_silence_result, diagnose_error
+from .running_task import Data, RunningTask
+
+if t.TYPE_CHECKING:
+    from _typeshed import DataclassInstance
+
+Options = t.TypeVar("Options", bound="DataclassInstance")
+
+#: The types that a field of a job's options can have, and their argument specifications
+OPTION_TYPES = {
+    "str": {"type": "str"},
+    "bool": {"type": "bool"},
+    "float": {"type": "float"},
+    "Result": {"type": "dict"},
+    "t.Sequence[str]": {"type": "list", "elements": "str"},
+    "t.Sequence[Result]": {"type": "list", "elements": "dict"},
+}
+#: The keys of a module's result that are meant for Ansible, such as a discovered interpreter
+_FOR_ANSIBLE = ("ansible_facts", "warnings", "deprecations")
+#: Since ansible-core 2.19, only a string with this mark is evaluated.
+_trust = getattr(template, "trust_as_template", str)
+
+
+def build_option_spec(kind: type[DataclassInstance]) -> dict[str, dict[str, str]]:
+    """Return the argument specification for a dataclass of options."""
+    return {field.name: OPTION_TYPES[str(field.type).removesuffix(" | None")] for field in dataclasses.fields(kind)}
+
+
+def omit_unset(**arguments: object) -> Data:
+    """Return the arguments that have a value, so that the module's defaults apply to the others."""
+    return {name: value for name, value in arguments.items() if value}
+
+
+class JobTask(RunningTask):
+    """The task of a job."""
+
+    def __init__(self, *parts: t.Any) -> None:
+        super().__init__(*parts)
+        self.site = SiteHosts(self.variables, self.settings)
+        #: What the modules have told Ansible, and whether the target has responded to the latest query
+        self.passed_on: Data = {}
+        self.access: Data = {}
+
+    @property
+    def hostvars(self) -> t.Mapping[str, Result]:
+        return t.cast("t.Mapping[str, Result]", self.variables["hostvars"])
+
+    @property
+    def groups(self) -> t.Mapping[str, t.Sequence[str]]:
+        return t.cast("t.Mapping[str, t.Sequence[str]]", self.variables["groups"])
+
+    @property
+    def play_hosts(self) -> list[str]:
+        """The hosts of the play that ``--limit`` includes, even if they have failed."""
+        return list(self.variables["ansible_play_hosts_all"])
+
+    @property
+    def remaining_hosts(self) -> list[str]:
+        """The hosts of the play that have not failed."""
+        return list(self.variables["ansible_play_hosts"])
+
+    @property
+    def accepted(self) -> list[str]:
+        """The run's overrides."""
+        return list(parse_accepted_codes(self.setting("dsm_accept")))
+
+    @property
+    def api_ca(self) -> str:
+        """The path of ``dsm_api_ca`` on the controller, or ""."""
+        return controller_files.find_controller_file(self.setting("dsm_api_ca"), self.inventory_sources)
+
+    def read_options(self, kind: type[Options]) -> Options:
+        """Return the task's arguments as a dataclass. A null value, or an empty string in a list, is omitted."""
+        spec = build_option_spec(kind)
+        given = {name: value for name, value in self.definition.args.items() if value is not None}
+        checked = ArgumentSpecValidator(spec).validate(given)
+        if checked.error_messages:
+            remedy = f"See ansible-doc {self.definition.action}."
+            reasons = [Problem("BAD_ARGUMENT", text, remedy) for text in checked.error_messages]
+            raise Refused("The module arguments are invalid.", "BAD_ARGUMENTS", reasons=reasons)
+        values = {name: checked.validated_parameters[name] for name in given}
+        lists = {name: list(filter(None, values[name])) for name in given if spec[name].get("elements") == "str"}
+        return kind(**{**values, **lists})
+
+    def setting(self, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:
+        """Return a setting as the ``_setting`` filter does. A value that refers to an undefined variable is unset."""
+        try:
+            return self.settings.value_for(host, name, anywhere)
+        except AnsibleUndefinedVariable:
+            return settings_table.find_variable_default(name)
+
+    def evaluate_lazily(self, expression: str) -> t.Any:
+        """Evaluate a filter that reads only a part of ``dsm_backup``, whose password may be in a locked vault.
+
+        Outside a template, Ansible evaluates a variable as a whole or not at all.
+        """
+        return self.evaluate(_trust("{{ " + expression + " }}"))
+
+    def query(self, module: str, arguments: t.Mapping[str, object], options: CallOptions | None = None) -> Data:
+        """Return the result of one of the collection's modules. A host that cannot be queried has ``no_response``."""
+        return self.run_call(ModuleCall(self, module, arguments, options or CallOptions()))
+
+    def run_call(self, call: ModuleCall) -> Data:
+        try:
+            result = call.run()
+        except AnsibleError as error:
+            result = build_silence_result(self.target, diagnose_error(error))
+        self.note_access(result)
+        return result
+
+    def note_access(self, result: Result) -> None:
+        """Tell the summary whether the target has responded."""
+        if result.get("no_response"):
+            self.access = {key: result[key] for key in ("no_response", "access", "msg")}
+        elif not host_access.diagnose_result(result) and not result.get("skipped"):
+            self.access = {"has_responded": True}
+
+    def run_program(self, *argv: str) -> Data:
+        """Return the result of a program that only reads. It also runs in check mode."""
+        return self.execute_module("ansible.legacy.command", {"argv": list(argv), "stdin": ""}, is_preview=False)
+
+    def execute_module(
+        self, module: str, arguments: Data, is_preview: bool, python: str = "", async_seconds: int = 0
+    ) -> Data:
+        result = super().execute_module(module, arguments, is_preview, python, async_seconds)
+        # It repeats the arguments, which may be secrets.
+        result.pop("invocation", None)
+        for key in _FOR_ANSIBLE:
+            if value := result.pop(key, None):
+                is_list = isinstance(value, list)
+                self.passed_on[key] = [*self.passed_on.get(key, ()), *value] if is_list else value
+        return result
