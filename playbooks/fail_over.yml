@@ -17,8 +17,11 @@
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
+- name: Avoid a rollback node that the command has not named
+  ansible.builtin.import_playbook: private/choose_dr_node.yml
+
 - name: Restore the newest backup on the DR node, and redirect clients if dsm_open_service is set
-  hosts: "{{ __dsm_failover_host }}"
+  hosts: "{{ 'chosen_dr_node' | kmsops.fortanix_dsm._site or __dsm_failover_host }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

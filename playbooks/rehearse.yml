@@ -10,13 +10,19 @@
       dsm_address: ["{{ __dsm_dr_host }}"]
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
     __dsm_preferred: "{{ __dsm_rehearsal_host }}"
+    __dsm_needs_backups: true
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
+- name: Choose the listed DR node with the oldest proof
+  ansible.builtin.import_playbook: private/choose_dr_node.yml
+  vars:
+    __dsm_preferred: "{{ __dsm_rehearsal_host }}"
+
 - name: Rehearse the recovery while production is running
-  hosts: "{{ __dsm_dr_host }}"
+  hosts: "{{ 'chosen_dr_node' | kmsops.fortanix_dsm._site or __dsm_dr_host }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -29,6 +35,8 @@
         - name: Restore on the isolated node, check the canary keys and wipe the node
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.rehearsal
+          vars:
+            __rehearsal_chosen: "{{ 'rehearsal_hosts' | kmsops.fortanix_dsm._site }}"
       always:
         - name: Sign this run's events and report, even after a failure
           ansible.builtin.import_tasks: private/tasks/sign_rehearsal.yml

@@ -7,12 +7,22 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import dataclass
 
 from ...module_utils._base import names
 from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.problems import Problem, Way
 
 Variables = t.Mapping[str, t.Any]
+
+
+@dataclass(frozen=True)
+class ChosenHosts:
+    """The DR node that a playbook has chosen after observing the site."""
+
+    dr_node: str = ""
+    #: For a rehearsal: ``dsm_rehearsal_host`` with that node first, and without rollback nodes
+    listed: t.Sequence[str] = ()
 
 
 class RehearsalSpares(t.TypedDict):
@@ -40,7 +50,7 @@ def choose_rehearsal_spares(
     if not expands or not listed:
         return RehearsalSpares(hosts=[], checks=[])
     dr_node, *others = listed
-    hosts = {name: _find_standby_host(name, standby, hostvars) for name in others}
+    hosts = {name: find_standby_host(name, standby, hostvars) for name in others}
     reasons = [_refuse_other_host(name) for name, host in hosts.items() if not host]
     if not others:
         reasons.append(_refuse_missing_spares(dr_node, standby))
@@ -50,7 +60,7 @@ def choose_rehearsal_spares(
     )
 
 
-def _find_standby_host(name: str, standby: t.Sequence[str], hostvars: t.Mapping[str, Variables]) -> str:
+def find_standby_host(name: str, standby: t.Sequence[str], hostvars: t.Mapping[str, Variables]) -> str:
     """Return the host that has this inventory name or ``dsm_node_name``, or an empty string."""
     if name in standby:
         return name

@@ -10,10 +10,11 @@ import typing as t
 
 import jinja2
 
-from .._settings import setting_lookup
+from .._settings import run_state, setting_lookup
 from .._shipping.known_sources import merge_sources
 from . import discovery
 from .inventory_filters import list_api_endpoints, list_backup_sources
+from .rehearsal_hosts import ChosenHosts
 
 #: The localhost fact in which the ``site_check`` role has compared the inventory with the event log
 _PRODUCTION = "__dsm_production"
@@ -41,6 +42,15 @@ class SiteHosts:
     @property
     def dr_nodes(self) -> list[str]:
         return self._settings.list_hosts("dsm_dr_nodes_group")
+
+    @property
+    def chosen_dr_node(self) -> str:
+        """The DR node that the ``dr_node_choice`` module has chosen, or "" before it has run."""
+        return run_state.read_record(ChosenHosts).dr_node
+
+    @property
+    def rehearsal_hosts(self) -> t.Sequence[str]:
+        return run_state.read_record(ChosenHosts).listed
 
     @property
     def spare_nodes(self) -> list[str]:

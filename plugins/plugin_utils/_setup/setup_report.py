@@ -191,7 +191,7 @@ def build_setup_report(
     ]
     standing, _accepted = split_by_acceptance(list(dict.fromkeys(reasons)), accept)
     hard = [reason for reason in standing if reason.is_hard]
-    hard += map(Problem.from_dict, setup_check.merge_refusals(_list_refusals(setup)))
+    hard += map(Problem.from_dict, setup_check.merge_refusals(_list_refusals(setup, known)))
     # They block nothing here, so no option is offered: in a job template, a bare code accepts too much.
     soft = [reason for reason in standing if not reason.is_hard]
     fields = SummaryFields(warning=soft, note=notes)
@@ -202,7 +202,7 @@ def build_setup_report(
     return SetupReport(hard, fields)
 
 
-def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
+def _list_refusals(setup: _Setup, known: ReadinessInput) -> t.Iterator[setup_check.ForeseenRefusal]:
     """Yield the refusals found by the preflight checks of the playbooks that run next."""
     nodes = [host for host in setup.members["dsm_nodes"] if host in setup.found.configs]
     configs = [setup.found.configs[host] for host in nodes]
@@ -211,7 +211,11 @@ def _list_refusals(setup: _Setup) -> t.Iterator[setup_check.ForeseenRefusal]:
         yield setup_check.ForeseenRefusal("configure_backup", "production", of_files)
     # On the first day, configure_backup runs before the preparation.
     ended_before = ("BACKUP_NOT_CONFIGURED", "BACKUP_NOT_APPLIED") if nodes else ()
+    held = [node.host for node in known.held_nodes]
     for host, found in setup.found.next_playbooks.items():
+        if setup.node_name(host) in held:
+            # It keeps its DSM version for now, so it is not about to be prepared.
+            continue
         for playbook, reasons in found.refusals.items():
             for reason in reasons:
                 if reason["code"] not in ended_before:
