@@ -42,4 +42,4 @@ def test_the_old_version_is_that_of_production_again(events):
 
 
 def test_the_first_dr_node_never_joined_the_upgraded_cluster(commands):
-    assert commands("dr1") == ["join", "reset", "create", "restore-all"]
+    assert commands("dr1") == ["join", "reset", "create", "restore-all", "apply-config", "backup-now"]
