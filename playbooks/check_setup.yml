@@ -8,14 +8,7 @@
     __dsm_tolerates_typos: true
 
 - name: Begin the job, if this is one in AWX
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  any_errors_fatal: false
-  gather_facts: false
-  become: false
-  tasks:
-    - name: Set the run ID and prepare SSH host key checking in AWX
-      ansible.builtin.import_tasks: private/tasks/begin_awx_job.yml
+  ansible.builtin.import_playbook: private/begin_awx_job.yml
 
 - name: Check the setup of each host
   hosts: "{{ 'setup_groups' | kmsops.fortanix_dsm._site }}"

@@ -10,13 +10,13 @@
     # Fetch the backup list together with the event log, which saves a module call.
     __dsm_needs_backups: true
     __dsm_tells_production: true
-    __dsm_answers_first: true
+    __dsm_is_status: true
     __dsm_tolerates_typos: true
 
 - name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
   vars:
-    __dsm_reads_ahead: true
+    __dsm_is_status: true
 
 # Runs on all hosts, so that --limit cannot skip it, but connects to none.
 - name: Determine which cluster is production and which cluster clients are using

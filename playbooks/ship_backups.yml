@@ -63,7 +63,7 @@
           vars:
             __backup_ship_around: "{{ __dsm_planned.around }}"
             __backup_ship_missing: "{{ __dsm_planned.around.missing_backups }}"
-            __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"
+            __backup_ship_listed: "{{ carry_out_stored.delivered | default({}) }}"
 
         - name: Fail if a delivery host's SSH host key differs from the pinned key
           kmsops.fortanix_dsm.refuse:
@@ -89,7 +89,6 @@
             rolespec_validate: false
 
     - name: Fail if an option was ignored, now that the backups are safe
-      ansible.builtin.import_role:
-        name: kmsops.fortanix_dsm.site_check
-        tasks_from: check_option_names.yml
-        rolespec_validate: false
+      kmsops.fortanix_dsm.option_check:
+      no_log: false
+      run_once: true

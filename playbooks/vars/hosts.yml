@@ -14,7 +14,6 @@ __dsm_backup_sources_group: "{{ 'dsm_backup_sources_group' | kmsops.fortanix_dsm
 __dsm_store_group: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
 __dsm_second_store_group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
 __dsm_watch_group: "{{ 'dsm_watch_group' | kmsops.fortanix_dsm._setting }}"
-__dsm_node_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_spare_nodes_group, __dsm_home_nodes_group] }}"
 
 __dsm_nodes: "{{ 'nodes' | kmsops.fortanix_dsm._site }}"
 __dsm_dr_nodes: "{{ 'dr_nodes' | kmsops.fortanix_dsm._site }}"
@@ -40,7 +39,6 @@ __dsm_failover_host: "{{ __dsm_named_member if __dsm_runs_on_member else __dsm_d
 # The host that replaces a broken node. If only the hardware was exchanged, it has the same name.
 __dsm_new_node: "{{ 'dsm_new_node' | kmsops.fortanix_dsm._setting(anywhere=true) | default(__dsm_broken_node, true) | default('localhost', true) }}"
 __dsm_broken_node: "{{ 'dsm_broken_node' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
-__dsm_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 # The destination of a move
 __dsm_move_to: "{{ 'dsm_move_to' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_home: "{{ groups[__dsm_home_nodes_group] | default(__dsm_nodes, true) }}"

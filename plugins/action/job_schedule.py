@@ -19,7 +19,7 @@ from ..plugin_utils._output.summarizer import read_invocation
 from ..plugin_utils._schedule import job_command
 from ..plugin_utils._schedule.scheduler import Scheduler
 from ..plugin_utils._schedule.site_jobs import read_site_jobs
-from ..plugin_utils._settings.setting_lookup import SELECTION, Settings
+from ..plugin_utils._settings.setting_lookup import Settings
 
 
 class ActionModule(ActionBase):
@@ -32,7 +32,7 @@ class ActionModule(ActionBase):
         known = task_vars or {}
         settings = Settings(known, self._templar.template)
         accept = parse_accepted_codes(settings.value_of_play("dsm_accept"))
-        run = read_invocation("schedule_jobs", self._task.get_play(), known["hostvars"]["localhost"][SELECTION])
+        run = read_invocation("schedule_jobs", self._task.get_play())
         command = job_command.build_job_command(run, [str(source) for source in known["ansible_inventory_sources"]])
         scheduler = None
         try:

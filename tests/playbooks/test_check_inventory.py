@@ -29,4 +29,4 @@ def test_the_controller_may_be_in_the_inventory_by_its_address(site: Site) -> No
         "- import_playbook: kmsops.fortanix_dsm.check_inventory\n  vars: {dsm_if_outdated: follow}\n"
     )
     code, output = site.run_ansible(["--inventory=127.0.0.1,", "own.yml"])
-    assert code == 0 and "Compare the event log" in output, output
+    assert code == 0 and "compare it with the inventory" in output, output

@@ -39,7 +39,7 @@ _VARYING = (
     (r"\b\d+\.\d{3,}\b(?![.-])", "NUMBER"),
     (r"\b[0-9a-f]{16,64}\b", "DIGEST"),
     (r"\b[\d.]+ [GMT]iB\b", "SIZE"),
-    (r'(?<="inode": )\d+', "NUMBER"),
+    (r'(?<="inode": )\d+|(?<=seconds": )[\d.]+', "NUMBER"),
     (r"(?<=127\.0\.0\.1:)\d+", "PORT"),
 )
 

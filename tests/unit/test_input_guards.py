@@ -11,13 +11,13 @@ import pytest
 from module_run import run
 from plan_sites import backup, site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.action.plan import run_planner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_rules, probe_objects
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary import CanaryKeys
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import ApiError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import ModuleContext
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.process import runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.plan_call import run_planner
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_choice import list_skipped_backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_types import BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.retention_mistakes import (

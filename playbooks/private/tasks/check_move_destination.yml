@@ -14,7 +14,7 @@
         message: "the inventory has no host {{ __dsm_destination.unknown | join(', ') | default('to move to', true) }}"
         remedy: set dsm_move_to to hosts or groups, such as dsm_dr_nodes:dsm_spare_nodes. fail_back moves to dsm_home_nodes
       - refuse: >-
-          {{ hostvars.localhost.__dsm_selection.outside_limit | kmsops.fortanix_dsm._from_host | length > 0
+          {{ 'outside_limit' | kmsops.fortanix_dsm._site | length > 0
              or __dsm_destination.hosts is not subset(ansible_play_hosts_all) }}
         code: HOST_NOT_IN_LIMIT
         message: a move changes hosts at both sites, including hosts that --limit excludes

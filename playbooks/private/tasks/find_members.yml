@@ -14,7 +14,7 @@
 - name: Select the hosts to report on and list the outstanding work
   ansible.builtin.set_fact:
     __dsm_advice: >-
-      {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._build_site_status(__dsm_planned) }}
+      {{ 'recorded_production' | kmsops.fortanix_dsm._site | kmsops.fortanix_dsm._build_site_status(__dsm_planned) }}
   # An inventory may list the controller as 127.0.0.1.
   delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
   delegate_facts: true

@@ -45,7 +45,7 @@
       kmsops.fortanix_dsm.show:
         fields: >-
           {{ readiness_found | kmsops.fortanix_dsm._build_readiness_summary(
-               __dsm_planned, hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._from_host) }}
+               __dsm_planned, 'recorded_production' | kmsops.fortanix_dsm._site) }}
         details: "{{ readiness_found.lines if ansible_verbosity else [] }}"
       no_log: false
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import typing as t
 
-import jinja2
 from ansible import template
 
 from ...module_utils._base.problems import Problem
@@ -26,12 +25,6 @@ def check_internals(hostvars: object, more_consequences: t.Sequence[str] = ()) -
     if not _can_protect_text():
         consequences.append("prevent text from hosts from being evaluated as a template")
     return [tested_releases.explain_mismatch(consequences)] if consequences else []
-
-
-@jinja2.pass_context
-def list_internals_mismatches(context: t.Any, is_needed: bool) -> list[dict[str, t.Any]]:
-    """Return :func:`check_internals` for a playbook that selects its hosts by a decision, before any role runs."""
-    return [reason.as_dict() for reason in check_internals(context["hostvars"])] if is_needed else []
 
 
 def _can_mask_secrets() -> bool:

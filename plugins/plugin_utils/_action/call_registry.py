@@ -88,17 +88,21 @@ def may_change(host: str) -> bool:
     return read_call(host).may_change
 
 
-@jinja2.pass_context
-def list_calling_hosts(context: t.Any, hosts: t.Sequence[str]) -> list[str]:
-    """Return the hosts that may run the same role call as the task's host. A ``when`` can exclude the others."""
-    identifier = read_call(context["inventory_hostname"]).identifier
+def select_calling_hosts(own_host: str, hosts: t.Sequence[str]) -> list[str]:
+    """Return the hosts that may run the same role call as a task's host. A ``when`` can exclude the others."""
+    identifier = read_call(own_host).identifier
     return [host for host in hosts if not identifier or read_call(host).identifier == identifier]
 
 
 @jinja2.pass_context
-def check_calling_hosts(context: t.Any, hosts: t.Sequence[str]) -> list[dict[str, t.Any]]:
+def list_calling_hosts(context: t.Any, hosts: t.Sequence[str]) -> list[str]:
+    """Return :func:`select_calling_hosts` for a template."""
+    return select_calling_hosts(context["inventory_hostname"], hosts)
+
+
+def check_calling_hosts(own_host: str, hosts: t.Sequence[str]) -> list[Problem]:
     """Return a reason if a role that must change one node at a time runs on several of a play's hosts at once."""
-    call = read_call(context["inventory_hostname"])
+    call = read_call(own_host)
     if call.has_single_batches:
         return []
-    return [reason.as_dict() for reason in role_calls.check_batch_size(call.role, list_calling_hosts(context, hosts))]
+    return role_calls.check_batch_size(call.role, select_calling_hosts(own_host, hosts))

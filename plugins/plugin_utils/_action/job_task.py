@@ -9,18 +9,18 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible import template
+from ansible import constants, template
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ...module_utils._base.errors import Refused
+from ...module_utils._base.errors import DsmError, Refused
 from ...module_utils._base.problems import Problem
 from ...module_utils._base.reasons import parse_accepted_codes
 from ...module_utils._base.settings import variables as settings_table
 from .._common import host_access
 from .._inventory.site_hosts import SiteHosts
 from .._plan.observe.host_reports import Result
-from .._settings import controller_files
+from .._settings import controller_files, host_variables
 from .module_call import CallOptions, ModuleCall, build_silence_result, diagnose_error
 from .running_task import Data, RunningTask
 
@@ -52,6 +52,33 @@ def build_option_spec(kind: type[DataclassInstance]) -> dict[str, dict[str, str]
 def omit_unset(**arguments: object) -> Data:
     """Return the arguments that have a value, so that the module's defaults apply to the others."""
     return {name: value for name, value in arguments.items() if value}
+
+
+def as_value(result: Result) -> Data:
+    """Return a module's result in a form that a job can return without failing itself."""
+    return {**{key: value for key, value in result.items() if key not in ("exception", "diff")}, "failed": False}
+
+
+class EvaluatedVariables(t.Mapping[str, t.Any]):
+    """Some of a task's variables. Each is evaluated when it is read, as in a template."""
+
+    def __init__(self, task: RunningTask, names: t.Collection[str]) -> None:
+        self._task = task
+        self._names = names
+
+    def __getitem__(self, name: str) -> t.Any:
+        if name not in self._names:
+            raise KeyError(name)
+        return self._task.read_variable(name)
+
+    def __contains__(self, name: object) -> bool:
+        return name in self._names
+
+    def __iter__(self) -> t.Iterator[str]:
+        return iter(self._names)
+
+    def __len__(self) -> int:
+        return len(self._names)
 
 
 class JobTask(RunningTask):
@@ -138,6 +165,13 @@ class JobTask(RunningTask):
         elif not host_access.diagnose_result(result) and not result.get("skipped"):
             self.access = {"has_responded": True}
 
+    def try_query(self, module: str, build_arguments: t.Callable[[], Result], options: CallOptions) -> Data:
+        """Return :meth:`query` for a result that the run can do without, even if its settings are unreadable."""
+        try:
+            return self.query(module, build_arguments(), options)
+        except (DsmError, *host_variables.FAILURES) as error:
+            return {"failed": True, "msg": str(error)}
+
     def run_program(self, *argv: str) -> Data:
         """Return the result of a program that only reads. It also runs in check mode."""
         return self.execute_module("ansible.legacy.command", {"argv": list(argv), "stdin": ""}, is_preview=False)
@@ -145,7 +179,13 @@ class JobTask(RunningTask):
     def execute_module(
         self, module: str, arguments: Data, is_preview: bool, python: str = "", async_seconds: int = 0
     ) -> Data:
-        result = super().execute_module(module, arguments, is_preview, python, async_seconds)
+        # A job turns no_log off to show its messages. That must not let its modules write to the host's log.
+        no_log = self.definition.no_log
+        self.definition.no_log = bool(no_log or constants.DEFAULT_NO_LOG or self.definition.get_play().no_log)
+        try:
+            result = super().execute_module(module, arguments, is_preview, python, async_seconds)
+        finally:
+            self.definition.no_log = no_log
         # It repeats the arguments, which may be secrets.
         result.pop("invocation", None)
         for key in _FOR_ANSIBLE:

@@ -17,11 +17,8 @@ from .running_task import RunningTask
 
 REUSE = "__dsm_reuse_seconds"
 ONE_OF = "__dsm_one_of"
-SPOKEN_FOR_BY = "__dsm_spoken_for_by"
 SKIP_SILENT = "__dsm_skip_if_silent"
-BEGINS_OBSERVATION = "__dsm_begins_observation"
 WAITS_FOR_SITE = "__dsm_waits_for_site"
-CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
 PROBES_ISOLATION = "__dsm_probes_isolation"
 PROBES_FOR_STATUS = "__dsm_probes_for_status"
 LISTS_FOR_PLANS = "__dsm_lists_for_plans"
@@ -64,11 +61,8 @@ def _read_call_options(task: RunningTask) -> CallOptions:
         node_options={} if node_options is True else node_options or None,
         reuse_seconds=float(task.read_variable(REUSE) or 0),
         one_of=task.read_variable(ONE_OF) or (),
-        spoken_for_by=task.read_variable(SPOKEN_FOR_BY) or "",
         skips_if_silent=bool(task.read_variable(SKIP_SILENT)),
-        begins_observation=bool(task.read_variable(BEGINS_OBSERVATION)),
         waits_for_site=bool(task.read_variable(WAITS_FOR_SITE)),
-        controller_probes_too=bool(task.read_variable(CONTROLLER_PROBES_TOO)),
         probes_isolation=bool(task.read_variable(PROBES_ISOLATION)),
         probes_for_status=bool(task.read_variable(PROBES_FOR_STATUS)),
         lists_for_plans=bool(task.read_variable(LISTS_FOR_PLANS)),

@@ -24,7 +24,7 @@ Data = t.Dict[str, t.Any]
 READ_BACK_SECONDS = 20.0
 #: The placeholders that Ansible substitutes for secrets in a module's result
 _MASKS = ("********", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")
-#: What ``observe/ask_hosts.yml`` of role ``carry_out`` passes to ``cluster_info``
+#: What an observation passes to ``cluster_info``
 OBSERVATION_TIMEOUT = 10
 OBSERVATION_OPTIONS = {
     "config_path": "dsm_config_path",

@@ -19,8 +19,8 @@ from .observation_cache import ObservationCache
 
 Data = t.Dict[str, t.Any]
 _KIND = "status_probe"
-#: How long the observation of a site waits for an endpoint, in roles/carry_out/tasks/observe/ask_api.yml
-_OBSERVED_SECONDS = 3
+#: How long the observation of a site waits for an endpoint
+OBSERVED_SECONDS = 3
 
 
 def probe_unknown_endpoints(
@@ -33,7 +33,7 @@ def probe_unknown_endpoints(
     if arguments.get("kubeconfig"):
         return _probe_from_member(cache, host, arguments, max_age, probe)
     wanted = arguments["endpoints"]
-    is_more_patient = float(arguments["timeout"]) > _OBSERVED_SECONDS
+    is_more_patient = float(arguments["timeout"]) > OBSERVED_SECONDS
     silent = {} if is_more_patient else _recall_silent_endpoints(cache, host, max_age)
     known = [silent[_identify(endpoint)] for endpoint in wanted if _identify(endpoint) in silent]
     missing = [endpoint for endpoint in wanted if _identify(endpoint) not in silent]

@@ -12,12 +12,13 @@ from ...module_utils._base.problems import Problem
 from ...module_utils._base.settings import variables
 from ...module_utils._ship import recovery_places
 from .._common import unreadable_variables
-from .._settings import derived_variables, host_variables
+from .._settings import derived_variables, host_variables, run_state
 from .._settings.setting_lookup import Settings
 from .checks import recovery_destination
 from .checks.recovery_destination import DeliveryPlaces, DestinationHost
 from .discovery import FORMER, DiscoveredHost
 from .home_destination import Failback
+from .site_records import CurrentProduction
 
 Known = t.Mapping[str, t.Any]
 ByHost = t.Mapping[str, Known]
@@ -80,8 +81,7 @@ def find_failback(
     :param groups: the inventory's name for each group
     :param production: the current production hosts
     """
-    compared = hostvars["localhost"].get("__dsm_production") if "localhost" in hostvars else None
-    if not production or not compared or not compared.get("has_failed_back"):
+    if not production or not run_state.read_record(CurrentProduction).has_failed_back:
         return None
     store = next((host.name for host in seen if groups["dsm_store"] in host.groups), "")
     delivery_hosts = [host.name for host in seen if groups["dsm_backup_sources"] in host.groups]

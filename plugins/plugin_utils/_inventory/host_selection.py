@@ -13,20 +13,18 @@ from __future__ import annotations
 import typing as t
 from collections import ChainMap
 
-import jinja2
-
 from ...module_utils._base.names import normalise_name
 from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.problems import Problem, Way
 from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import Check, UsedBy
 from .._common.unreadable_variables import build_unreadable_reason
-from .._settings import host_variables, value_origins
-from .._settings.setting_lookup import SELECTION, build_template_settings, reads_undefined
+from .._settings import host_variables, run_state, value_origins
+from .._settings.selected_hosts import SelectedHosts
 
 #: Variables that must have a single value throughout a run
 _OF_RUN = variables.list_with_check(Check.SAME_ON_ALL_HOSTS)
-_GROUPS_OF_SITE = [variable.name for variable in variables.VARIABLES if variable.if_unreadable.stops_host_selection]
+GROUPS_OF_SITE = [variable.name for variable in variables.VARIABLES if variable.if_unreadable.stops_host_selection]
 #: Variables that may differ between hosts. They select hosts only if all values agree.
 _OF_HOST = [name for name in variables.list_used_by(UsedBy.HOST_SELECTION) if name not in _OF_RUN]
 _NODES = "dsm_nodes_group"
@@ -73,7 +71,7 @@ def read_host_selection(
     to_choose = [_NODES] if _NODES in found.ambiguous else list(found.ambiguous)
     problems = [_explain_ambiguous_selection(name, found.ambiguous[name]) for name in to_choose]
     own = [given for host, given in of_hosts.items() if host in left and host not in found.of_other_clusters]
-    problems += _check_unreadable_groups([name for name in _GROUPS_OF_SITE if name not in found.values], own)
+    problems += _check_unreadable_groups([name for name in GROUPS_OF_SITE if name not in found.values], own)
 
     own_groups = _list_own_groups(found.values, groups)
     members = _collect_hosts(own_groups, groups)
@@ -89,20 +87,9 @@ def read_host_selection(
     }
 
 
-@reads_undefined
-@jinja2.pass_context
-def read_role_selection(context: t.Any, play_hosts: t.Sequence[str]) -> dict[str, t.Any]:
-    """Return :func:`read_host_selection` for a role. The play's hosts and variables select the cluster."""
-    hostvars, host = context["hostvars"], context["inventory_hostname"]
-    names = [name for name in _GROUPS_OF_SITE if value_origins.is_set_by_playbook(hostvars, host, name)]
-    of_playbook = build_template_settings(context).read_for_play(names)
-    return read_host_selection(hostvars, context["groups"], play_hosts, of_playbook=of_playbook)
-
-
-def list_own_hosts(hostvars: t.Mapping[str, Variables], groups: Groups) -> list[str]:
+def list_own_hosts(groups: Groups) -> list[str]:
     """Return the inventory's hosts, excluding the hosts of other clusters."""
-    selection = hostvars["localhost"].get(SELECTION) if "localhost" in hostvars else None
-    excluded = set((selection or {}).get("of_other_clusters") or ())
+    excluded = set(run_state.read_record(SelectedHosts).of_other_clusters)
     return [host for host in groups["all"] if host not in excluded]
 
 
@@ -118,8 +105,8 @@ def _read_values(of_hosts: t.Mapping[str, Variables], groups: Groups) -> Values:
         for name, value in host_variables.evaluate_variables(given, list(values)).items():
             if value:
                 values[name][host] = _strip_blanks(value)
-    in_named_groups = _collect_hosts({group for name in _GROUPS_OF_SITE for group in _invert(values[name])}, groups)
-    for name in filter(values.get, _GROUPS_OF_SITE):
+    in_named_groups = _collect_hosts({group for name in GROUPS_OF_SITE for group in _invert(values[name])}, groups)
+    for name in filter(values.get, GROUPS_OF_SITE):
         usual = variables.find_variable_default(name)
         for host in groups.get(usual, ()):
             if host not in in_named_groups:
@@ -148,7 +135,7 @@ def _choose_disputed_groups(values: Values, groups: Groups, in_limit: set[str]) 
     all_name_the_same_nodes = len(values[_NODES]) == len(groups["all"]) and len(_invert(values[_NODES])) == 1
     nodes = _collect_hosts(_invert(values[_NODES]), groups) if all_name_the_same_nodes else set()
     chosen = {}
-    for name in _GROUPS_OF_SITE:
+    for name in GROUPS_OF_SITE:
         if len(_invert(values[name])) < 2:
             continue
         # Only the default node group is implicitly associated with the other default groups.
@@ -172,7 +159,7 @@ def _find_hosts_of_other_clusters(values: Values, groups: Groups, chosen: t.Mapp
     dissenting = {host for name in chosen for host, group in values[name].items() if str(group) != chosen[name]}
     theirs: set[str] = set()
     ours: set[str] = set()
-    for name in _GROUPS_OF_SITE:
+    for name in GROUPS_OF_SITE:
         theirs.update(str(group) for host, group in values[name].items() if host in dissenting)
         named = {str(group) for host, group in values[name].items() if host not in dissenting}
         ours.update(named or [variables.find_variable_default(name)])
@@ -202,13 +189,13 @@ def _find_namesakes(of_hosts: t.Mapping[str, Variables], members: t.Container[st
 def _needs_limit(with_limit: _Selection, without: _Selection) -> bool:
     """Return whether the groups would be different or ambiguous without the limit."""
     return any(
-        name in without.ambiguous or with_limit.values.get(name) != without.values.get(name) for name in _GROUPS_OF_SITE
+        name in without.ambiguous or with_limit.values.get(name) != without.values.get(name) for name in GROUPS_OF_SITE
     )
 
 
 def _list_own_groups(selected: Variables, groups: Groups) -> list[str]:
     """Return the cluster's non-empty groups."""
-    named = [selected.get(name) or variables.find_variable_default(name) for name in _GROUPS_OF_SITE]
+    named = [selected.get(name) or variables.find_variable_default(name) for name in GROUPS_OF_SITE]
     named.append(selected.get("dsm_watch_group", ""))
     return [group for group in dict.fromkeys(map(str, named)) if groups.get(group)]
 

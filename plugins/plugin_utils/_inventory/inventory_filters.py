@@ -327,7 +327,7 @@ def list_dsm_nodes(
     found = [host for name in names for host in groups.get(name) or ()]
     # Ansible collects all variables of a host each time it is looked up, and each host of a play asks this.
     decided = {*found, *others}
-    known = [host for host in list_own_hosts(hostvars, groups) if host not in decided and host in hostvars]
+    known = [host for host in list_own_hosts(groups) if host not in decided and host in hostvars]
     found += [
         host for host in known if host_variables.read_variables(hostvars[host], ["dsm_address"]).get("dsm_address")
     ]
@@ -339,10 +339,17 @@ def check_inventory(
     needed: t.Iterable[str],
     variables: t.Mapping[str, t.Iterable[str]] | None = None,
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]] | None = None,
+    sources: t.Iterable[t.Mapping[str, t.Any]] = (),
     **more: t.Any,
 ) -> list[dict[str, t.Any]]:
-    """Return the inventory's problems as plain dictionaries."""
+    """Return the inventory's problems as plain dictionaries.
+
+    :param sources: the backup sources that the caller has derived, perhaps from a part of ``dsm_backup``
+    """
     known = _read_required_values(groups, variables or {}, hostvars or {})
+    for source in sources:
+        if "dsm_backup_source" in known.get(source.get("name", ""), ()):
+            known[source["name"]]["dsm_backup_source"] = source
     compared = (str(more.get("production") or ""), *more.get("set_aside", ()))
     more["identities"] = collect_host_aliases(hostvars or {}, groups, compared)
     explained = _explain_missing_sources(known, hostvars or {})
@@ -553,7 +560,7 @@ def find_current_production(
     found = find_production_hosts(log, hosts_by_group, in_groups, then)
 
     log_has_other_clusters = bool(events.list_other_clusters())
-    own_hosts = list_own_hosts(hostvars, groups) if log_has_other_clusters else []
+    own_hosts = list_own_hosts(groups) if log_has_other_clusters else []
     in_inventory = {host: list_host_aliases(hostvars[host]) for host in own_hosts if host in hostvars}
     health_checks = (asked or {}).get("endpoints") or ()
     node_reports = (read or {}).get("results") or ()

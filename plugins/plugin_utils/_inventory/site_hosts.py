@@ -10,13 +10,15 @@ import typing as t
 
 import jinja2
 
-from .._settings import setting_lookup
+from .._settings import run_state, setting_lookup
+from .._settings.selected_hosts import SelectedHosts
 from .._shipping.known_sources import merge_sources
+from .._status.site_summary import RecordedProduction
 from . import discovery
-from .inventory_filters import list_api_endpoints, list_backup_sources
+from .host_selection import list_own_hosts
+from .inventory_filters import list_api_endpoints, list_backup_sources, list_dsm_nodes
+from .site_records import CurrentProduction, FirstStatus
 
-#: The localhost fact in which the ``site_check`` role has compared the inventory with the event log
-_PRODUCTION = "__dsm_production"
 _USUAL_GROUPS = ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes", "dsm_backup_sources", "dsm_store", "dsm_home_nodes")
 
 
@@ -104,27 +106,71 @@ class SiteHosts:
         return {"name": self.store, "address": address, "user": "root", "path": path}
 
     @property
+    def known_nodes(self) -> list[str]:
+        """All DSM nodes of the inventory. Any of them may belong to a production cluster that is still running."""
+        names = self.group_names
+        node_groups = [names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes", "dsm_home_nodes")]
+        others = [*self.delivery_hosts, *self.stores, *self.second_stores]
+        return list_dsm_nodes(self._groups, self._hostvars, node_groups, others)
+
+    @property
+    def api_host(self) -> str:
+        return str(self._settings.value_for(None, "dsm_api_host", anywhere=True))
+
+    @property
+    def observed_hosts(self) -> list[str]:
+        """The hosts of an observation. The store has the most to read, so it comes first, and then the slow nodes."""
+        first = run_state.read_record(FirstStatus)
+        nodes = self.known_nodes
+        slow_nodes = [node for node in (*first.ask_from, *first.ask_again) if node in nodes]
+        return [host for host in (self.store, self.api_host, *slow_nodes, *nodes) if host]
+
+    @property
+    def probing_hosts(self) -> list[str]:
+        """The hosts from which an observation queries the API. The controller comes last."""
+        return [
+            *(host for host in dict.fromkeys((self.api_host, self.store)) if host not in ("", "localhost")),
+            "localhost",
+        ]
+
+    @property
+    def comparable_stores(self) -> list[str]:
+        """The first and the second store. ``dsm_store_group`` may specify the second, so it is not used here."""
+        own_hosts = list_own_hosts(self._groups)
+        return [host for host in (*self._groups.get("dsm_store", [])[:1], *self.second_stores[:1]) if host in own_hosts]
+
+    @property
+    def outside_limit(self) -> list[str]:
+        """The cluster's hosts that ``--limit`` excludes."""
+        return list(run_state.read_record(SelectedHosts).outside_limit)
+
+    @property
     def production(self) -> list[str]:
         """The production nodes according to the event log, which the inventory may not reflect yet."""
-        return list(self._compared.get("hosts", self.nodes))
+        recorded = self._compared.hosts
+        return self.nodes if recorded is None else list(recorded)
 
     @property
-    def production_endpoints(self) -> list[dict[str, t.Any]]:
-        return list(self._compared.get("endpoints") or list_api_endpoints(self.production, self._hostvars))
+    def recorded_production(self) -> RecordedProduction:
+        return RecordedProduction(hosts=self.production, compared=list(self._compared.compared))
 
     @property
-    def replaced_endpoints(self) -> list[dict[str, t.Any]]:
-        return list(self._compared.get("replaced", ()))
+    def production_endpoints(self) -> list[t.Mapping[str, t.Any]]:
+        return list(self._compared.endpoints or list_api_endpoints(self.production, self._hostvars))
+
+    @property
+    def replaced_endpoints(self) -> list[t.Mapping[str, t.Any]]:
+        return list(self._compared.replaced)
 
     @property
     def is_outdated(self) -> bool:
         """Whether the inventory still lists a former production cluster."""
-        return bool(self._compared.get("outdated"))
+        return self._compared.is_outdated
 
     @property
     def corrected_groups(self) -> t.Mapping[str, t.Sequence[str]]:
         """The hosts that the node groups should have. It is empty if the inventory is correct."""
-        return t.cast("t.Mapping[str, t.Sequence[str]]", self._compared.get("groups", {}))
+        return self._compared.groups
 
     @property
     def current_dr_nodes(self) -> list[str]:
@@ -132,10 +178,8 @@ class SiteHosts:
         return list(self.corrected_groups.get(self.group_names["dsm_dr_nodes"], self.dr_nodes))
 
     @property
-    def _compared(self) -> t.Mapping[str, t.Any]:
-        if "localhost" not in self._hostvars:
-            return {}
-        return self._hostvars["localhost"].get(_PRODUCTION) or {}
+    def _compared(self) -> CurrentProduction:
+        return run_state.read_record(CurrentProduction)
 
 
 @setting_lookup.reads_undefined

@@ -14,6 +14,7 @@ from .._common.host_access import AccessProblem
 from .._common.pasteable_commands import RunInvocation
 from .._common.summary_fields import Entry, SummaryFields
 from .._plan.plan_digest import PlanDigest
+from .._settings.selected_hosts import SelectedHosts
 from .line_wrapping import COLUMNS
 
 
@@ -132,11 +133,11 @@ class RunNotes(RunInvocation):
         verb = "Would delete" if self.check else "Deleted"
         self.copies.append(f"{verb} an expired database copy on {host}: {path}")
 
-    def note_selection(self, selection: t.Mapping[str, t.Any]) -> None:
+    def note_selection(self, selection: SelectedHosts) -> None:
         """Record the limit that selects the cluster, and group names from variables such as ``dsm_nodes_group``."""
-        self.cluster_limit = str(selection.get("cluster_limit") or "")
+        self.cluster_limit = selection.cluster_limit
         for usual in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes", "dsm_home_nodes", "dsm_backup_sources"):
-            if own := selection.get(f"{usual}_group"):
+            if own := selection.variables.get(f"{usual}_group"):
                 self.group_names[usual] = str(own)
 
     def note_response(self, host: str) -> None:

@@ -21,6 +21,8 @@ from .._common import host_access, terminal
 from .._common.failures import Failure
 from .._common.summary_fields import SummaryFields
 from .._plan.plan_digest import PlanDigest
+from .._settings import run_state
+from .._settings.selected_hosts import SelectedHosts
 from . import awx_summary, stdout_owner, summary
 from .masked_secrets import mask_secrets
 from .run_notes import RunNotes
@@ -105,7 +107,6 @@ class Summarizer:
         self._sign_of_life = SignOfLife(self._say_alive)
         self._summarised: set[Problem] = set()
         self._recoveries: set[str] = set()
-        self._selection: t.Mapping[str, t.Any] = {}
         process, usual = os.getpid(), signal.getsignal(signal.SIGINT)
 
         def interrupted(number: int, frame: t.Any) -> None:
@@ -131,9 +132,11 @@ class Summarizer:
         if not self._began:
             self._began = True
             _note_variables(self._run, given, play.get_loader())
+        selection = run_state.read_record(SelectedHosts)
+        self._run.note_selection(selection)
         groups = play.get_variable_manager()._inventory.get_groups_dict()
-        nodes = groups.get(self._selection.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
-        named = [*given.values(), *self._selection.values()]
+        nodes = groups.get(selection.variables.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
+        named = [*given.values(), *selection.variables.values()]
         lost = [one for one in self._run.silent if one not in given.values()]
         nodes = sorted(nodes, key=lambda one: (one in lost, one not in named, one not in self._recoveries))
         self._run.dr_node = next(iter(nodes), self._run.dr_node)
@@ -208,10 +211,8 @@ class Summarizer:
             self._run.note_plan(host, PlanDigest.from_result(found["summary"]))
         if task.action.endswith(".canary") and task.args.get("state") == "written" and not task.check_mode:
             self._run.wrote_canary = self._run.wrote_canary or "writing" in found
-        facts = found.get("ansible_facts", {})
-        self._selection = facts.get("__dsm_selection", self._selection)
-        self._run.note_selection(self._selection)
-        if outlook := facts.get("__dsm_outlook"):
+        is_outlook = task.action.endswith(".site_outlook")
+        if outlook := found if is_outlook else found.get("ansible_facts", {}).get("__dsm_outlook"):
             self._run.outlook = SummaryFields.from_result(outlook.get("fields") or {})
         if (found.get("marker") or {}).get("purpose") == mask_secrets("recovery") and not self._run.changes:
             self._recoveries.add(host)
@@ -224,6 +225,7 @@ class Summarizer:
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """Print the summary."""
         self._sign_of_life.end()
+        self._run.note_selection(run_state.read_record(SelectedHosts))
         failed = [host for host in sorted(stats.processed) if stats.failures.get(host) or stats.dark.get(host)]
         if self._run.template:
             _end_awx_job(self._run, failed, stats.custom.get("_run", {}))
@@ -315,11 +317,11 @@ def _write_summary(path: str, run: RunNotes, failed: t.Collection[str]) -> None:
         json.dump(build(run, failed).as_dict(), file)
 
 
-def read_invocation(playbook: str, play: t.Any, selection: t.Mapping[str, t.Any]) -> RunNotes:
+def read_invocation(playbook: str, play: t.Any) -> RunNotes:
     """Return the options from this run that a task must include when it generates commands for other playbooks."""
     run = RunNotes(playbook, options=_format_cli_options(REPEATED))
     _note_variables(run, play.get_variable_manager().extra_vars, play.get_loader())
-    run.note_selection(selection)
+    run.note_selection(run_state.read_record(SelectedHosts))
     return run
 
 

@@ -11,20 +11,9 @@ from __future__ import annotations
 
 import typing as t
 
-import jinja2
-
 from ...module_utils._base.reasons import parse_accepted_codes
-from . import host_variables, mistyped_names, setting_lookup, value_origins
+from . import host_variables, mistyped_names, value_origins
 from .retention_mistakes import STRAY_WORDS
-
-
-@setting_lookup.reads_undefined
-@jinja2.pass_context
-def check_variable_names(context: t.Any, nodes: t.Sequence[str], **options: t.Any) -> list[dict[str, t.Any]]:
-    """Return :func:`check_extra_variables` for a task, including the variables of its play and its role call."""
-    hostvars = context["hostvars"]
-    names = value_origins.list_playbook_names(hostvars)
-    return check_extra_variables(hostvars, nodes, of_playbook=names, task_vars=context, **options)
 
 
 def check_extra_variables(

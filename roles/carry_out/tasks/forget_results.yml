@@ -6,15 +6,14 @@
   ansible.builtin.set_fact:
     carry_out_blocked: []
     carry_out_canary: {}
-    carry_out_catalogue: {}
     carry_out_copy: {}
     carry_out_created: {}
     carry_out_inspected: []
-    carry_out_ledger: {}
     carry_out_page: {}
     carry_out_plan: {}
     carry_out_proof: {}
     carry_out_reported: {}
+    carry_out_stored: {}
     carry_out_unrecorded: {}
     carry_out_written: {}
     __carry_out_awaited: {}

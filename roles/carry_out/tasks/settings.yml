@@ -14,12 +14,11 @@
     __carry_out_config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
     __carry_out_service_address: "{{ 'dsm_service_address' | kmsops.fortanix_dsm._setting | trim }}"
     __carry_out_service_name: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | trim }}"
-    # Any node in the inventory may belong to a production cluster that is still running.
-    __carry_out_nodes: "{{ (__carry_out_known + carry_out_hosts) | unique }}"
+    __carry_out_nodes: "{{ ('known_nodes' | kmsops.fortanix_dsm._site + carry_out_hosts) | unique }}"
     __carry_out_sources: >-
       {{ carry_out_sources | kmsops.fortanix_dsm._merge_sources(
            __carry_out_recovery_sources, 'dsm_former_sources' | kmsops.fortanix_dsm._setting, carry_out_store,
-           is_outdated=hostvars.localhost.__dsm_production.outdated | default(false) | kmsops.fortanix_dsm._from_host) }}
+           is_outdated='is_outdated' | kmsops.fortanix_dsm._site) }}
     # The inventory may define the store's variables for that host only.
     __carry_out_store: "{{ carry_out_store }}"
     # Ansible refuses an empty delegate_to even in a task that is skipped because there is no store.

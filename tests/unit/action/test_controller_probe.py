@@ -32,12 +32,12 @@ def test_the_controller_gets_its_answer_without_running_a_module(api: Site, tmp_
         "localhost": {"ansible_connection": "local", "ansible_python_interpreter": str(tmp_path / "no-python")},
     }
     ask = {
-        "kmsops.fortanix_dsm.health_info": {"endpoints": "{{ endpoints }}", "ca_path": api.ca_path},
+        "kmsops.fortanix_dsm.observe_api": {"nodes": [], "production": "{{ endpoints }}"},
         "delegate_to": "{{ item }}",
         "loop": list(hosts),
-        "vars": {"__dsm_controller_probes_too": True, "endpoints": [dict(api.endpoint(), name="n1")]},
+        "vars": {"dsm_api_ca": api.ca_path, "endpoints": [dict(api.endpoint(), name="n1")]},
         "register": "asked",
-        "failed_when": "asked.summary.state != 'full'",
+        "failed_when": "asked.state != 'full'",
     }
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "store", "gather_facts": False, "tasks": [ask]}]))

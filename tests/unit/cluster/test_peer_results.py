@@ -323,7 +323,7 @@ def test_the_role_counts_before_the_node_and_the_node_before_module_defaults(act
     assert passed(True, None) == "default"
 
 
-OBSERVES = {module_action.BEGINS_OBSERVATION: True, module_action.TAKES_READ_BACK: True}
+OBSERVES = {module_action.TAKES_READ_BACK: True}
 
 
 def observe_node(action, task_vars=OBSERVES, **arguments):

@@ -18,15 +18,27 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.ven
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import failed_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect import dns_records, haproxy
 
-#: The jobs that show messages or refuse. They pass no secret to a module.
-SHOWING_JOBS = ("preflight_check", "setup_report")
+#: The jobs that show messages or refuse. Their modules still follow the setting.
+SHOWING_JOBS = (
+    "first_answer",
+    "host_selection",
+    "inventory_check",
+    "job_host_keys",
+    "option_check",
+    "preflight_check",
+    "production_check",
+    "role_selection",
+    "setup_report",
+    "site_outlook",
+    "tag_check",
+)
 #: They run on the controller, and write nothing to the system log of a host.
 FOR_PEOPLE = {
     "ansible.builtin.fail",
     *(f"kmsops.fortanix_dsm.{name}" for name in ("goal_check", "job_schedule", "plan", "refuse", "role_check", "show")),
     *(f"kmsops.fortanix_dsm.{name}" for name in SHOWING_JOBS),
 }
-FACTS_OF_THE_SUMMARY = {"__dsm_outlook", "__dsm_selection"}
+FACTS_OF_THE_SUMMARY = {"__dsm_outlook"}
 
 
 def flatten(entries):

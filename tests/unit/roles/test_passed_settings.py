@@ -5,11 +5,9 @@
 from __future__ import annotations
 
 import pytest
-from module_docs import COLLECTION, ROOT, action_groups, documents
+from module_docs import COLLECTION, action_groups, documents
 from module_tasks import tasks_of
-from playbook_files import read_with_imports
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action import read_back
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._action.module_table import MODULES, ModuleKind
 
 
@@ -35,13 +33,6 @@ def test_no_argument_of_a_task_is_mistaken_for_a_module_default() -> None:
             if of_role := task.get("vars", {}).get("__dsm_node_options"):
                 assert set(handling.node_options).isdisjoint(task[f"{COLLECTION}.{module}"] or ()), task["name"]
                 assert of_role is True or set(of_role) <= set(handling.node_options), task["name"]
-
-
-def test_a_node_is_read_back_as_it_is_observed() -> None:
-    (task,) = read_with_imports(ROOT / "roles/carry_out/tasks/observe/ask_hosts.yml")
-    options = dict(task[f"{COLLECTION}.cluster_info"])
-    assert options.pop("timeout") == read_back.OBSERVATION_TIMEOUT
-    assert {option: text.split("'")[1] for option, text in options.items()} == read_back.OBSERVATION_OPTIONS
 
 
 def test_a_report_that_may_be_missing_is_skipped_and_no_other() -> None:

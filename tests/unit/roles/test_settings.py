@@ -11,14 +11,21 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import SELECTION, Settings
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import run_state
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.selected_hosts import SelectedHosts
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.setting_lookup import Settings
+
+
+@pytest.fixture(autouse=True)
+def _own_records(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(run_state.constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
 
 
 def value(name: str, host: str | None, **places: Any) -> Any:
     """Return a setting in a task for host ``own``. ``places``: its value in the task (``play``) and on the hosts."""
     given = {place: {name: found} for place, found in places.items()}
     hostvars = {known: given.get(known, {}) for known in ("own", "other")}
-    hostvars["localhost"] = {SELECTION: given.get("selection")}
+    run_state.write_record(SelectedHosts(given.get("selection", {})))
     task_vars = {**hostvars["own"], **given.get("play", {})}
     task_vars.update({"inventory_hostname": "own", "hostvars": hostvars})
     return Settings(task_vars, lambda found: found).value_for(host, name)

@@ -11,9 +11,8 @@ import typing as t
 import jinja2
 
 from ....module_utils._base.problems import Problem, Problems
-from ..._settings import setting_lookup, value_checks
+from ..._settings import setting_lookup
 from ..._settings.role_needs import ROLE_NEEDS, can_do_harm
-from .. import inventory_filters
 
 _COLLECTION = "kmsops.fortanix_dsm."
 #: A variable of the collection's own plays, whose playbooks have checked the inventory
@@ -63,62 +62,3 @@ def check_batch_size(role: str, play_hosts: t.Sequence[str]) -> list[Problem]:
         return []
     why = f"the {role} role would run on {', '.join(play_hosts)} at once, but it must change one node at a time"
     return Problems.of("BAD_ARGUMENT", why, "add serial: 1 to the play, or run the play on one host")
-
-
-@setting_lookup.reads_undefined
-@jinja2.pass_context
-def read_role_site(context: t.Any, role: str) -> dict[str, t.Any]:
-    """Return the role's needs, and the ``store`` and ``groups`` with which it works. Its options override both."""
-    needs = ROLE_NEEDS[role]
-    settings = setting_lookup.build_template_settings(context)
-    groups = dict(context["groups"])
-    if needs.members:
-        members = context[needs.members]
-        groups[settings.value_of_play("dsm_nodes_group")] = [members] if isinstance(members, str) else list(members)
-    own_store = context["inventory_hostname"] if role == "backup_store" else context.get(f"{role}_store")
-    store = own_store or next(iter(settings.list_hosts("dsm_store_group")), "")
-    return {
-        "if_outdated": needs.if_outdated,
-        "must_continue": needs.must_continue,
-        "deletes_backups": needs.deletes_backups,
-        "store": store,
-        "groups": groups,
-    }
-
-
-@setting_lookup.reads_undefined
-@jinja2.pass_context
-def check_role_inventory(context: t.Any, role: str) -> list[dict[str, t.Any]]:
-    """Return the problems with the inventory, and with the decisions that the playbook has set."""
-    needs = ROLE_NEEDS[role]
-    settings = setting_lookup.build_template_settings(context)
-    host = context["inventory_hostname"]
-    needed_groups = []
-    needed_variables = {}
-    if needs.required and not context[needs.required.name]:
-        group = settings.value_of_play(needs.required.group)
-        needed_groups.append(group)
-        if needs.required.host_variable:
-            needed_variables[needs.required.host_variable] = [group]
-    if needs.changes_node and not settings.value_of_play("dsm_address"):
-        needed_variables["dsm_address"] = [host]
-    found = inventory_filters.check_inventory(
-        context["groups"],
-        needed_groups,
-        needed_variables,
-        context["hostvars"],
-        production=settings.value_of_play("dsm_nodes_group"),
-        set_aside=[settings.value_of_play("dsm_dr_nodes_group"), settings.value_of_play("dsm_spare_nodes_group")],
-    )
-    if needs.changes_node:
-        found += [reason.as_dict() for reason in _check_decisions(context["groups"]["all"], settings)]
-    if role == "cluster_status":
-        # The status does not depend on dsm_disaster_at, and must still work during a disaster.
-        return [reason for reason in found if reason["code"] != "TIME_INVALID"]
-    return found
-
-
-def _check_decisions(hosts: t.Sequence[str], settings: setting_lookup.Settings) -> list[Problem]:
-    """Check the hosts, backup and time that the play or the role call gives. ``hostvars`` does not show them."""
-    nodes = [str(settings.value_for(host, "dsm_node_name")) for host in hosts]
-    return value_checks.check_run_variables(settings.read_for_play(value_checks.TYPED), [*hosts, *filter(None, nodes)])

@@ -10,23 +10,12 @@
   vars:
     __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", spoken_for: {}, reuse: "{{ 0 if __carry_out_has_changed | default(false) else 60 }}"}
 
-- name: Determine the state of the site
-  kmsops.fortanix_dsm.plan:
-    goal: status
+- name: Determine the state of the site and the next step
+  kmsops.fortanix_dsm.site_outlook:
     store: "{{ __carry_out_store }}"
+    failed_goal: "{{ carry_out_goal.goal | default('') }}"
+    has_changed: "{{ __carry_out_has_changed | default(false) }}"
+    wrote_inventory: "{{ __carry_out_wrote_inventory | default(false) }}"
+    needs_step: "{{ __carry_out_needs_step | default(false) }}"
   no_log: false
-  failed_when: false
-  vars:
-    __dsm_just_observed: true
-  register: __carry_out_status
-
-- name: Determine the next step
-  ansible.builtin.set_fact:
-    __dsm_outlook: >-
-      {{ __carry_out_compared | kmsops.fortanix_dsm._build_site_outlook(
-           __carry_out_status, carry_out_goal.goal | default(''), __carry_out_wrote_inventory | default(false),
-           __carry_out_needs_step | default(false)) }}
-  no_log: false
-  vars:
-    __carry_out_compared: >-
-      {{ {} if __carry_out_has_changed | default(false) else hostvars.localhost.__dsm_production | default({}) | kmsops.fortanix_dsm._from_host }}
+  register: __dsm_outlook  # noqa: var-naming[no-role-prefix]

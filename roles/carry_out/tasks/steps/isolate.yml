@@ -39,7 +39,8 @@
     # A recovery does not wait for these names to be resolved.
     __carry_out_kept_from: >-
       {{ hostvars | kmsops.fortanix_dsm._list_endpoints_to_block(
-           __carry_out_step.production + [__carry_out_service], groups[__carry_out_sources_group] | default([]), __carry_out_store)
+           __carry_out_step.production + [__carry_out_service],
+           groups['dsm_backup_sources_group' | kmsops.fortanix_dsm._setting] | default([]), __carry_out_store)
          if __carry_out_step.is_trial else [] }}
   when: __carry_out_step.firewall | length > 0
 

@@ -1,0 +1,25 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: first_answer
+short_description: (Private) Show the API status at once
+version_added: 0.9.0
+description:
+  - Queries the API of each node and the service name with a short timeout, and shows the responses.
+  - Runs on the controller, and may run modules that only read on the task's host.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Show the API status at once
+  kmsops.fortanix_dsm.first_answer:
+"""
+
+RETURN = r""""""

@@ -1,0 +1,38 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: inventory_check
+short_description: (Private) Check the inventory
+version_added: 0.9.0
+description:
+  - Fails if the inventory lacks a group or variable that the playbook or role needs, or has production nodes among
+    the DR nodes.
+  - Always runs on the controller.
+options:
+  role:
+    description: The role whose needs are checked. A playbook declares its needs in variables such as
+      C(dsm_needed_groups).
+    type: str
+  matched:
+    description: The hosts that match C(dsm_runs_on).
+    type: list
+    elements: str
+  is_status:
+    description: Whether a malformed disaster time is only a warning.
+    type: bool
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Check the inventory
+  kmsops.fortanix_dsm.inventory_check:
+"""
+
+RETURN = r""""""

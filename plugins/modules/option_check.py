@@ -1,0 +1,25 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: option_check
+short_description: (Private) Check the option names
+version_added: 0.9.0
+description:
+  - Fails if the name of an C(-e) option is mistyped.
+  - Always runs on the controller.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Check the option names
+  kmsops.fortanix_dsm.option_check:
+"""
+
+RETURN = r""""""

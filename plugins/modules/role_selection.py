@@ -1,0 +1,43 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: role_selection
+short_description: (Private) Select a role's cluster
+version_added: 0.9.0
+description:
+  - Does the work of M(kmsops.fortanix_dsm.host_selection) for a role that a user's playbook has called.
+  - Always runs on the controller.
+options:
+  role:
+    description: The name of the role.
+    type: str
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Select a role's cluster
+  kmsops.fortanix_dsm.role_selection:
+"""
+
+RETURN = r"""
+  reasons:
+    description: The reasons why the hosts that call the role must fail.
+    returned: success
+    type: list
+    elements: dict
+  store:
+    description: The backup store that the role uses.
+    returned: success
+    type: str
+  reads_event_log:
+    description: Whether the role compares the inventory with the event log.
+    returned: success
+    type: bool
+"""

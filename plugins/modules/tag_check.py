@@ -1,0 +1,25 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: tag_check
+short_description: (Private) Fail if tags skip all tasks
+version_added: 0.9.0
+description:
+  - Fails unless the run also has plays from outside the collection.
+  - Always runs on the controller.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Fail if tags skip all tasks
+  kmsops.fortanix_dsm.tag_check:
+"""
+
+RETURN = r""""""
