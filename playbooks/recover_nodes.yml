@@ -12,19 +12,10 @@
   ansible.builtin.import_playbook: private/observe.yml
 
 - name: Determine which hosts are cluster members
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  any_errors_fatal: false
-  gather_facts: false
-  vars_files: [vars/hosts.yml]
-  run_once: true
-  tasks:
-    - name: Find the members of production
-      ansible.builtin.import_tasks: private/tasks/find_members.yml
+  ansible.builtin.import_playbook: private/assess_site.yml
 
 - name: Wait until the production nodes have rejoined
-  hosts: >-
-    {{ (hostvars | default({})).localhost.__dsm_advice.members | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
+  hosts: "{{ ('status' | kmsops.fortanix_dsm._site).members + [__dsm_store_group] }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
@@ -34,5 +25,4 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.recover_nodes
       vars:
-        recover_nodes_nodes: "{{ hostvars.localhost.__dsm_advice.members | kmsops.fortanix_dsm._from_host }}"
-        __dsm_site_work: "{{ hostvars.localhost.__dsm_advice.work | kmsops.fortanix_dsm._from_host }}"
+        recover_nodes_nodes: "{{ ('status' | kmsops.fortanix_dsm._site).members }}"

@@ -47,7 +47,7 @@
       ansible.builtin.set_fact:
         __dsm_outlook:
           fields:
-            next: "{{ __dsm_advice.next | default([]) | kmsops.fortanix_dsm._from_host }}"
+            next: "{{ ('status' | kmsops.fortanix_dsm._site).next }}"
       no_log: false
 
     - name: Fail if AWX passed no outcome

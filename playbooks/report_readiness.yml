@@ -23,17 +23,10 @@
   ignore_unreachable: true
   tasks:
     - name: Check the recovery prerequisites
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: kmsops.fortanix_dsm.readiness
-
-    - name: List the outstanding work
-      kmsops.fortanix_dsm.plan:
-        goal: status
-      no_log: false
-      failed_when: false
-      vars:
-        __dsm_just_observed: true
-      register: __dsm_planned
+        tasks_from: for_report.yml
+        rolespec_validate: false
 
     - name: Write and sign the page, and show the verdict
       ansible.builtin.import_tasks: private/tasks/publish_readiness.yml

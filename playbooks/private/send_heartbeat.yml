@@ -11,6 +11,10 @@
   become: false
   run_once: true
   tasks:
+    - name: End the play if the site has no monitor
+      ansible.builtin.meta: end_play
+      when: query('ansible.builtin.varnames', '^dsm_heartbeat_url$') | length == 0
+
     - name: Notify the monitor that the readiness check has passed
       ansible.builtin.import_tasks: tasks/request_heartbeat.yml
       when:

@@ -6,16 +6,8 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ..plugin_utils._action.module_action import ModuleAction
-from ..plugin_utils._action.module_call import ModuleCall
-from ..plugin_utils._report.backup_table import build_backup_table
-
-
-class TableCall(ModuleCall):
-    def _call(self, **_unused: t.Any) -> dict[str, t.Any]:
-        return build_backup_table(self._arguments, read_store=super()._call)
+from ..plugin_utils._action.table_call import TableCall
 
 
 class ActionModule(ModuleAction):

@@ -17,8 +17,6 @@ from ..plugin_utils._output import stdout_owner
 
 #: A task variable: callback steps omits the details, because the summary or its next command provides them.
 DETAILS_ARE_EXTRA = "__dsm_details_are_extra"
-#: A task variable: callback steps prints the message immediately instead of queuing it.
-SHOWS_AT_ONCE = "__dsm_shows_at_once"
 
 
 def build_message_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
@@ -48,6 +46,4 @@ class ActionModule(ActionBase):
             stdout_owner.print_message("\n".join(lines))
         if (task_vars or {}).get(DETAILS_ARE_EXTRA):
             result["details_are_extra"] = True
-        if (task_vars or {}).get(SHOWS_AT_ONCE):
-            result["shows_at_once"] = True
         return {**result, "changed": False, **shown}

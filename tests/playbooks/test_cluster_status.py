@@ -40,9 +40,8 @@ def play_on_one_screen(site: Site) -> Played:
 def test_every_node_out_of_region_is_told_and_none_is_touched(cut_off: Site) -> None:
     played = cut_off.play("cluster_status", "-v")
     assert played.code == 0, played.output
-    reading = {"cluster_info", "ledger", "backup_info", "health_info", "report_readiness", "slurp"}
-    trial_of_python = "/opt/kmsops/store-venv/bin/python3"
-    assert {call.module for call in played.calls if not call.check} <= {*reading, trial_of_python}
+    reading = {"cluster_info", "ledger", "backup_info", "health_info", "host_survey", "report_readiness"}
+    assert {call.module for call in played.calls if not call.check} <= reading
     first = played.output.index("\nThe service name and all 3 nodes: reads and writes work.\n")
     assert first < played.output.index("Read the event log of the store")
     assert played.field("Next").count("Let the rehearsal on dr1 finish") == 1
@@ -66,7 +65,9 @@ def test_what_works_in_production_is_told_while_most_nodes_are_down(prepared: Si
     assert "2 of 3 production nodes are down" in played.field("Error")
     # Each call waits for the silent nodes. The controller needs none.
     assert sorted(host for _module, host in played.ran("health_info")) == ["dc3-n1", "store1"]
-    assert played.ran("cluster_info").count(("cluster_info", "store1")) == 1
+    assert [call for call in played.ran("cluster_info", "host_survey") if "store1" in call] == [
+        ("host_survey", "store1")
+    ]
 
 
 def test_the_node_that_responds_is_not_down_and_its_labels_are_unknown(prepared: Site) -> None:

@@ -10,7 +10,7 @@ import pytest
 from playbook_site import ROOT, Site
 
 #: The most task executions and module calls on a healthy site. Lower them if a change saves work.
-LIMITS = {"check_setup": (90, 25), "cluster_status": (75, 15), "report_readiness": (50, 14)}
+LIMITS = {"check_setup": (90, 25), "cluster_status": (25, 12), "report_readiness": (22, 12)}
 
 
 @pytest.mark.parametrize("playbook", LIMITS)

@@ -16,6 +16,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings.remo
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 CARRY_OUT = ROLES / "carry_out"
+JOBS = ROLES.parent / "plugins/plugin_utils/_jobs"
+#: The roles whose own jobs read settings, and the files of these jobs
+_READ_IN_JOBS = {
+    "cluster_status": ("status/node_status.py", "observation/node_probes.py"),
+    "readiness": ("readiness/readiness_*.py", "observation/store_state.py"),
+}
 _FIRST_LINE = "      # `make pages` writes the rest of the description from the table of settings.\n"
 
 
@@ -31,7 +37,13 @@ def list_variables(role: Path) -> list[variables.Variable]:
             names.update(STEP_KINDS[step].needs if step in STEP_KINDS else ())
         text += _read_definitions(text)
     names.update(re.findall(r"'(dsm_\w+)' \| kmsops\.fortanix_dsm\._se", text))
+    names.update(_list_settings_of_jobs(role.name))
     return [one for subject in variables.SUBJECTS.values() for one in subject if one.name in names]
+
+
+def _list_settings_of_jobs(role: str) -> list[str]:
+    code = "".join(path.read_text("utf-8") for pattern in _READ_IN_JOBS.get(role, ()) for path in JOBS.glob(pattern))
+    return re.findall(r'"(dsm_\w+)"', code.replace("task.api_ca", '"dsm_api_ca"'))
 
 
 def _read_with_includes(path: Path, seen: tuple[Path, ...] = ()) -> str:

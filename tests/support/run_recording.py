@@ -39,7 +39,7 @@ _VARYING = (
     (r"\b\d+\.\d{3,}\b(?![.-])", "NUMBER"),
     (r"\b[0-9a-f]{16,64}\b", "DIGEST"),
     (r"\b[\d.]+ [GMT]iB\b", "SIZE"),
-    (r'(?<="inode": )\d+|(?<=seconds": )[\d.]+', "NUMBER"),
+    (r'(?<="inode": )\d+|(?<=seconds": )[\d.]+|\b\d+\.\d\d?(?=[%}])', "NUMBER"),
     (r"(?<=127\.0\.0\.1:)\d+", "PORT"),
 )
 
@@ -73,7 +73,7 @@ def _name_file(site: Site) -> str:
     """Name a file after the test. A shared situation is named after its site, because any test may set it up."""
     test, _space, phase = os.environ["PYTEST_CURRENT_TEST"].rpartition(" ")
     is_shared = phase == "(setup)" and site.top.name != "workdir"
-    name = f"situation-{site.top.name}" if is_shared else test.rpartition("/")[2]
+    name = f"situation-{site.top.name}" if is_shared else re.sub(r"^[\w/]*/", "", test)
     return re.sub(r"[^\w.=-]+", "-", name)[:200] + ".txt"
 
 

@@ -27,6 +27,11 @@ def allow_time_for_jump_host(connection: t.Any) -> None:
         connection.set_option("timeout", max(connection.get_option("timeout"), _SECONDS_FOR_TWO_LOGINS))
 
 
+def limit_login_time(connection: t.Any, seconds: int) -> None:
+    if connection.transport == "ssh":
+        connection.set_option("timeout", seconds)
+
+
 def add_ssh_arguments(connection: t.Any, arguments: str) -> None:
     if connection.transport != "ssh":
         return

@@ -15,6 +15,9 @@ from ...module_utils._base.names import normalise_names
 
 Result = t.Mapping[str, t.Any]
 
+#: The key under which a result has its host, which is also the loop variable of the ``witnesses`` role
+HOST = "__witnesses_member"
+
 
 def summarise_member_responses(results: t.Sequence[Result]) -> dict[str, t.Any]:
     """Summarise the members' responses for use in playbooks.
@@ -39,7 +42,7 @@ def is_healthy_member(result: Result) -> bool:
 
 def read_inventory_host(result: Result) -> str:
     """Return the inventory host that produced a result."""
-    return str(result.get("__witnesses_member") or "")
+    return str(result.get(HOST) or "")
 
 
 def find_member_address(result: Result) -> str:

@@ -17,7 +17,7 @@ from .._status.site_summary import RecordedProduction
 from . import discovery
 from .host_selection import list_own_hosts
 from .inventory_filters import list_api_endpoints, list_backup_sources, list_dsm_nodes
-from .site_records import CurrentProduction, FirstStatus
+from .site_records import CurrentProduction, FirstStatus, SiteStatus
 
 _USUAL_GROUPS = ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes", "dsm_backup_sources", "dsm_store", "dsm_home_nodes")
 
@@ -153,6 +153,12 @@ class SiteHosts:
     @property
     def recorded_production(self) -> RecordedProduction:
         return RecordedProduction(hosts=self.production, compared=list(self._compared.compared))
+
+    @property
+    def status(self) -> t.Mapping[str, object]:
+        """The fields of :class:`SiteStatus`."""
+        status = vars(run_state.read_record(SiteStatus))
+        return {name: list(value) if isinstance(value, tuple) else value for name, value in status.items()}
 
     @property
     def production_endpoints(self) -> list[t.Mapping[str, t.Any]]:

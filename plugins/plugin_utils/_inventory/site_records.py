@@ -37,3 +37,20 @@ class FirstStatus:
 
     ask_again: t.Sequence[str] = ()
     ask_from: t.Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class SiteStatus:
+    """What the status knows about the site before it queries production's nodes."""
+
+    #: Production's members, and those of them that the status queries
+    members: t.Sequence[str] = ()
+    hosts: t.Sequence[str] = ()
+    is_operational: bool = False
+    #: The planner's open work, and its next steps
+    work: t.Sequence[Result] = ()
+    next: t.Sequence[Result | str] = ()
+    #: The standby nodes that have responded. They show that the controller is online.
+    responding: t.Sequence[str] = ()
+    #: The problems in the store's readiness report, which include the open work
+    readiness: t.Sequence[Result] = ()

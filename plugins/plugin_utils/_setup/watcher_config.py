@@ -17,16 +17,6 @@ def select_installed_watchers(results: t.Iterable[Result]) -> list[Result]:
     return [result for result in results if _parse_config(result.get("content")).get("endpoints")]
 
 
-def list_watched_nodes(results: t.Iterable[Result]) -> dict[str, list[str]]:
-    """Return the nodes that each host's watcher queries, given the results of a ``slurp`` loop over the hosts."""
-    return {
-        str(result[result["ansible_loop_var"]]): [
-            str(node["name"]) for node in _parse_config(result["content"])["endpoints"]
-        ]
-        for result in select_installed_watchers(results)
-    }
-
-
 def replace_watched_nodes(content: str, nodes: Result) -> dict[str, t.Any]:
     """Return the configuration with new ``endpoints`` and ``replaced`` nodes, keeping the existing port."""
     config = _parse_config(content)

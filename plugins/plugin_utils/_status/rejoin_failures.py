@@ -20,7 +20,7 @@ def list_nodes_not_rejoined(nodes: t.Iterable[Result], waits: t.Mapping[str, Res
     Nodes that respond without the global quorum have rejoined and are waiting for the others. They are returned only if
     no other node is missing.
 
-    :param nodes: the nodes from the ``_build_cluster_status`` filter
+    :param nodes: the nodes from ``build_cluster_status``
     :param waits: the results of ``cluster_wait_for`` with ``member_ready``, keyed by node name
     """
     found = []

@@ -1,22 +1,28 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A node that does not respond to one host may be down, or that host may be disconnected.
 - name: Query unresponsive nodes from other hosts, and read the labels and the database ring
-  kmsops.fortanix_dsm.health_info:
-    endpoints: >-
-      {{ __cluster_status_endpoints | selectattr('name', 'in', __cluster_status_decided.ask_again) | list }}
-    ca_path: "{{ __cluster_status_member | ternary('dsm_node_api_ca' | kmsops.fortanix_dsm._setting, __cluster_status_api_ca) | default(omit, true) }}"
-    kubeconfig: "{{ __cluster_status_member | ternary('dsm_kubeconfig' | kmsops.fortanix_dsm._setting, omit) }}"
-    nodetool_argv: "{{ 'dsm_nodetool_argv' | kmsops.fortanix_dsm._setting }}"
+  kmsops.fortanix_dsm.status_probe:
+    nodes: "{{ cluster_status_nodes }}"
     timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds }}"
-  ignore_unreachable: true
-  any_errors_fatal: false
-  failed_when: false
-  when: inventory_hostname in __cluster_status_places
+    has_observed: "{{ __dsm_is_status | default(false) }}"
+    uncertain: "{{ __cluster_status_first.uncertain }}"
   vars:
-    __dsm_node_options: true
-    __dsm_skip_if_silent: true
-    __dsm_probes_for_status: "{{ __cluster_status_has_observed | default(false) }}"
     ansible_ssh_timeout: "{{ 'cluster_status_timeout' | kmsops.fortanix_dsm._seconds(whole=true) }}"
+  when: inventory_hostname in __cluster_status_first.checkers
   register: __cluster_status_again
+
+- name: Combine the node states with the outstanding work, and show the result
+  kmsops.fortanix_dsm.status_report:
+    nodes: "{{ cluster_status_nodes }}"
+    first: "{{ __cluster_status_first }}"
+    urgent: "{{ cluster_status_urgent }}"
+    is_interim: "{{ __cluster_status_is_interim | default(false) }}"
+  no_log: false
+  run_once: true
+  register: __dsm_status  # noqa: var-naming[no-role-prefix]
+
+- name: Return the state of the cluster
+  ansible.builtin.set_fact:
+    cluster_status_found: "{{ __dsm_status.found }}"
+  run_once: true

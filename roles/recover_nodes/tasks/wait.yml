@@ -71,25 +71,22 @@
   vars:
     __dsm_node_options: true
 
-- name: Find missing nodes
-  ansible.builtin.set_fact:
-    recover_nodes_missing: >-
-      {{ cluster_status_found | kmsops.fortanix_dsm._list_missing_nodes(__recover_nodes_waits.results | default([])) }}
-  run_once: true
-
-- name: Show the result
-  kmsops.fortanix_dsm.show:
-    fields: "{{ __dsm_status.fields | combine(__recover_nodes_missing if recover_nodes_missing else __recover_nodes_complete) }}"
+- name: Find missing nodes and show the result
+  kmsops.fortanix_dsm.rejoin_result:
+    status: "{{ __dsm_status }}"
+    waits: "{{ __recover_nodes_waits.results | default([]) }}"
   no_log: false
+  run_once: true
+  register: __recover_nodes_result
+
+- name: Return the missing nodes
+  ansible.builtin.set_fact:
+    recover_nodes_missing: "{{ __recover_nodes_result.missing }}"
   run_once: true
 
 - name: Fail if nodes are missing
   kmsops.fortanix_dsm.refuse:
-    reasons:
-      - code: NODES_MISSING
-        message: "{{ ([__recover_nodes_count] + __recover_nodes_reasons) | join('. ') }}"
-        subject: "{{ recover_nodes_missing | map(attribute='name') | join(',') }}"
-        ways: "{{ __recover_nodes_missing.next }}"
+    reasons: "{{ __recover_nodes_result.reasons }}"
     is_refusal: false
   no_log: false
   run_once: true

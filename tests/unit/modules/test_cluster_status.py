@@ -20,8 +20,8 @@ from dsm_api import HOST, make_certificates
 from fake_node import nodes_json, nodetool_status, pods_json
 from module_run import FakeRunner, run
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import ApiClient, ApiError
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_cluster_status
 
 NODES = {f"n{number}": f"192.0.2.{number}" for number in range(1, 10)}
 FAILED = (1, "", "Error from server: etcdserver: request timed out")
@@ -108,7 +108,7 @@ def ask(nodes: Nodes, ports: dict[str, int], runner: FakeRunner | None = None, *
 
 def decide(**results: dict[str, Any]) -> dict[str, Any]:
     hostvars = {name: {"dsm_address": address, "dsm_datacenter": "paris"} for name, address in NODES.items()}
-    found: dict[str, Any] = FILTERS["_build_cluster_status"](hostvars, hostvars, results)
+    found: dict[str, Any] = build_cluster_status(hostvars, hostvars, results)
     return found
 
 

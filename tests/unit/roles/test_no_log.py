@@ -20,16 +20,23 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
 
 #: The jobs that show messages or refuse. Their modules still follow the setting.
 SHOWING_JOBS = (
+    "backup_outlook",
     "first_answer",
+    "heartbeat_check",
     "host_selection",
     "inventory_check",
     "job_host_keys",
     "option_check",
     "preflight_check",
     "production_check",
+    "readiness_input",
+    "readiness_result",
+    "rejoin_result",
     "role_selection",
     "setup_report",
     "site_outlook",
+    "site_status",
+    "status_report",
     "tag_check",
 )
 #: They run on the controller, and write nothing to the system log of a host.

@@ -10,12 +10,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.harm import Harm
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.output.playbook_commands import build_command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Problem, Way
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps.work import Kind, build_work
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.cluster_status import build_cluster_status
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.node_work import add_node_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.rejoin_failures import list_nodes_not_rejoined
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._status.status import (
     DeclaredNode,
     derive_cluster_status,
@@ -25,7 +26,7 @@ SITES = {"p1": "paris", "p2": "paris", "p3": "paris", "m1": "madrid", "m2": "mad
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(SITES, 1)}
 HOSTVARS = {name: {"ansible_host": ADDRESSES[name], "dsm_datacenter": SITES[name]} for name in SITES}
 
-decide = FILTERS["_build_cluster_status"]
+decide = build_cluster_status
 
 
 def endpoint(name: str, said: str) -> dict[str, Any]:
@@ -258,8 +259,8 @@ def test_why_a_node_is_missing() -> None:
         "p3": {**member, "ready": None, "ring": "DN", "pods": pods[:1]},
         "m1": {**member, "ring": None},
     }
-    waits = [{"__recover_nodes_node": name, "details": {"last_state": {"node": node}}} for name, node in seen.items()]
-    found = FILTERS["_list_missing_nodes"](decide(SITES, HOSTVARS, {"here": place("FFFFX")}), waits)
+    waits = {name: {"details": {"last_state": {"node": node}}} for name, node in seen.items()}
+    found = list_nodes_not_rejoined(decide(SITES, HOSTVARS, {"here": place("FFFFX")})["nodes"], waits)
     assert {one["name"]: one["why"] for one in found} == {
         "p1": "not in Kubernetes",
         "p2": "not in Kubernetes",
@@ -277,7 +278,9 @@ def test_an_address_that_leads_to_other_nodes_proves_nothing_about_one() -> None
 
 
 def test_nodes_that_only_read_are_back_and_wait_for_the_others() -> None:
-    missing = FILTERS["_list_missing_nodes"]
+    def missing(status):
+        return list_nodes_not_rejoined(status["nodes"], {})
+
     places = {"here": place("...RR"), "store": place("...--")}
     assert [one["name"] for one in missing(decide(SITES, HOSTVARS, places))] == ["p1", "p2", "p3"]
     assert [one["name"] for one in missing(decide(SITES, HOSTVARS, {"here": place("RRRRR")}))] == list(SITES)

@@ -11,12 +11,12 @@ from dataclasses import dataclass
 from ....module_utils._base.parsers.durations import parse_duration
 from ..._action.job_action import JobResult
 from ..._action.job_task import JobTask
-from ..._action.module_call import CallOptions
 from ..._inventory.site_records import FirstStatus
 from ..._settings import role_options, run_state
 from .node_observation import NodeOptions, observe_node
 from .node_probes import NodeProbes
 from .store_observation import StoreOptions, observe_store
+from .store_state import survey_store_host
 
 #: The age up to which the results of the opening checks are reused, in seconds
 _REUSE_SECONDS = 60
@@ -33,7 +33,8 @@ def observe_host(task: JobTask, options: HostOptions) -> JobResult:
     is_store = task.host == site.store and not options.nodes_only
     if is_store:
         if options.is_status:
-            _read_store_ahead(task)
+            # The readiness check needs this later, and the play may be waiting for unreachable hosts now.
+            survey_store_host(task)
         return observe_store(task, StoreOptions(reuse_seconds=_REUSE_SECONDS))
     # Any other host is in the play because it is a node, and listing the nodes is slow.
     if task.host == site.api_host and task.host not in site.known_nodes:
@@ -42,12 +43,6 @@ def observe_host(task: JobTask, options: HostOptions) -> JobResult:
     if options.is_status:
         _probe_nodes_ahead(task)
     return result
-
-
-def _read_store_ahead(task: JobTask) -> None:
-    """Read the store's addresses for the readiness check, while the play waits for unreachable hosts."""
-    options = CallOptions(node_options={}, skips_if_silent=True, reuse_seconds=_REUSE_SECONDS)
-    task.query("cluster_info", {"timeout": 10}, options)
 
 
 def _probe_nodes_ahead(task: JobTask) -> None:

@@ -23,6 +23,11 @@ class NodeProbes:
     #: Whether the run has just observed the site. Its results are then reused, and plans do not see these.
     has_observed: bool
 
+    def probe_all(self) -> Result:
+        """Query each node from the API host."""
+        login = omit_unset(ca_path=self.task.api_ca, api_key=self.task.setting("dsm_api_key"))
+        return self._probe({"endpoints": self._list_endpoints(), **login})
+
     def probe_again(self, uncertain: t.Container[str]) -> Result:
         """Query some nodes from the task's own host. A member also reads the labels and the database ring."""
         task = self.task
@@ -44,4 +49,4 @@ class NodeProbes:
             probes_for_status=self.has_observed,
             reuse_seconds=60 if self.has_observed else 0,
         )
-        return self.task.query("health_info", {**arguments, "timeout": self.timeout}, options)
+        return self.task.query("health_info", {**arguments, "timeout": float(self.timeout)}, options)

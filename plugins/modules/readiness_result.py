@@ -1,0 +1,29 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: readiness_result
+short_description: (Private) Show the readiness verdict
+version_added: 0.9.0
+description:
+  - Shows the verdict together with the site's outstanding work.
+  - Always runs on the controller.
+options:
+  found:
+    description: The result of M(kmsops.fortanix_dsm.report_readiness).
+    type: dict
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Show the readiness verdict
+  kmsops.fortanix_dsm.readiness_result:
+"""
+
+RETURN = r""""""
