@@ -13,10 +13,10 @@
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
-  vars_files: [vars/hosts.yml, vars/setup.yml]
+  vars_files: [vars/hosts.yml]
   vars:
     __dsm_groups_of_kit: >-
-      {{ groups | kmsops.fortanix_dsm._select_groups_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_second_store_group]) }}
+      {{ 'groups_to_read' | kmsops.fortanix_dsm._choose_target('dsm_second_store_group') }}
     __dsm_hosts_of_task_files: >-
       {{ hostvars | default({}) | kmsops.fortanix_dsm._list_delegate_hosts(groups, __dsm_groups_of_kit, ansible_inventory_sources | default([], true)) }}
   tasks:

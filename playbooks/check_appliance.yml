@@ -5,11 +5,11 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
-    dsm_needed_groups: ["{{ groups | kmsops.fortanix_dsm._select_groups_to_read(__dsm_nodes_group, []) | first }}"]
+    dsm_needed_groups: ["{{ 'groups_to_read' | kmsops.fortanix_dsm._choose_target | first }}"]
     dsm_runs_on: "{{ dsm_needed_groups }}"
 
 - name: Check the collection's assumptions against the appliances
-  hosts: "{{ groups | kmsops.fortanix_dsm._select_groups_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_home_nodes_group]) | join(':') }}"
+  hosts: "{{ 'groups_to_read' | kmsops.fortanix_dsm._choose_target('dsm_home_nodes_group') | join(':') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false

@@ -6,16 +6,16 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: follow
-    dsm_needed_groups: ["{{ groups | kmsops.fortanix_dsm._select_groups_to_read(__dsm_nodes_group, []) | first }}"]
+    dsm_needed_groups: ["{{ 'groups_to_read' | kmsops.fortanix_dsm._choose_target | first }}"]
     dsm_runs_on: "{{ dsm_needed_groups }}"
     __dsm_tells_production: true
 
 - name: Read a cluster and write its inventory
-  hosts: "{{ groups | kmsops.fortanix_dsm._select_groups_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_home_nodes_group]) | join(':') }}"
+  hosts: "{{ 'groups_to_read' | kmsops.fortanix_dsm._choose_target('dsm_home_nodes_group') | join(':') }}"
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
-  vars_files: [vars/hosts.yml, vars/setup.yml]
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Read the nodes and write hosts.yml and group_vars
       ansible.builtin.include_role:

@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: follow
-    __dsm_only_finishes: "{{ __dsm_runs_on_member and 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
+    __dsm_only_finishes: "{{ 'failover_member' | kmsops.fortanix_dsm._choose_target != '' and 'dsm_open_service' | kmsops.fortanix_dsm._setting }}"
     dsm_needed_groups: "{{ [__dsm_nodes_group if __dsm_only_finishes else __dsm_dr_nodes_group, __dsm_store_group] }}"
     dsm_needed_variables:
       dsm_address: ["{{ __dsm_failover_host }}"]
@@ -43,7 +43,7 @@
             name: kmsops.fortanix_dsm.open_service
           vars:
             open_service_store: "{{ __dsm_store }}"
-            __open_service_may_restore: "{{ not __dsm_runs_on_member }}"
+            __open_service_may_restore: "{{ not 'failover_member' | kmsops.fortanix_dsm._choose_target }}"
           when: __dsm_opens
       always:
         - name: Sign this run's events and report, even after a failure

@@ -34,7 +34,7 @@ _VARYING = (
     (r"/tmp/(pytest-of-\w+/pytest-\d+/[^/\s\"]+|site-\w+)", "SITE"),
     (r"ansible-(local|tmp)-[\w.-]+(/[\w.]+)?|\btmp\w{8}\b|\bansible\.\w{8}\b", "TEMPORARY"),
     (r"\d{8}T\d{6}Z|\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?Z?)?", "TIME"),
-    (r"\d+ [A-Z][a-z]{2} \d{4}(, \d\d:\d\d UTC)?|\b\d\d:\d\d UTC|\b1\d{9}(\.\d+)?\b", "TIME"),
+    (r"\d+ [A-Z][a-z]{2} \d{4}(, \d\d:\d\d UTC)?|\b\d\d:\d\d(:\d\d)? UTC|\b1\d{9}(\.\d+)?\b", "TIME"),
     (r"\b(less than a minute|\d+ minutes?|\d+ h( \d+ min)?|\d+ min( \d+ s)?|(less than )?[\d.]+ s)\b", "DURATION"),
     (r"\b\d+\.\d{3,}\b(?![.-])", "NUMBER"),
     (r"\b[0-9a-f]{16,64}\b", "DIGEST"),
