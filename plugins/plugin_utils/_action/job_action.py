@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 from dataclasses import dataclass, field
 
+from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 from ...module_utils._base.errors import DsmError
@@ -59,6 +61,11 @@ class JobAction(ActionBase):
             return {**result, **task.passed_on, **outcome}
         is_only_silence = "no_response" in task.access and not outcome["messages"]
         return {**result, **task.passed_on, **outcome, **task.access, **(SHOWN_AS_SKIPPED if is_only_silence else {})}
+
+    def cleanup(self, force: bool = False) -> None:
+        """Remove the temporary files on the host. If the job has lost its host, it has already reported that."""
+        with contextlib.suppress(AnsibleConnectionFailure):
+            super().cleanup(force)
 
     def _describe_outcome(self, outcome: JobResult) -> Data:
         if outcome.refusals:
