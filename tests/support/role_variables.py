@@ -38,6 +38,8 @@ def list_variables(role: Path) -> list[variables.Variable]:
         text += _read_definitions(text)
     names.update(re.findall(r"'(dsm_\w+)' \| kmsops\.fortanix_dsm\._se", text))
     names.update(_list_settings_of_jobs(role.name))
+    if "'deliveries' | kmsops.fortanix_dsm._site" in text:
+        names.add("dsm_backup_sources_group")
     return [one for subject in variables.SUBJECTS.values() for one in subject if one.name in names]
 
 

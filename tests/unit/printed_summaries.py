@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import yaml
 from plan_sites import backup, production, recovery, site
@@ -24,6 +25,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._assessment import wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.host_access import diagnose_connection
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._common.summary_fields import SummaryFields
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.status import rejoin_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output import fix_steps, summary, summary_layout
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._output.run_notes import RunNotes
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.messages import (
@@ -104,7 +106,9 @@ def status(responses: str, from_store: str = "") -> Lines:
 
 
 def rejoined_nodes() -> Lines:
-    return _render(result=_read_task_text("roles/recover_nodes/vars/main.yml", "result", "3"))
+    asked = {"localhost": place("FFF"), "store1": place("FFF")}
+    options = rejoin_result.RejoinOptions(cluster_status.build_status_summary(ALL.split(), HOSTVARS, asked))
+    return _render(result=rejoin_result.report_rejoined_nodes(Mock(), options).messages[0].fields.result)
 
 
 def declared_production() -> Lines:

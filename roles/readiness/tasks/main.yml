@@ -26,7 +26,11 @@
         tasks_from: ask_whole_site.yml
         rolespec_validate: false
       vars:
-        carry_out_hosts: "{{ [readiness_members, readiness_dr_nodes, readiness_spare_nodes, readiness_former_nodes] | select | flatten(levels=1) }}"
+        carry_out_hosts: >-
+          {{ [readiness_members] | select | flatten(levels=1)
+             + [readiness_dr_nodes] | select | flatten(levels=1)
+             + [readiness_spare_nodes] | select | flatten(levels=1)
+             + [readiness_former_nodes] | select | flatten(levels=1) }}
         carry_out_store: "{{ readiness_store }}"
       when: "'readiness' | kmsops.fortanix_dsm._is_called_directly"
 

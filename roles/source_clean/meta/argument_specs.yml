@@ -11,6 +11,7 @@ argument_specs:
         sufficient. By default, nothing is deleted.
       # `make pages` writes the rest of the description from the table of settings.
       - The role reads the following variables. Set them in the inventory, on the play or on the role.
+      - 'C(dsm_backup_sources_group): The inventory group of delivery hosts.'
       - 'C(dsm_source_clean_older_than): The minimum age of backups that C(clean_sources) deletes.'
       - 'C(dsm_source_clean_keep): The number of most recent backups that C(clean_sources) always keeps on each delivery host.'
       - 'C(dsm_store_path): The backup store''s directory.'

@@ -31,7 +31,7 @@ SOURCES = {
         "plugins/plugin_utils/_action/planner_observations.py",
         "plugins/plugin_utils/_plan/rules/setup_rules.py",
     ),
-    UsedBy.READINESS: ("roles/readiness",),
+    UsedBy.READINESS: ("roles/readiness", "plugins/plugin_utils/_jobs/readiness"),
     UsedBy.SCHEDULING: ("plugins/plugin_utils/_schedule",),
 }
 #: These identify the store or the run. They do not affect which backups are kept, and timers have their own values.
@@ -72,7 +72,9 @@ READ_WITHOUT_DECLARATION = {
         # Without the answers, their questions remain open.
         "dsm_attested",
         # These specify where the verdict is written.
-        *("dsm_readiness_metrics", "dsm_readiness_output"),
+        *("dsm_readiness_metrics", "dsm_readiness_output", "dsm_heartbeat_url"),
+        # These specify how a member is queried. Readiness checks them as variables of a failover.
+        *("dsm_address", "dsm_config_path", "dsm_version_argv"),
     },
 }
 #: Variables that an operation reads outside its sources: in role readiness, in the modules' action plugin, or as
