@@ -34,12 +34,12 @@ _VARYING = (
     (r"/tmp/(pytest-of-\w+/pytest-\d+/[^/\s\"]+|site-\w+)", "SITE"),
     (r"ansible-(local|tmp)-[\w.-]+(/[\w.]+)?|\btmp\w{8}\b|\bansible\.\w{8}\b", "TEMPORARY"),
     (r"\d{8}T\d{6}Z|\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?Z?)?", "TIME"),
-    (r"\d+ [A-Z][a-z]{2} \d{4}(, \d\d:\d\d UTC)?|\b\d\d:\d\d UTC|\b1\d{9}(\.\d+)?\b", "TIME"),
+    (r"\d+ [A-Z][a-z]{2} \d{4}(, \d\d:\d\d UTC)?|\b\d\d:\d\d(:\d\d)? UTC|\b1\d{9}(\.\d+)?\b", "TIME"),
     (r"\b(less than a minute|\d+ minutes?|\d+ h( \d+ min)?|\d+ min( \d+ s)?|(less than )?[\d.]+ s)\b", "DURATION"),
     (r"\b\d+\.\d{3,}\b(?![.-])", "NUMBER"),
     (r"\b[0-9a-f]{16,64}\b", "DIGEST"),
     (r"\b[\d.]+ [GMT]iB\b", "SIZE"),
-    (r'(?<="inode": )\d+', "NUMBER"),
+    (r'(?<="inode": )\d+|(?<=seconds": )[\d.]+|\b\d+\.\d\d?(?=[%}])', "NUMBER"),
     (r"(?<=127\.0\.0\.1:)\d+", "PORT"),
 )
 
@@ -73,7 +73,7 @@ def _name_file(site: Site) -> str:
     """Name a file after the test. A shared situation is named after its site, because any test may set it up."""
     test, _space, phase = os.environ["PYTEST_CURRENT_TEST"].rpartition(" ")
     is_shared = phase == "(setup)" and site.top.name != "workdir"
-    name = f"situation-{site.top.name}" if is_shared else test.rpartition("/")[2]
+    name = f"situation-{site.top.name}" if is_shared else re.sub(r"^[\w/]*/", "", test)
     return re.sub(r"[^\w.=-]+", "-", name)[:200] + ".txt"
 
 

@@ -9,14 +9,11 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-
 from ....module_utils._base.errors import DsmError
 from ....module_utils._base.module import ModuleContext
 from ....module_utils._base.output.playbook_commands import build_rehearse_command, build_rerun
 from ....module_utils._base.problems import Problem, Way
-from ....modules import plan
-from ..._action import planner_observations
+from ..._action import plan_call, planner_observations
 from ..._action.job_action import JobResult
 from ..._action.job_task import JobTask
 from ..._inventory.rehearsal_hosts import ChosenHosts, find_standby_host, parse_rehearsal_hosts
@@ -123,7 +120,7 @@ def _observe_dr_nodes(task: JobTask) -> _Observed | None:
     dr_nodes = task.settings.list_hosts("dsm_dr_nodes_group")
     if len(dr_nodes) < 2:
         return None
-    params = dict(ArgumentSpecValidator(plan.ARGUMENT_SPEC).validate({"goal": "status"}).validated_parameters)
+    params = plan_call.validate_options({"goal": "status"})
     window = planner_observations.choose_observation_window(params, task.variables)
     try:
         seen = planner_observations.collect_planner_input(
