@@ -25,7 +25,7 @@ from ...module_utils._base.parsers.secret_trimming import trim_secrets
 from ...module_utils._base.process.site_commands import redact_texts
 from ...modules import canary, health_info
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 
 def can_probe_in_thread(environment: t.Iterable[t.Any] | None) -> bool:

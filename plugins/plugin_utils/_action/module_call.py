@@ -35,7 +35,7 @@ from .read_back import forget_node_state, keep_node_state, take_node_state
 from .running_task import RunningTask
 from .stopwatch import Stopwatch
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 #: Lets Ansible print "skipping" for a host that has not answered, in place of "ok". Nothing may depend on this key,
 #: because ansible-core 2.23 deprecates it in the result of an action.

@@ -19,7 +19,7 @@ from .._settings.setting_lookup import Settings
 from .module_table import OWN_API
 from .observation_cache import ObservationCache
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 #: How long a state that a step has read back can replace the next observation, in seconds
 READ_BACK_SECONDS = 20.0
 #: The placeholders that Ansible substitutes for secrets in a module's result

@@ -11,7 +11,7 @@ import typing as t
 from .._settings.setting_lookup import Evaluate, Settings
 from . import controller_probe
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 _PYTHON = "ansible_python_interpreter"
 _OF_DELEGATES = "ansible_delegated_vars"

@@ -17,7 +17,7 @@ import typing as t
 from ...module_utils._api.health import summarise_endpoints
 from .observation_cache import ObservationCache
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 _KIND = "status_probe"
 #: How long the observation of a site waits for an endpoint
 OBSERVED_SECONDS = 3

@@ -22,7 +22,7 @@ from ansible import constants as C
 from ...module_utils._base.output.tables import group_by_key
 from ...module_utils._drills.time_to_serve import RunTime
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 
 class Stopwatch:

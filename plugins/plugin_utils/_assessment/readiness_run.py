@@ -32,7 +32,7 @@ from .readiness_input import ReadinessInput, Result, SecondStore
 from .report import build_report
 from .standby_hosts import StandbyHost
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 _FROM_BEST = list(VERDICTS.values())
 
 
@@ -128,7 +128,7 @@ def _add_options(known: ReadinessInput, options: Result, cluster_id: str) -> Rea
 def _read_second_stores(queried: Result, cluster_id: str) -> t.Iterator[SecondStore]:
     """Yield what the second stores have reported. The lists in ``queried`` have one entry per store."""
     columns = (queried.get(name) or () for name in ("hosts", "newest", "failures", "holds"))
-    for host, newest, failure, holds in zip(*columns):
+    for host, newest, failure, holds in zip(*columns, strict=False):
         yield SecondStore(host, newest.get(cluster_id), failure, _read_hold(holds.get(cluster_id) or {}))
 
 

@@ -24,7 +24,7 @@ from .findings import BAD, VERDICTS, Fact, Finding, read_state
 from .readiness_input import ReadinessInput, Result
 from .recovery_time import estimate_recovery_time
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 #: Maximum number of backups in a report, which has the newest ones.
 LISTED = 100

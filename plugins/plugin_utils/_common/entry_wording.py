@@ -71,7 +71,7 @@ def word_steps(way: Way) -> list[list[Clause]]:
     return [
         [
             _finish(clause._replace(text=f"{introduction} {_lower_first(clause.text)}"))
-            for introduction, clause in zip(introductions, clauses)
+            for introduction, clause in zip(introductions, clauses, strict=False)
         ]
     ]
 
@@ -115,7 +115,7 @@ def _list_clauses(way: Way) -> list[Clause]:
 
 
 def _word_step(step: ManualStep) -> Clause:
-    labelled = [f"{line}  # {host}" for line, host in zip(step.shell, step.hosts)]
+    labelled = [f"{line}  # {host}" for line, host in zip(step.shell, step.hosts, strict=False)]
     return Clause(step.text, step.command, tuple(labelled))
 
 

@@ -29,7 +29,7 @@ from .checks.setup_check import explain_unreachable_host, merge_host_reasons
 
 Result = t.Mapping[str, t.Any]
 #: For each group its hosts with their variables
-Groups = t.Dict[str, t.Dict[str, Result]]
+Groups = dict[str, dict[str, Result]]
 
 #: Default names of the inventory groups, and their purposes
 GROUPS = {
@@ -359,7 +359,7 @@ def _guess_groups_by_order(others: t.Sequence[DiscoveredHost], backup: Result | 
         return dict.fromkeys(plain[:1], "dsm_store")
     # Before backups are configured, the first of two other hosts is the delivery host, the second the store.
     if not _read_scp_server(backup) and len(plain) == 2:
-        return dict(zip(plain, ("dsm_backup_sources", "dsm_store")))
+        return dict(zip(plain, ("dsm_backup_sources", "dsm_store"), strict=False))
     return {}
 
 

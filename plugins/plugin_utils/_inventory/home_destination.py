@@ -139,7 +139,7 @@ def _restore_backup_variable(text: str, configured: t.Sequence[Result]) -> str:
 
 
 def _find_saved_backups(lines: t.Sequence[str]) -> t.Iterator[SavedBackup]:
-    for number, (line, following) in enumerate(zip(lines, lines[1:])):
+    for number, (line, following) in enumerate(itertools.pairwise(lines)):
         if line == discovery.SAVED_BACKUP and following.startswith("# dsm_backup:"):
             block = [following, *itertools.takewhile(_CONTINUATION.match, lines[number + 2 :])]
             yield SavedBackup(range(number, number + 1 + len(block)), "\n".join(one[2:] for one in block))

@@ -32,7 +32,7 @@ _NODES = "dsm_nodes_group"
 Variables = t.Mapping[str, t.Any]
 Groups = t.Mapping[str, t.Sequence[str]]
 #: Each variable's value, for every host that sets it
-Values = t.Dict[str, t.Dict[str, t.Any]]
+Values = dict[str, dict[str, t.Any]]
 
 
 class _Selection(t.NamedTuple):

@@ -15,10 +15,10 @@ import yaml
 from . import discovery
 
 #: The hosts of a group with their new variables, or None for those that keep theirs
-WantedHosts = t.Mapping[str, t.Optional[t.Mapping[str, t.Any]]]
+WantedHosts = t.Mapping[str, t.Mapping[str, t.Any] | None]
 Wanted = t.Mapping[str, WantedHosts]
 #: The lines of each host's entry, without indentation
-HostLines = t.Dict[str, t.List[str]]
+HostLines = dict[str, list[str]]
 SOURCES_GROUP = "dsm_backup_sources"
 #: The headings of entries that have become comments. A failback also looks for them in files of earlier releases.
 _REMOVED = "# Removed from all groups when production changed. Do not start any DSM node listed here:"
@@ -291,12 +291,12 @@ def _find_commented_entries(lines: t.Sequence[str]) -> t.Iterator[CommentedEntry
         if not isinstance(entries, yaml.MappingNode):
             continue
         begins = [_find_comment_start(host.start_mark.line, -1, block) for host, _given in entries.value]
-        for (host, _given), begin, end in zip(entries.value, begins, [*begins[1:], len(block)]):
+        for (host, _given), begin, end in zip(entries.value, begins, [*begins[1:], len(block)], strict=False):
             yield CommentedEntry(str(host.value), start + begin, block[begin:end])
 
 
 def _drop_empty_headings(lines: t.Sequence[str]) -> list[str]:
-    pairs = zip(lines, [*lines[1:], ""])
+    pairs = zip(lines, [*lines[1:], ""], strict=False)
     return [line for line, following in pairs if line not in (_REMOVED, _REPLACED) or following.startswith(_COMMENTED)]
 
 
@@ -410,7 +410,7 @@ def _parse_section(name: yaml.Node, hosts: t.Any, text: str, lines: t.Sequence[s
     inner = pairs[0][0].start_mark.column
     own = {
         str(host.value): [line[inner:] if line[:inner].isspace() else line.lstrip() for line in lines[begin:until]]
-        for (host, _given), begin, until in zip(pairs, begins, [*begins[1:], end])
+        for (host, _given), begin, until in zip(pairs, begins, [*begins[1:], end], strict=False)
     }
     return HostsSection(start, end, column, lines[start][name.end_mark.column + 1 :].rstrip(), own)
 

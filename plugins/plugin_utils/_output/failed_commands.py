@@ -77,7 +77,9 @@ def describe_failed_commands(result: Data, steps: t.Sequence[Data]) -> str:
     :param steps: the steps, each with a ``name`` and an ``argv``
     """
     ends = result.get("results") or [result]
-    return " ".join(_describe_failed_step(step, end) for step, end in zip(steps, ends) if end.get("failed"))
+    return " ".join(
+        _describe_failed_step(step, end) for step, end in zip(steps, ends, strict=False) if end.get("failed")
+    )
 
 
 def _describe_failed_step(step: Data, end: Data) -> str:

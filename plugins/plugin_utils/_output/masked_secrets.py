@@ -35,7 +35,7 @@ def allow_plain_keys(value: t.Any) -> t.Any:
     return _MaskedMapping(value) if isinstance(value, dict) else value
 
 
-class _MaskedMapping(t.Dict[str, t.Any]):
+class _MaskedMapping(dict[str, t.Any]):
     def __contains__(self, key: t.Any) -> bool:
         return super().__contains__(self._spell(key))
 

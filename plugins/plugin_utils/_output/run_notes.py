@@ -118,7 +118,7 @@ class RunNotes(RunInvocation):
         verb = "Would keep" if self.check else "Kept"
         lines = []
         for until, copies in self.kept.items():
-            hosts, paths = zip(*sorted(copies))
+            hosts, paths = zip(*sorted(copies), strict=False)
             places = paths if len(paths) == 1 else sorted({path.rpartition("/")[0] for path in paths})
             copy = f"{verb} the database of {', '.join(dict.fromkeys(hosts))}"
             if until:

@@ -43,7 +43,7 @@ from .planner_input import PlannerInput
 from .site import Node, Site
 from .steps.recovery_steps import RESTORE
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 
 def build_plan_result(params: Result, seen: PlannerInput) -> Data:

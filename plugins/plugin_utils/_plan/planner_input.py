@@ -17,7 +17,7 @@ from .observe.observed_cluster import RunIdentity
 from .site import InventoryHost
 
 #: A variable name and a problem with its value
-VariableProblem = t.Tuple[str, Problem]
+VariableProblem = tuple[str, Problem]
 
 
 class PlannerInput(t.NamedTuple):

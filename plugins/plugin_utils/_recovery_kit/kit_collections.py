@@ -129,7 +129,7 @@ def _is_part_of_ansible(name: str) -> bool:
     return any((_ANSIBLE / place / f"{name}{suffix}").is_file() for place in places for suffix in (".py", ".yml"))
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _read_plugin_routing(runtime: Path) -> t.Mapping[str, t.Any]:
     return _parse_yaml_mapping(_read_text(runtime)).get("plugin_routing") or {}
 

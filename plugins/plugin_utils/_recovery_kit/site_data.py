@@ -238,7 +238,9 @@ def _expand_path_templates(written: t.Any, value: t.Any, known: t.Mapping[str, t
         return {key: _expand_path_templates(item, by_key.get(key), known) for key, item in written.items()}
     if isinstance(written, list):
         values = value if isinstance(value, list) and len(value) == len(written) else [None] * len(written)
-        return [_expand_path_templates(item, its_value, known) for item, its_value in zip(written, values)]
+        return [
+            _expand_path_templates(item, its_value, known) for item, its_value in zip(written, values, strict=False)
+        ]
     if not isinstance(written, str):
         return written
     if isinstance(value, str) and is_site_file(OPTION.sub("", value)):

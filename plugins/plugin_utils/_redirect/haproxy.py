@@ -200,7 +200,7 @@ def _parse_server_states(result: Data) -> list[_ServerState]:
             "does not list its servers: set socket to a 'stats socket' of HAProxy 2.0 or newer"
         )
     tracked = {server: line.get("tracked") for server, line in _parse_statistics(result).items()}
-    servers = [dict(zip(columns, line)) for line in lines if len(line) == len(columns)]
+    servers = [dict(zip(columns, line, strict=False)) for line in lines if len(line) == len(columns)]
     return [
         _ServerState(
             backend=server["be_name"],

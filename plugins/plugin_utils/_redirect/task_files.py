@@ -237,7 +237,7 @@ def _explain_missing_modules(variable: str, path: str, missing: t.Sequence[str])
     )
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _is_known_module(module: str) -> bool:
     """Return whether Ansible can find a module. Raises :class:`AnsibleError` if the module has been removed."""
     return any(loader.find_plugin_with_context(module).resolved for loader in (module_loader, action_loader))

@@ -11,7 +11,6 @@ import shutil
 import subprocess
 import typing as t
 from datetime import datetime, timezone
-
 from zoneinfo import ZoneInfo
 
 from ...module_utils._base.errors import Refused

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import itertools
 import posixpath
 import re
 import shlex
@@ -153,7 +154,7 @@ def read_job_target(words: t.Sequence[str], environment: t.Mapping[str, str], di
 
 def _list_values(words: t.Sequence[str], *options: str) -> list[str]:
     """Return the values of these options, given either as the next word or after ``=``."""
-    separate = [value for option, value in zip(words, words[1:]) if option in options]
+    separate = [value for option, value in itertools.pairwise(words) if option in options]
     joined = [value for option, _equals, value in (word.partition("=") for word in words) if option in options]
     return [value for value in (*separate, *joined) if value]
 
@@ -162,7 +163,7 @@ def _list_programs(words: t.Sequence[str]) -> tuple[str, ...]:
     """Return the absolute paths of the programs among these words. Lock files and logs need not exist."""
     words = [word for word in words if not _ASSIGNMENT.match(word)]
     programs = []
-    for previous, word in zip([";", *words], words):
+    for previous, word in zip([";", *words], words, strict=False):
         starts_ansible = word.endswith("/ansible-playbook") or _JOB_SCRIPT.fullmatch(word)
         if _LITERAL_PATH.fullmatch(word) and (starts_ansible or previous in _BEFORE_PROGRAM):
             programs.append(word)

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import getpass
+import itertools
 import json
 import os
 import re
@@ -90,7 +91,7 @@ def list_omitted_settings(run: RunInvocation, command: JobCommand) -> list[str]:
 def _read_extra_variables(options: t.Sequence[str]) -> dict[str, t.Any]:
     """Return the variables that a job's own ``-e`` options set. Each option sets one variable, or names a file."""
     variables = {}
-    for option, word in zip(options, options[1:]):
+    for option, word in itertools.pairwise(options):
         if option == "-e" and word.startswith("{"):
             variables.update(json.loads(word))
         elif option == "-e" and not word.startswith("@"):

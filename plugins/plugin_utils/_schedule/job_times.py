@@ -53,8 +53,8 @@ def has_generated_times(job: str, times: str) -> bool:
 
 def _delay_minutes(starts: list[int], delay: int) -> list[int]:
     """Return a minute after each start: ``delay`` minutes later, or two thirds of the way to the next start."""
-    gaps = [later - start for start, later in zip(starts, [*starts[1:], starts[0] + 60])]
-    return sorted((start + min(delay, gap * 2 // 3)) % 60 for start, gap in zip(starts, gaps))
+    gaps = [later - start for start, later in zip(starts, [*starts[1:], starts[0] + 60], strict=False)]
+    return sorted((start + min(delay, gap * 2 // 3)) % 60 for start, gap in zip(starts, gaps, strict=False))
 
 
 def _format_hourly(minutes: list[int]) -> str:

@@ -28,7 +28,7 @@ def measure_longest_gap(schedules: t.Sequence[CronSchedule]) -> int:
             continue
         if firing not in times_of:
             times_of[firing] = _list_times_of_day(firing)
-            gaps += [later - earlier for earlier, later in zip(times_of[firing], times_of[firing][1:])]
+            gaps += [later - earlier for earlier, later in zip(times_of[firing], times_of[firing][1:], strict=False)]
         times = times_of[firing]
         if previous is not None:
             gaps.append(number * DAY + times[0] - previous)

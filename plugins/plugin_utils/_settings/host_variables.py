@@ -24,7 +24,7 @@ _OURS = re.compile("(?i)dsm[_-]")
 BEFORE_2_19 = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)
 
 
-class GatheredVariables(t.Dict[str, t.Any]):
+class GatheredVariables(dict[str, t.Any]):
     """The requested variables that are set.
 
     Looking up a name that was not requested raises an error, so that it cannot be mistaken for an unset variable.

@@ -689,7 +689,7 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
         variables = {"dsm_failover_ended": ended, "dsm_failover_complete": complete}
         add_node({"step": name, "template": given["report"], "variables": variables})
 
-    for step, following in zip(steps, [*(step["step"] for step in steps[1:]), "report"]):
+    for step, following in zip(steps, [*(step["step"] for step in steps[1:]), "report"], strict=False):
         if step.get("anyway"):
             add_node(step, always=following)
             continue
@@ -698,7 +698,7 @@ def _build_workflow(given: Data, wish: Data, site: InventoryValues, templates: D
         add_node(step, success=following, failure=way_out[0])
         if step.get("restores"):
             is_after_restore = True
-        for rescue, after in zip(rescues, way_out[1:]):
+        for rescue, after in zip(rescues, way_out[1:], strict=False):
             if "goes_on_with" in rescue:
                 add_node(rescue, success=rescue["goes_on_with"], failure=after)
             else:

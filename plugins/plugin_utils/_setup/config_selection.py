@@ -33,7 +33,7 @@ def check_config_files(found: t.Sequence[Result], hosts: t.Sequence[str], path: 
     refused = {}
     silent = {}
     without = []
-    for host, result in zip(hosts, found):
+    for host, result in zip(hosts, found, strict=False):
         if "config" in result:
             read[host] = result
         elif "error_code" not in result:
@@ -71,7 +71,7 @@ def choose_config_host(found: t.Sequence[Result], hosts: t.Sequence[str]) -> str
     The first choice is a file that an earlier run changed but did not apply. Next comes a file that this run changes,
     and then the file that the cluster was configured with.
     """
-    read = {host: result for host, result in zip(hosts, found) if "config" in result}
+    read = {host: result for host, result in zip(hosts, found, strict=False) if "config" in result}
 
     def order(host: str) -> tuple[bool, bool, bool]:
         return (

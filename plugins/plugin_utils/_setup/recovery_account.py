@@ -86,7 +86,7 @@ def _read_ssh_versions(
 ) -> dict[str, str]:
     if results is None:
         results = [hostvars[host].get("__dsm_ssh_release") or {} for host in hosts]
-    return {host: str(result.get("stdout") or "") for host, result in zip(hosts, results)}
+    return {host: str(result.get("stdout") or "") for host, result in zip(hosts, results, strict=False)}
 
 
 def describe_scp_doubt(ssh_versions: t.Mapping[str, str], account: Known) -> str:

@@ -159,7 +159,7 @@ def _quote_datacenter(name: str) -> str:
 def format_wrapped_table(heading: tuple[str, ...], rows: t.Iterable[tuple[str, ...]]) -> list[str]:
     """Format a table. Only the last column is wrapped."""
     rows = list(rows)
-    taken = sum(max(map(len, column)) + 2 for column in list(zip(heading, *rows))[:-1])
+    taken = sum(max(map(len, column)) + 2 for column in list(zip(heading, *rows, strict=False))[:-1])
     wrapped = [
         (*(cells if number == 0 else [""] * len(cells)), line)
         for *cells, last in rows

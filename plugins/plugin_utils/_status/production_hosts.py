@@ -23,10 +23,10 @@ from .._plan.facts.membership import is_group_outdated
 from .._plan.observe.host_reports import Result, read_first_address
 from .._plan.observe.observed_site import build_site_from_store
 
-Answer = t.Dict[str, t.Any]
+Answer = dict[str, t.Any]
 #: The other names and addresses of each host
 Names = t.Mapping[str, t.Iterable[str]]
-Groups = t.Sequence[t.Tuple[str, t.Sequence[str]]]
+Groups = t.Sequence[tuple[str, t.Sequence[str]]]
 
 
 def find_production_hosts(ledger: Result, groups: Groups, names: Names, then: str) -> Answer:

@@ -13,7 +13,7 @@ from ..observe.host_reports import read_cluster_view
 from ..plan_types import Step
 from .run_facts import ObservedRun
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 #: The data of the events that a back-out records. It omits the machine, which may never have had the master key.
 BACKED_OUT: Data = {"backed_out": True}

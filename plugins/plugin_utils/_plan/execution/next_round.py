@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 
 from ..facts.site_facts import serves_clients
@@ -19,7 +20,7 @@ from . import next_observation
 from .run_facts import ObservedRun
 from .task_arguments import build_task_arguments
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 
 class TaskFiles(t.TypedDict):
@@ -147,7 +148,7 @@ def _identify_first_step(steps: t.Sequence[Step]) -> str:
 def list_joint_steps(steps: t.Sequence[Step], site: Site) -> list[Step]:
     """Return the first step and any others that its tasks also perform, such as shipping and verifying a backup."""
     joint = [steps[0]]
-    for previous, step in zip(steps, steps[1:]):
+    for previous, step in itertools.pairwise(steps):
         ships_it = previous.kind is BACK_UP and step.kind is SHIP
         verifies_it = previous.kind is SHIP and step.kind is VERIFY and not site.find_numbered_backup(step.backup)
         if not (ships_it or verifies_it):

@@ -40,7 +40,7 @@ from . import node_lists
 from .membership_events import BACKED_OUT, build_departure_record_arguments, build_join_record_arguments
 from .run_facts import ObservedRun
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 
 class TaskArguments(t.TypedDict):

@@ -30,7 +30,7 @@ from ..site import CANARY, REHEARSAL, UNACCEPTED, Site
 from ..steps.host_steps import RESET
 from . import plan_wording
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 REFUSE = "refuse"
 _KINDS = {

@@ -17,7 +17,7 @@ from ..observe.host_reports import NodeReport, ReportedMember, Result, read_firs
 from ..site import InventoryHost, Site
 from .backup_wording import explain_backup_obstacle
 
-Data = t.Dict[str, t.Any]
+Data = dict[str, t.Any]
 
 
 class ProductionSurroundings:

@@ -64,7 +64,7 @@ def _allow_requested_start(fields: SummaryFields, selected: t.Sequence[Work], go
     if not cluster or not will_start:
         return fields
     revised: dict[Entry, Entry] = dict(
-        zip(warn_of_replaced_hosts(cluster, site), warn_of_replaced_hosts(cluster, site, will_start=True))
+        zip(warn_of_replaced_hosts(cluster, site), warn_of_replaced_hosts(cluster, site, will_start=True), strict=False)
     )
     return fields._replace(warning=[revised.get(warning, warning) for warning in fields.warning])
 

@@ -140,7 +140,7 @@ def _diagnose_nodetool(
     asked = next(
         (
             attempt
-            for attempt, error in zip(attempts, errors)
+            for attempt, error in zip(attempts, errors, strict=False)
             if "nodetool_login" in pod_roles.find_keys_causing_error(error)
         ),
         None,

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import shlex
 import typing as t
@@ -195,7 +196,7 @@ def _check_delivery_layout(answers: ApplianceAnswers) -> ApplianceFinding:
     if not entries:
         return ApplianceFinding("delivery_layout", UNKNOWN, "no delivered backups were found on any host")
     seen = f"{len(entries)} entries such as {entries[-1]['name']}"
-    close = sum(later["time"] - earlier["time"] < _TOGETHER for earlier, later in zip(entries, entries[1:]))
+    close = sum(later["time"] - earlier["time"] < _TOGETHER for earlier, later in itertools.pairwise(entries))
     if close and 2 * close >= len(entries):
         seen += (
             " arrive in groups, but each would count as a separate backup: see the layout option of the "
