@@ -121,8 +121,10 @@ class ClusterCreation:
         return self._settle(marker or {}, before, None)
 
     def _is_of_this_run(self, marker: dict[str, t.Any] | None) -> bool:
-        """Return whether an earlier attempt in this run wrote the marker on this host."""
-        return marker is not None and marker["run_id"] == self._params["run_id"] and marker["host"] == self._host.name
+        """Return whether an earlier attempt in this run wrote the marker on this host. A failed join leaves a copy."""
+        if marker is None or marker.get("created_on") not in (None, self._host.name):
+            return False
+        return bool(marker["run_id"] == self._params["run_id"] and marker["host"] == self._host.name)
 
     def _check(self, standing: str, why: str, marker: dict[str, t.Any] | None, fingerprint: str | None) -> None:
         """Check the host's identity, state, isolation and configuration, and report all problems together."""

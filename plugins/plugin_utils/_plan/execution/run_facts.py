@@ -129,7 +129,8 @@ class ObservedRun:
         address = self._hosts[name].address if name in self._hosts else ""
         marker = read_cluster_marker(self.report(name))
         # An interrupted recovery continues its record, so that its duration is measured from the start.
-        goes_on = marker.get("purpose") == "recovery" and not self.goal.start_over
+        is_left_by_join = bool(marker.get("created_on")) and not (node and node.cluster)
+        goes_on = marker.get("purpose") == "recovery" and not self.goal.start_over and not is_left_by_join
         return HostFacts(
             node=node.name if node else name,
             address=self.production()["address"] if self.goal.kind == "move" else address,
