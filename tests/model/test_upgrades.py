@@ -12,11 +12,15 @@ from model.follower import End
 from model.manual import Operator
 from model.readiness import list_readiness_steps, observe
 from model.search import SAVED, go_on
+from model.story import tell
 from model.test_advice import WITHOUT_A, play, walk
 from model.world import BALANCER, NEXT, OLD
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.backup_choice import (
+    find_golden_only_evidence,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.facts.upgrade_facts import observe_site_upgrade
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.next_steps import dr_node_choice, dr_node_gap
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_result import observe_situation
@@ -85,6 +89,22 @@ def test_the_advice_leads_from_a_rollback_to_three_nodes_of_the_old_version(trai
     production = walked.world.clusters[walked.world.used()]
     assert walked.findings == ()
     assert (production.release, production.members) == (OLD, {"d1", "d2", "s1"})
+
+
+@pytest.mark.parametrize(
+    ("line", "command"),
+    [(f"{UPGRADED}; upgrade d1; power lost at A", "fail_over d1"), (KEPT, "fail_over d1 with backup 3")],
+)
+def test_a_refused_failover_names_the_node_that_can_restore(line: str, command: str) -> None:
+    (refusal,) = [one for one in tell(play(line), command).outcome.refusals if one.code == "NO_BACKUP"]
+    assert refusal.ways[0].command.variables == {"dsm_confirm": "d2"}
+
+
+def test_an_upgrade_is_not_mistaken_for_a_dsm_that_deletes_key_copies() -> None:
+    world = play(f"{UPGRADED}; backup of a1; ship; rehearse d1")
+    site = observe_situation(observe(world)).site
+    assert any(backup.failed_on for backup in site.backups)
+    assert find_golden_only_evidence(site, site.nodes["d1"]) is None
 
 
 def choose(line: str) -> tuple[str, str]:

@@ -8,6 +8,7 @@ import re
 from pathlib import Path
 
 import pytest
+import yaml
 from guide_site import GuideSite
 from playbook_site import NODES, RELEASE, Played
 
@@ -91,10 +92,8 @@ def test_spare_nodes_are_a_risk_until_the_printed_entries_attest_their_version(k
     asked = kept.play("report_readiness")
     assert asked.code != 0 and asked.data.subjects("NODE_RELEASE") == list(SPARES), asked.output
     assert list_installations(asked) == [(NEW, SPARES)]
-    entries = re.findall(r'subject: (\w+), by: YOUR-NAME, at: "([^"]+)"', asked.data.clauses("next")[-1].text)
-    kept.variables["dsm_attested"] = [
-        {"code": "NODE_RELEASE", "subject": name, "by": "Ada", "at": at} for name, at in entries
-    ]
+    printed = re.search(r"(?s)\[\{code.*\}\]", "\n".join(asked.summary_lines))[0]
+    kept.variables.update(yaml.safe_load(f"dsm_attested: {printed.replace('YOUR-NAME', 'Ada')}"))
     succeed(kept, "report_readiness")
 
 
@@ -134,11 +133,15 @@ def test_a_rollback_leads_to_three_nodes_of_the_old_version(kept: GuideSite) -> 
     assert asked.data.codes("error")[0] == "NEWER_BACKUP" and not kept.served_by(), asked.output
     rolled_back = kept.paste(asked.data.commands("override")[0])
     assert rolled_back.code == 0 and list_installations(rolled_back) == [(RELEASE, SPARES)], rolled_back.output
+    # The joins that fail leave the restored cluster's marker on dr2.
+    assert kept.play("expand_cluster").code != 0
     kept.upgrade(RELEASE, *SPARES)
     assert kept.paste(rolled_back.data.commands("next")[0]).code == 0
     assert set(kept.world.clusters[kept.served_by()].nodes) == {"dr1", *SPARES}
     succeed(kept, "discover")
     assert list_installations(succeed(kept, "ship_backups", dsm_backup_now=True)) == [(RELEASE, ("dr2",))]
+    rehearsed = succeed(kept, "rehearse", dsm_rehearsal_host="dr2")
+    assert not kept.cluster_on("dr2") and "dsm_isolation_allow" not in " ".join(rehearsed.summary_lines)
 
 
 def test_the_printed_rehearsal_works_with_the_settings_of_a_wider_one(just_prepared: GuideSite) -> None:
@@ -147,3 +150,26 @@ def test_the_printed_rehearsal_works_with_the_settings_of_a_wider_one(just_prepa
     (command,) = {command for command in site.play("report_readiness").data.commands() if ".rehearse " in command}
     played = site.paste(command)
     assert played.code == 0 and "after spare1, spare2 joined" in " ".join(played.output.split()), played.output
+
+
+def test_a_wider_rehearsal_does_not_wait_for_the_spare_nodes_to_be_upgraded(kept: GuideSite) -> None:
+    kept.variables.update(VERSION_ARGV, dsm_rehearsal_host=["dr1", "dr2", *SPARES], dsm_rehearsal_expand=True)
+    kept.upgrade(RELEASE, "spare1")
+    refused = kept.play("rehearse")
+    assert list_installations(refused) == [(NEW, ("spare1",))] and not kept.cluster_on("dr2"), refused.output
+    kept.upgrade("5.6.1", *NODES)
+    steps = kept.play("report_readiness").data.commands("next")
+    # The node with the oldest DSM version goes first.
+    assert steps[0].endswith("dsm_confirm=dr1"), steps
+    assert steps[2].endswith("rehearse -e dsm_rehearsal_host=dr1 -e dsm_rehearsal_expand=false"), steps
+
+
+def test_nothing_is_upgraded_while_the_members_of_production_differ(just_prepared: GuideSite) -> None:
+    site = just_prepared
+    site.variables.update(VERSION_ARGV)
+    site.upgrade(NEW, next(iter(NODES)))
+    played = site.play("report_readiness")
+    assert "UNFINISHED_UPGRADE" in played.data.codes() and not list_installations(played), played.output
+    site.upgrade(NEW, "dr1")
+    refused = site.play("prepare_dr_node", dsm_confirm="dr1")
+    assert refused.code != 0 and "different DSM versions" in " ".join(refused.output.split()), refused.output

@@ -128,7 +128,7 @@ def _list_problems(assessment: Assessment) -> list[Problem]:
     """Add the findings to the planner's open work, without repeating a fact or a command."""
     problems = list(assessment.known.site_problems)
     is_interrupted = is_start_forbidden(problems) or any(problem.harm is Harm.NO_SERVICE for problem in problems)
-    must_wait = is_interrupted or assessment.known.find_site_problem(Kind.UNFINISHED_MOVE)
+    must_wait = is_interrupted or assessment.known.find_site_problem(Kind.UNFINISHED_MOVE, Kind.UNFINISHED_UPGRADE)
     for finding in sort_by_harm(fact for fact in assessment.facts if isinstance(fact, Finding)):
         if finding.same_as:
             continue

@@ -80,7 +80,7 @@ class Finding(Problem):
         vars(self).update(state=state, evidence=evidence, same_as=same_as, resolved_by=same_as or resolved_by)
 
 
-Fact = t.Union[Finding, Assurance]
+Fact = Finding | Assurance
 Facts = t.Iterator[Fact]
 
 

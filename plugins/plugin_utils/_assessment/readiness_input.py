@@ -270,7 +270,7 @@ class ReadinessInput:
             (sealed for sealed in copies if sealed["node"] == host.name), self.event_log.find_last_removal(host.name)
         )
         machine, release = (str(host.state.get(key) or last.get(key) or "") for key in ("platform_id", "version"))
-        node = Node(host.name, machine or host.name, release)
+        node = Node(host.name, machine or host.name, release, reports_release=bool(host.release))
         # After each preparation, a failover tries scheduled backups again, but a report must not rely on them.
         is_golden_only = find_golden_only_evidence(site, node) is not None
         backup = _choose_golden_backup(site, node) if is_golden_only else choose_best_backup(site, node)

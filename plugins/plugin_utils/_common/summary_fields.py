@@ -13,7 +13,7 @@ from ...module_utils._base.problems import Problem, Way
 from .terminal import format_terminal_text
 
 #: Text is only ever printed as text. Commands are in the ways.
-Entry = t.Union[str, Way, Problem]
+Entry = str | Way | Problem
 
 #: Severities of a result. The severity selects its colour in a terminal.
 GOOD = "good"

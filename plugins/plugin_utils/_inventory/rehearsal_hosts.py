@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Selects the hosts of a rehearsal from ``dsm_rehearsal_host``. No side effects."""
+"""Selects the hosts of a rehearsal from ``dsm_rehearsal_host``."""
 
 from __future__ import annotations
 
@@ -12,8 +12,10 @@ from dataclasses import dataclass
 from ...module_utils._base import names
 from ...module_utils._base.output.playbook_commands import build_rerun
 from ...module_utils._base.problems import Problem, Way
+from .._settings.setting_lookup import Settings
 
 Variables = t.Mapping[str, t.Any]
+_EXPAND = "dsm_rehearsal_expand"
 
 
 @dataclass(frozen=True)
@@ -36,6 +38,13 @@ def parse_rehearsal_hosts(given: t.Any) -> list[str]:
     """Return the names in ``dsm_rehearsal_host``, the DR node first."""
     listed = given if isinstance(given, (list, tuple)) else names.parse_item_list(str(given or ""), " ,\n")
     return [str(name).strip() for name in listed]
+
+
+def expands_rehearsal(dr_node: str, settings: Settings) -> bool:
+    """Return ``dsm_rehearsal_expand`` for a host. An unreadable value counts as false, and the planner refuses it."""
+    is_set = bool(settings.read_for_host(dr_node, [_EXPAND]))
+    is_readable = is_set and not settings.check_values(dr_node, [_EXPAND])
+    return is_readable and bool(settings.value_for(dr_node, _EXPAND))
 
 
 def choose_rehearsal_spares(

@@ -148,6 +148,7 @@ class Cluster(t.NamedTuple):
     state: ClusterState = SERVING
     serves_reads: bool = True  # on some of its nodes
     release: str = ""
+    releases: frozenset[str] = NONE  # the DSM versions that its permanent members report
     key_rotations: int = 0  # the number of declared master key rotations
     generation: int = 0  # assigned when it became production; the highest generation is production
     guests: frozenset[str] = NONE  # members that only joined to be prepared as DR nodes
@@ -193,6 +194,10 @@ class Cluster(t.NamedTuple):
     def writes_unlisted(self) -> bool:
         """Whether DSM accepts writes although kubectl cannot list the members. No step relies on such a cluster."""
         return self.kubectl_problem is not None and not self.has_quorum
+
+    @property
+    def is_half_upgraded(self) -> bool:
+        return len(self.releases) > 1
 
     @property
     def backup_was_chosen(self) -> bool:

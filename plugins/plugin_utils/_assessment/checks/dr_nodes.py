@@ -66,7 +66,10 @@ def _describe_refusal(refusal: Problem) -> str:
 
 
 def _find_blocked_problem(known: ReadinessInput, refusal: Problem) -> Problem | None:
-    """Return the site's problem whose first step already tells the operator to resolve this refusal."""
+    """Return the site's problem whose steps already tell the operator how to resolve this refusal."""
+    if refusal.code == "REPLACED_DATA":
+        # The node can decrypt only a former production cluster's backups.
+        return known.find_site_problem(*UNPREPARED)
     for problem in known.site_problems:
         blockers = (blocker for way in problem.ways[:1] if not way.condition for blocker in way.blocked)
         if any((blocker.code, blocker.subject) == (refusal.code, refusal.subject) for blocker in blockers):

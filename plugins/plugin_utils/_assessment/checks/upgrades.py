@@ -35,7 +35,12 @@ def check_rehearsed_version(known: ReadinessInput) -> Facts:
     if not rehearsed or not all(versions.releases_differ(release, known.release) for release in rehearsed):
         return
     # Only a backup from after the preparation proves that the node decrypts scheduled backups.
-    ways = [BACK_UP, build_rehearsal_way(known)]
+    rehearse = build_rehearsal_way(known)
+    if rehearse.command and known.inventory.rehearsal_expands:
+        # The spare nodes are upgraded afterwards, so they could not join yet.
+        variables = {**rehearse.command.variables, "dsm_rehearsal_expand": "false"}
+        rehearse = rehearse._replace(command=rehearse.command._replace(variables=variables))
+    ways = [BACK_UP, rehearse]
     message = f"no rehearsal has passed with DSM {known.release}"
     yield Finding("SETTINGS_CHANGED", Harm.NO_MARGIN, message, ways, subject=known.release, evidence=Evidence(UNKNOWN))
 
@@ -80,9 +85,13 @@ def _find_spare_confirmation(known: ReadinessInput, name: str, changed_at: str) 
 def _build_unconfirmed_finding(known: ReadinessInput, names: list[str], changed_at: str) -> Finding:
     now = format_utc_time(known.now)
     entries = ", ".join(f'{{code: {_NODE_RELEASE}, subject: {name}, by: {YOUR_NAME}, at: "{now}"}}' for name in names)
+    confirm = (
+        f"to confirm the version, set dsm_version_argv, or add the list [{entries}] to dsm_attested in the inventory, "
+        f"with your name in place of {YOUR_NAME}"
+    )
     ways = [
         Way(first=(ManualStep(Action.INSTALL, tuple(names), known.release),)),
-        Way(f"to confirm the version, set dsm_version_argv, or add to dsm_attested in the inventory: {entries}"),
+        Way(confirm),
     ]
     message = (
         f"{format_list(names)} might not be able to join a restored cluster: production has run DSM {known.release} "

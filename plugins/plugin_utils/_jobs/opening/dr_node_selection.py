@@ -16,7 +16,7 @@ from ....module_utils._base.problems import Problem, Way
 from ..._action import plan_call, planner_observations
 from ..._action.job_action import JobResult
 from ..._action.job_task import JobTask
-from ..._inventory.rehearsal_hosts import ChosenHosts, find_standby_host, parse_rehearsal_hosts
+from ..._inventory.rehearsal_hosts import ChosenHosts, expands_rehearsal, find_standby_host, parse_rehearsal_hosts
 from ..._plan.facts.upgrade_facts import Upgrade, observe_site_upgrade
 from ..._plan.next_steps.dr_node_choice import choose_failover_node, choose_rehearsal_node
 from ..._plan.next_steps.situation import Situation
@@ -93,15 +93,9 @@ def _list_rehearsal_candidates(task: JobTask, default: str, listed_dr_nodes: lis
 
 def _add_hosts_of_inventory(task: JobTask, listed: list[str], dr_node: str) -> list[str]:
     """Return the inventory's list if a command has named only the DR node of a wider rehearsal."""
-    if len(listed) > 1 or not _is_expansion_set(task, dr_node):
+    if len(listed) > 1 or not expands_rehearsal(dr_node, task.settings):
         return listed
     return parse_rehearsal_hosts(value_origins.read_inventory_variables(task.hostvars, dr_node).get(_LISTED)) or listed
-
-
-def _is_expansion_set(task: JobTask, dr_node: str) -> bool:
-    """Return ``dsm_rehearsal_expand``. The planner refuses an unreadable value."""
-    is_readable = not task.settings.check_values(dr_node, ["dsm_rehearsal_expand"])
-    return is_readable and bool(task.setting("dsm_rehearsal_expand", dr_node))
 
 
 def _is_confirmed_by_command(task: JobTask) -> bool:
@@ -139,7 +133,13 @@ def _refuse_rollback_node(host: str, upgrade: Upgrade) -> Problem:
     current = upgrade.prepared[0]
     why = f"{host} is the rollback node for DSM {node.release}, and cannot restore the backups of DSM {upgrade.release}"
     ways = [
-        Way(f"add {current} to {_LISTED} in the inventory, and rehearse there", build_rehearse_command(current)),
-        Way("to rehearse the rollback instead", build_rerun(dsm_backup_id=node.backup.name)),
+        Way(
+            f"rehearse on {current}, which the inventory's {_LISTED} must list for scheduled runs",
+            build_rehearse_command(current),
+        ),
+        Way(
+            "to rehearse the rollback instead",
+            build_rerun(dsm_backup_id=node.backup.name, dsm_rehearsal_expand="false"),
+        ),
     ]
     return Problem("VERSION", why, ways, subject=host)

@@ -13,7 +13,7 @@ from ..facts.goal_facts import explain_wipe_token, is_given_up, needs_no_check_o
 from ..observe.host_reports import list_reported_endpoints
 from ..plan_types import ObservationScope, Plan, Step, StepKind
 from ..rules.setup_rules import check_command_hosts
-from ..site import CANARY, NONE, NOT_RESTORED, UNACCEPTED, Cluster, Site
+from ..site import CANARY, NONE, NOT_RESTORED, PLANNED_CLUSTER, UNACCEPTED, Cluster, Site
 from ..steps.host_steps import LIFT_ISOLATION, RESET
 from ..steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from ..steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
@@ -129,7 +129,7 @@ def find_unchecked_join(run: ObservedRun, planned: Plan) -> Step | None:
     # An isolated host cannot reach any production member.
     not_now = {step.host for step in steps if step.kind is LIFT_ISOLATION}
     for step in steps:
-        is_join = step.kind in (JOIN, JOIN_AS_GUEST) and bool(step.cluster)
+        is_join = step.kind in (JOIN, JOIN_AS_GUEST) and step.cluster not in ("", PLANNED_CLUSTER)
         if is_join and step.host not in not_now and step.host not in run.reports["cluster_join"]:
             return step
     return None

@@ -313,8 +313,14 @@ def _build_lifting_arguments(run: ObservedRun, step: Step) -> Data:
         "for_tasks": node_lists.build_isolation_nodes(run, step.host),
         "has_firewall": bool(run.site.nodes[step.host].firewall),
         "reports_blocked": reports_blocked,
-        "probed": _list_production_endpoints(run) if reports_blocked else [],
+        "probed": [*_list_production_endpoints(run), *_list_former_endpoints(run)] if reports_blocked else [],
     }
+
+
+def _list_former_endpoints(run: ObservedRun) -> list[Data]:
+    """Return the endpoints of the other recorded clusters, which an isolated host must never be allowed to reach."""
+    addresses = (read_first_address(member) for _name, members in run.log.list_other_clusters() for member in members)
+    return [{"address": address, "port": run.given.api_port or ASSUMED.api_port} for address in addresses if address]
 
 
 # -- recoveries --------------------------------------------------------------------------------------------------------

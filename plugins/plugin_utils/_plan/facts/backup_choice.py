@@ -14,6 +14,7 @@ import math
 import typing as t
 
 from ....module_utils._base.parsers.json_documents import parse_utc_time
+from ....module_utils._cluster.parsers import versions
 from ....module_utils._store.backups.backup_time import BackupTime
 from ....module_utils._store.backups.decryptability import Certainty, DecryptionObstacle
 from ....module_utils._store.backups.known_backups import judge_backup, list_sealed_releases, sort_newest_first
@@ -118,9 +119,21 @@ def find_golden_only_evidence(site: Site, node: Node) -> Backup | None:
     for backup in reversed(scheduled):
         # A failure proves nothing if the backup has no master key copy for the node, for example after a rotation.
         was_expected_to_decrypt = target.is_in(backup.may_open_on)
-        if was_expected_to_decrypt and target.is_in(backup.failed_on):
+        has_failed = was_expected_to_decrypt and target.is_in(backup.failed_on)
+        if has_failed and not _may_follow_upgrade(backup, node, site):
             return backup
     return None
+
+
+def _may_follow_upgrade(backup: Backup, node: Node, site: Site) -> bool:
+    """Return whether a backup's DSM version is unknown, and its cluster has since run another version than a node."""
+    if backup.release:
+        return False
+    later = [
+        other.release for other in site.backups if other.cluster == backup.cluster and other.number > backup.number
+    ]
+    running = site.clusters[backup.cluster].release if backup.cluster in site.clusters else ""
+    return versions.releases_differ(next(filter(None, later), running), node.release)
 
 
 # -- which backup is restored? -----------------------------------------------------------------------------------------

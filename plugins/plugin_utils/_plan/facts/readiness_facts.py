@@ -35,6 +35,7 @@ class InventoryFacts(t.NamedTuple):
     unreadable: t.Mapping[str, Problem] = {}  # invalid failover or readiness settings, keyed by name
     choices: t.Sequence[InventoryChoice] = ()  # decisions that were left in the inventory
     removed_options: t.Sequence[RemovedOption] = ()
+    rehearsal_expands: bool = False  # dsm_rehearsal_expand is set for a DR node
     rollback_window: float = DEFAULT_ROLLBACK_WINDOW  # seconds
 
 

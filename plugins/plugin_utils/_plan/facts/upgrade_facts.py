@@ -32,6 +32,8 @@ class OldNode(t.NamedTuple):
 
     host: str
     release: str
+    #: If false, the DSM version is that of the node's last join
+    reports_release: bool
     #: The newest backup that is known to be of the node's DSM version
     backup: Backup
     #: Whether a failover would first try later backups, whose DSM version is unknown
@@ -64,14 +66,15 @@ def observe_upgrade(site: Site, log: EventLog, dr_nodes: t.Mapping[str, Node], r
     if not behind:
         return Upgrade(release)
     production = site.production().cluster
-    usable = [backup for backup in list_backups_newest_first(site) if not backup.is_damaged and not backup.suspect]
-    own = [backup for backup in usable if backup.cluster == production]
+    own = [backup for backup in _list_usable_backups(site) if backup.cluster == production]
     old_nodes = {}
     for host, node in behind.items():
         if backup := _find_backup_of_own_release(own, node, site):
             may_restore_later_backup = choose_best_backup(site, node) != backup
             kept_until = _find_end_of_window(node.release, log, site.now or 0.0, window)
-            old_nodes[host] = OldNode(host, node.release, backup, may_restore_later_backup, kept_until)
+            old_nodes[host] = OldNode(
+                host, node.release, node.reports_release, backup, may_restore_later_backup, kept_until
+            )
     if not old_nodes:
         return Upgrade(release)
     current = {host: node for host, node in dr_nodes.items() if versions.is_same_release(node.release, release)}
@@ -85,6 +88,10 @@ def observe_site_upgrade(site: Site, log: EventLog, dr_hosts: t.Iterable[str], w
     release = production.release if production and production.release else log.version
     responding = {host: site.nodes[host] for host in dr_hosts if host in site.nodes}
     return observe_upgrade(site, log, responding, release, window)
+
+
+def _list_usable_backups(site: Site) -> list[Backup]:
+    return [backup for backup in list_backups_newest_first(site) if not backup.is_damaged and not backup.suspect]
 
 
 def _find_backup_of_own_release(newest_first: t.Iterable[Backup], node: Node, site: Site) -> Backup | None:
@@ -114,11 +121,12 @@ def takes_last_way_to_recover(host: str, dr_nodes: t.Mapping[str, Node], release
     """Return whether installing a DSM version on a host would leave no DR node that can restore data as new as now."""
     if not versions.releases_differ(dr_nodes[host].release, release):
         return False
-    restorable = {name: choose_best_backup(site, node) for name, node in dr_nodes.items()}
+    newest_first = _list_usable_backups(site)
+    # A backup of unknown DSM version seems to fit every node.
+    restorable = {name: _find_backup_of_own_release(newest_first, node, site) for name, node in dr_nodes.items()}
     own = restorable.pop(host)
     if own is None:
         return False
-    newest_first = list_backups_newest_first(site)
     at_least_as_new = newest_first[: newest_first.index(own) + 1]
     return not any(backup in at_least_as_new for backup in restorable.values())
 
@@ -129,4 +137,6 @@ def describe_rollback_node(node: OldNode) -> str:
     backup = f"backup {node.backup.name} from {format_time(node.backup.taken_text)}"
     if node.may_restore_later_backup:
         backup += ", or a later one of unknown DSM version"
+    if not node.reports_release:
+        period += ", provided that it still runs that version"
     return f"the rollback node for DSM {node.release} {period}. A rollback would restore {backup}"

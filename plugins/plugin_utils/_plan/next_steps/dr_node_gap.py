@@ -22,6 +22,10 @@ from .common_ways import NEW_HOST, build_failback_way, build_fixing_way
 from .situation import Situation
 from .work import Kind, Work, build_work
 
+_RETRIEVE_KEYS = (
+    "If you need any of its keys, retrieve them first "
+    "(see docs/reference/moves.md#recover-keys-that-exist-only-in-that-last-backup)."
+)
 _UNPREPARED = "No DR node is prepared. If production's site is lost, no other host will be able to decrypt its backups."
 
 
@@ -135,9 +139,7 @@ def _list_upgrade_cautions(host: str, reachable: list[str], situation: Situation
         node = situation.site.nodes[host]
         backup = choose_best_backup(situation.site, node)
         if backup and backup.cluster != situation.production.name:
-            return [
-                f"Backup {backup.name} requires DSM {node.release}. If you need any of its keys, retrieve them first."
-            ]
+            return [f"Backup {backup.name} requires DSM {node.release}. {_RETRIEVE_KEYS}"]
         return [f"Nothing can be restored on {host} between its upgrade and its preparation, so do both at once."]
     unobserved = [name for name in reachable if name != host and not situation.site.nodes[name].reports_release]
     if unobserved:

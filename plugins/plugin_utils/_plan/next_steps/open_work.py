@@ -197,7 +197,9 @@ def _list_production_work(situation: Situation) -> list[Work]:
         return [*found, *_drop_missing(emptied_store, protection_gaps.find_outdated_inventory(situation))]
 
     is_preparing = any(work.code == Kind.UNFINISHED_PREPARATION for work in membership)
-    dr_node = None if is_preparing else find_missing_dr_node(situation)
+    dr_node = None
+    if not is_preparing:
+        dr_node = unfinished_runs.find_unfinished_upgrade(situation) or find_missing_dr_node(situation)
     found += _drop_missing(dr_node, protection_gaps.find_outdated_inventory(situation))
     backups = None if failover else protection_gaps.find_missing_backups(situation)
     # The first preparation takes and ships the first backup.

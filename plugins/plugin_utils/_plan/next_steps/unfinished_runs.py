@@ -133,6 +133,18 @@ def find_emptied_member(situation: Situation) -> Work | None:
     return build_work(Kind.EMPTIED_MEMBER, Harm.TOO_FEW_NODES, emptied, finding, rejoin)
 
 
+def find_unfinished_upgrade(situation: Situation) -> Work | None:
+    """Return the work item for a production cluster whose members run different DSM versions."""
+    production = situation.site.production_with_quorum()
+    if not production or not production.is_half_upgraded:
+        return None
+    finding = f"Production's members run different DSM versions ({', '.join(sorted(production.releases))})."
+    finish = ManualStep(Action.WAIT, detail="finish production's upgrade before you upgrade any DR node or spare node")
+    return build_work(
+        Kind.UNFINISHED_UPGRADE, Harm.NO_MARGIN, situation.production_hosts, finding, Way(first=(finish,))
+    )
+
+
 def find_unfinished_preparation(situation: Situation) -> Work | None:
     removed_guests = [host for host in situation.overview.removed if host in situation.groups.dr_nodes]
     guests = [*list_guests(situation.site), *removed_guests]

@@ -49,6 +49,7 @@ class Kind(str, enum.Enum):
     BACKUPS_MISSING = enum.auto()
     TOO_FEW_NODES = enum.auto()
     OUTDATED_INVENTORY = enum.auto()
+    UNFINISHED_UPGRADE = enum.auto()  # production's members run different DSM versions
     NO_DR_NODE = enum.auto()
     RUNNING_REHEARSAL = enum.auto()
     LEFTOVER_REHEARSAL = enum.auto()

@@ -49,7 +49,7 @@ from .host_reports import (
     read_listed_members,
     read_restore_journal,
 )
-from .node_identities import NodeIdentities
+from .node_identities import NodeIdentities, read_reported_release
 from .observed_service import READS, WRITES
 from .unrecorded_joins import list_unrecorded_joins
 
@@ -183,6 +183,7 @@ class ObservedCluster:
             up=frozenset(name for name, member in members.items() if member["up"]),
             state=SERVING,
             release=self._release(self._responding.intersection(members) or self._responding),
+            releases=self._list_reported_releases(members.keys() - guests),
             guests=frozenset(guests),
             datacenters=frozenset(str(member.get("datacenter") or "") for member in members.values()),
             changing=frozenset(map(self._known.name, list_changing_nodes(view))),
@@ -252,6 +253,10 @@ class ObservedCluster:
     def _release(self, nodes: t.Iterable[str]) -> str:
         releases = (self._known.seal_target(node).release for node in sorted(nodes))
         return next(filter(None, releases), "")
+
+    def _list_reported_releases(self, nodes: t.Container[str]) -> frozenset[str]:
+        of_nodes = (report for host, report in self._of_members.items() if self._known.name_node_of_host(host) in nodes)
+        return frozenset(filter(None, map(read_reported_release, of_nodes)))
 
     def _certificate_problem(self) -> str:
         """Return the reason why a member's certificate cannot be verified, or ""."""

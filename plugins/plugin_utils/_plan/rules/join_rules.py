@@ -191,6 +191,11 @@ def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     cluster = site.clusters.get(step.cluster)
     node = site.nodes[step.host]
     release = node.release
+    if cluster and cluster.is_half_upgraded:
+        why = f"the cluster's members run different DSM versions ({join_names(cluster.releases)})"
+        yield Refusal("VERSION", step.cluster, why, ["finish the upgrade of all members", remedies.RERUN], DELAY)
+        if release in cluster.releases:
+            return
     if not cluster or not cluster.release or versions.is_same_release(cluster.release, release):
         return
     if release and node.reports_release:

@@ -211,13 +211,14 @@ def _explain_no_decryption(goal: Goal, step: Step, site: Site) -> tuple[str, Fix
     host = step.host
     node = site.nodes[host]
     named = site.find_backup_with(goal.choice.content)
+    on_other = _find_way_on_other_release(host, goal, site) if goal.traits.is_failover else None
     if named:
         obstacle = find_restore_obstacle(named, node)
         why = (
             f"backup {named.name} is not expected to decrypt on {host}: "
             f"{obstacle.why if obstacle else 'it has already been tried'}"
         )
-        return why, Way(
+        return why, on_other or Way(
             "choose another DR node, or an earlier backup", build_rerun(dsm_backup_id=f"before:{named.taken_text}")
         )
     if goal.choice.tried and step.backup is None:
@@ -246,7 +247,16 @@ def _explain_no_decryption(goal: Goal, step: Step, site: Site) -> tuple[str, Fix
     production = site.production_with_quorum()
     if production and not versions.releases_differ(production.release, node.release):
         remedy = remedies.prepare(host)
-    return why, remedy
+    return why, on_other or remedy
+
+
+def _find_way_on_other_release(host: str, goal: Goal, site: Site) -> Way | None:
+    """Return a failover to an empty host on the other side of an upgrade, if it can restore an allowed backup."""
+    for name, node in site.nodes.items():
+        has_other_release = versions.releases_differ(node.release, site.nodes[host].release)
+        if has_other_release and not node.cluster and choose_best_backup(site, node, goal.choice):
+            return remedies.fail_over(name, f"restore on {name}, which runs DSM {node.release}")
+    return None
 
 
 def _find_other_host(host: str, site: Site) -> str:
