@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from ....module_utils._base.parsers.durations import parse_duration
 from ..._action.job_action import JobResult
 from ..._action.job_task import JobTask
+from ..._action.observation_cache import ObservationCache
 from ..._inventory.site_records import FirstStatus
 from ..._settings import role_options, run_state
 from .node_observation import NodeOptions, observe_node
@@ -32,6 +33,8 @@ def observe_host(task: JobTask, options: HostOptions) -> JobResult:
     site = task.site
     is_store = task.host == site.store and not options.nodes_only
     if is_store:
+        # The nodes may get their turn only after a slow store has answered, which must not make its answer too old.
+        ObservationCache().note_observation(task.identifier)
         if options.is_status:
             # The readiness check needs this later, and the play may be waiting for unreachable hosts now.
             survey_store_host(task)
