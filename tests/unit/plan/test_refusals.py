@@ -251,6 +251,7 @@ TABLE = [
     ),
     Row("VERSION", HARD, "d1 runs DSM 5.2", PREPARE, with_host(WITH_A_GUEST, "d1", release="5.2")),
     Row("VERSION", HARD, "runs DSM 5.2", EXPAND, with_host(with_production(release="5.4"), "n1", release="5.2")),
+    Row("VERSION", DELAY, "different DSM versions", EXPAND, with_production(releases=frozenset({"5.4", "5.5"}))),
     Row("VERSION_UNKNOWN", DELAY, "cannot determine", EXPAND, with_production(release="5.4")),
     Row("NAME_SPELLING", HARD, "Paris", EXPAND, with_host(LABELLED, "n1", datacenter="Paris")),
     Row("DATACENTER_MISSING", HARD, "not set for n1", EXPAND, LABELLED),

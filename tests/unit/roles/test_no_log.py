@@ -21,6 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
 #: The jobs that show messages or refuse. Their modules still follow the setting.
 SHOWING_JOBS = (
     "backup_outlook",
+    "dr_node_choice",
     "first_answer",
     "heartbeat_check",
     "host_selection",

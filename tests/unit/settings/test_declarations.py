@@ -31,7 +31,11 @@ SOURCES = {
         "plugins/plugin_utils/_action/planner_observations.py",
         "plugins/plugin_utils/_plan/rules/setup_rules.py",
     ),
-    UsedBy.READINESS: ("roles/readiness", "plugins/plugin_utils/_jobs/readiness"),
+    UsedBy.READINESS: (
+        "roles/readiness",
+        "plugins/plugin_utils/_jobs/readiness",
+        "plugins/plugin_utils/_plan/facts/readiness_facts.py",
+    ),
     UsedBy.SCHEDULING: ("plugins/plugin_utils/_schedule",),
 }
 #: These identify the store or the run. They do not affect which backups are kept, and timers have their own values.
