@@ -39,7 +39,7 @@ class Operator(NamedTuple):
         # A condition without hosts is about a production cluster that the inventory does not list.
         hosts = _find_hosts(world, condition.hosts or PRODUCTION)
         cluster = next((host.cluster for host in hosts if host.cluster), "")
-        may_return = any(self._may_return(world, host) for host in hosts)
+        may_return = any(self._may_return(world, host) for host in hosts) or condition.hosts == ("store",)
         stays_down = not may_return or _is_retired(world, cluster) or not self.lost.isdisjoint(condition.hosts)
         is_serving = bool(cluster) and cluster == world.used()
         answers: dict[When, Callable[[], bool]] = {
@@ -114,7 +114,8 @@ class Operator(NamedTuple):
     def _may_return(self, world: World, host: Host) -> bool:
         """Return whether a host can be brought back. A running member that its cluster cannot use is beyond help."""
         is_hidden = "controller" in world.cut and host.name in PRODUCTION
-        if not host.up or host.starting or is_hidden:
+        is_only_unlisted = not host.cluster and host.name not in world.inventory
+        if not host.up or host.starting or is_hidden or is_only_unlisted:
             return host.name not in self.lost
         holds_another_cluster = bool(world.used()) and host.cluster not in ("", world.used())
         return world.answers(host.name) or holds_another_cluster

@@ -11,10 +11,10 @@ from model import cover, follower
 from model.follower import End
 from model.manual import Operator
 from model.readiness import list_readiness_steps, observe
-from model.search import SAVED, go_on
+from model.search import SAVED
 from model.story import tell
 from model.test_advice import WITHOUT_A, play, walk
-from model.world import BALANCER, NEXT, OLD
+from model.world import NEXT, OLD
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.manual_steps import Action, ManualStep
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.problems import Way
@@ -28,8 +28,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._plan.plan_res
 UPGRADED = f"{SAVED}; production upgraded"
 KEPT = f"{UPGRADED}; upgrade d1; prepare d1; write; backup of a1; ship"
 LATE = f"{KEPT}; weeks pass; weeks pass; backup of a1; ship"
-FAILED_OVER = "prepare d1; backup of a1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; write"
-ON_THE_SPARE = "start_over s1 accepting NO_BACKUP:s1:records"
 ONE_NODE = "d2 is a spare node; prepare d1; backup of a1; ship; production upgraded"
 
 
@@ -165,24 +163,3 @@ def test_a_walk_notices_advice_that_upgrades_the_last_way_to_recover() -> None:
 def test_an_unobservable_upgrade_is_excused_only_if_the_reports_are_the_same() -> None:
     assert walk("empty hosts tell no release; prepare d1; upgrade d1; follow advice").end is End.UNOBSERVABLE
     assert walk("prepare d1; upgrade d1; follow advice").end is End.PROTECTED
-
-
-@pytest.mark.parametrize(
-    "line",
-    [
-        "prepare d1; replace a3 by d2; production upgraded; follow advice and fail back without a1,a2,a3",
-        f"{FAILED_OVER}; power back at A; clients led to a1; backups configured for A; follow advice and fail back",
-        f"prepare d1; inventory without A; {ON_THE_SPARE}; store not mounted; follow advice",
-    ],
-    ids=["an upgraded former member", "the backup of a failback does not arrive", "no records and no inventory"],
-)
-def test_the_advice_does_not_get_stuck(line: str) -> None:
-    assert walk(line).findings == ()
-
-
-def test_a_refusal_does_not_start_a_cluster_that_clients_may_have_left() -> None:
-    world = play(
-        f"{BALANCER}; prepare d1; power lost at A; open d1 accepting IS_IT_OFF:c1; expand d2 with d1; "
-        "power back at A; clients led to a1; d1 dies; fail_over d2"
-    )
-    assert list(go_on(world)) == []

@@ -71,11 +71,23 @@ def build_outage_work(situation: Situation, has_failover_begun: bool, offers_fai
         may_have_dr_node = bool(list_absent_dr_nodes(situation))
         ways += [*failovers, *on_former_member] if may_have_dr_node else [*on_former_member, *failovers]
     has_dr_node = any(host in site.nodes for host in situation.groups.dr_nodes)
-    if not has_dr_node and situation.groups.store and not site.store:
+    is_store_down = bool(situation.groups.store) and not site.store
+    start_store = Way(first=(ManualStep(Action.START, (situation.groups.store,)),))
+    if is_store_down and _may_have_unknown_members(situation):
+        ways.insert(0, start_store._replace(condition=Condition(When.MAY_RETURN, (situation.groups.store,))))
+    elif is_store_down and not has_dr_node:
         # Only the store can show that production has moved, or that a responding host can decrypt a backup.
-        ways.append(Way(first=(ManualStep(Action.START, (situation.groups.store,)),)))
+        ways.append(start_store)
     finding = f"{capitalise(situation.production_name)} is not operational."
     return build_work(Kind.OUTAGE, Harm.NO_SERVICE, hosts, finding, ways, cautions)
+
+
+def _may_have_unknown_members(situation: Situation) -> bool:
+    """Return whether unreachable hosts may belong to a restored production cluster that cannot list its members."""
+    production = situation.site.production_cluster()
+    if not production or not production.purpose or production.listed:
+        return False
+    return any(map(situation.is_unreachable, (*situation.groups.nodes, *situation.groups.home_nodes)))
 
 
 def _list_unrecorded_members(situation: Situation) -> tuple[str, ...]:
