@@ -57,6 +57,5 @@
              | kmsops.fortanix_dsm._find_production_fingerprint }}
         __backup_store_standby: "{{ __dsm_standby }}"
         # Leave the rest of the store unchanged.
-        __backup_store_drop_user: ''
-        __backup_store_timers: []
+        __backup_store_is_partial: true
         backup_store_leave_timers: true

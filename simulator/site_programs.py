@@ -56,6 +56,8 @@ def command(world: World, argv: Sequence[str]) -> str:
         named = root / words[3].strip("/")
         paths = (named, *named.parent.glob("ssh_host_*_key.pub"))
         keys = "\n".join(path.read_text() for path in paths if path.exists())
+        if "clock:" in words[1]:
+            keys = f"clock:{int(time.time())}\n{keys}"
         authorized = root / "home" / words[-1] / ".ssh/authorized_keys"
         if world.delivers_as_configured and authorized.exists():
             return f"{keys}\nauthorized:{b64encode(authorized.read_bytes()).decode()}"

@@ -14,9 +14,6 @@ from ..modules import refuse
 from ..plugin_utils._action import call_registry
 from ..plugin_utils._common.reason_wording import build_refusal_result
 
-#: A task variable: the step is optional, so the next plan decides whether the role continues after a failure.
-STEP_MAY_FAIL = "__dsm_step_may_fail"
-
 
 def build_result(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the refusal as text and as data."""
@@ -39,6 +36,6 @@ class ActionModule(ActionBase):
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         known = task_vars or {}
         refused = build_result(self._task.args)
-        if refused["reasons"] and not known.get(STEP_MAY_FAIL):
+        if refused["reasons"]:
             call_registry.withdraw_permission_of_task(self._task, known)
         return {**result, "changed": False, "failed": bool(refused["reasons"]), **refused}

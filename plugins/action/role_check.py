@@ -63,6 +63,8 @@ class ActionModule(ActionBase):
             needs_internals = can_do_harm(role) and not only_warns
             (refusals if needs_internals else warnings).extend(self._check_internals(known))
             refusals += self._check_caller(role, known)
+        if self._task.args.get("validate"):
+            refusals += role_arguments.check_option_values(role, known, self._templar.template)
         if refusals:
             reasons = [reason.as_dict() for reason in refusals]
             return {**result, "failed": True, **reason_wording.build_refusal_result(reasons, accepted)}

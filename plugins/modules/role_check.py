@@ -27,6 +27,10 @@ options:
     description: Whether the role continues in any case, because this entry point changes nothing.
     type: bool
     default: false
+  validate:
+    description: Whether to validate the role's options, because Ansible does not do so for this entry point.
+    type: bool
+    default: false
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.read_only
   - kmsops.fortanix_dsm.attributes
@@ -60,6 +64,7 @@ ARGUMENT_SPEC = {
     "role": {"type": "str", "required": True},
     "entry_point": {"type": "str", "default": "main"},
     "only_warn": {"type": "bool", "default": False},
+    "validate": {"type": "bool", "default": False},
 }
 
 

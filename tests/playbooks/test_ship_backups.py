@@ -10,7 +10,7 @@ import pytest
 from guide_site import LANDING, LANDING_ADDRESS
 from playbook_site import Site
 
-#: For so long, the role ``witnesses`` reuses an event log that the run has read.
+#: For so long, a shipment reuses an event log that the run has read.
 REUSE_SECONDS = 30
 
 

@@ -19,8 +19,12 @@ CARRY_OUT = ROLES / "carry_out"
 JOBS = ROLES.parent / "plugins/plugin_utils/_jobs"
 #: The roles whose own jobs read settings, and the files of these jobs
 _READ_IN_JOBS = {
+    "backup_ship": ("shipping/shipment_*.py", "shipping/delivery_listing.py", "shipping/transfer_plan.py"),
+    "backup_store": ("store/*.py",),
+    "backup_verify": ("shipping/verification_plan.py",),
     "cluster_status": ("status/node_status.py", "observation/node_probes.py"),
     "readiness": ("readiness/readiness_*.py", "observation/store_state.py"),
+    "witnesses": ("observation/member_search.py",),
 }
 _FIRST_LINE = "      # `make pages` writes the rest of the description from the table of settings.\n"
 
@@ -38,14 +42,21 @@ def list_variables(role: Path) -> list[variables.Variable]:
         text += _read_definitions(text)
     names.update(re.findall(r"'(dsm_\w+)' \| kmsops\.fortanix_dsm\._se", text))
     names.update(_list_settings_of_jobs(role.name))
+    if "tasks_from: python.yml" in text:
+        names.update(("dsm_store_venv", "dsm_store_wheelhouse"))
     if "'deliveries' | kmsops.fortanix_dsm._site" in text:
         names.add("dsm_backup_sources_group")
     return [one for subject in variables.SUBJECTS.values() for one in subject if one.name in names]
 
 
+def read_jobs(role: str) -> str:
+    """Return the code of a role's own jobs."""
+    return "".join(path.read_text("utf-8") for pattern in _READ_IN_JOBS.get(role, ()) for path in JOBS.glob(pattern))
+
+
 def _list_settings_of_jobs(role: str) -> list[str]:
-    code = "".join(path.read_text("utf-8") for pattern in _READ_IN_JOBS.get(role, ()) for path in JOBS.glob(pattern))
-    return re.findall(r'"(dsm_\w+)"', code.replace("task.api_ca", '"dsm_api_ca"'))
+    code = read_jobs(role).replace("task.api_ca", '"dsm_api_ca"').replace("task.accepted", '"dsm_accept"')
+    return re.findall(r"""["'](dsm_\w+)["']""", code)
 
 
 def _read_with_includes(path: Path, seen: tuple[Path, ...] = ()) -> str:

@@ -6,43 +6,31 @@
 
 from __future__ import annotations
 
+import math
 import typing as t
 
 from .._base.problems import Problem
 from .._store.backups.backup_time import MAX_SKEW
 from .._store.backups.freshness import format_age
 
-Result = t.Mapping[str, t.Any]
+
+class ClockReading(t.NamedTuple):
+    """A host's time in whole seconds, and the controller's monotonic time before and after it was read."""
+
+    time: int
+    began: float
+    ended: float
 
 
-def list_clock_hosts(managed: t.Sequence[Result], store: str) -> list[Result]:
-    """Return the hosts in the order in which their clocks are read: the store, the sources, then the store again."""
-    on_store = {"name": store, "address": ""}
-    return [on_store, *managed, on_store] if managed else []
-
-
-def compute_clock_skews(answers: t.Sequence[Result]) -> dict[str, int]:
-    """Return how many seconds each source's clock is ahead. Sources that did not report a time are omitted.
-
-    :param answers: the results of ``date +%s`` on the hosts from :func:`list_clock_hosts`
-    """
-    times = [_read_time(answer) for answer in answers]
-    if not times or times[0] is None or times[-1] is None:
-        return {}
-    found = {}
-    for answer, time in zip(answers[1:-1], times[1:-1]):
-        if time is not None:
-            found[answer["__backup_ship_host"]["address"]] = compute_clock_skew(time, times[0], times[-1])
-    return found
-
-
-def _read_time(answer: Result) -> int | None:
-    printed = str(answer.get("stdout") or "").strip()
-    return int(printed) if printed.isdecimal() else None
+def compare_clocks(source: ClockReading, store: ClockReading) -> int:
+    """Return how many seconds a source's clock is ahead. The controller's clock bridges the two readings."""
+    earliest = math.floor(store.time + source.began - store.ended)
+    latest = math.ceil(store.time + source.ended - store.began)
+    return compute_clock_skew(source.time, earliest, latest)
 
 
 def compute_clock_skew(time: int, before: int, after: int) -> int:
-    """Return the smallest skew consistent with a clock reading taken between two readings of the store's clock."""
+    """Return the smallest skew consistent with a clock reading taken between two times on the store's clock."""
     if time > after:
         return time - after
     return min(0, time - before)

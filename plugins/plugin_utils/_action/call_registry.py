@@ -26,6 +26,8 @@ Variables = t.Mapping[str, t.Any]
 COLLECTION = "kmsops.fortanix_dsm"
 _CALL = "role_call"
 _REMAINING = "remaining_work"
+#: A task variable: the step is optional, so the next plan decides whether the role continues after a failure.
+_STEP_MAY_FAIL = "__dsm_step_may_fail"
 
 
 def read_call(host: str) -> RoleCall:
@@ -62,6 +64,8 @@ def withdraw_permission(host: str) -> None:
 
 def withdraw_permission_of_task(task: t.Any, task_vars: Variables) -> None:
     """Record the refusal of a task. With ``run_once``, Ansible applies its result to every host of the batch."""
+    if task_vars.get(_STEP_MAY_FAIL):
+        return
     for host in task_vars["ansible_play_batch"] if task.run_once else [task_vars["inventory_hostname"]]:
         withdraw_permission(host)
 

@@ -14,12 +14,13 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 from ...module_utils._base.errors import DsmError
+from ...module_utils._base.filesystem import text_encoding
 from ...module_utils._base.problems import Problem
 from .._common.reason_wording import build_refusal_result
 from .._output import stdout_owner
 from .._output.task_results import TaskMessage
 from . import call_registry
-from .job_task import JobTask
+from .job_task import JobTask, QueryFailed
 from .module_call import SHOWN_AS_SKIPPED
 from .running_task import Data
 
@@ -38,6 +39,8 @@ class JobResult:
     accepted: t.Sequence[str] = ()
     #: Whether the reasons have prevented something, rather than describing a failure
     is_refusal: bool = True
+    #: Earlier failures that a rescue passes on, as in the ``after`` option of the ``refuse`` module
+    after: t.Sequence[t.Mapping[str, object]] = ()
 
 
 class JobAction(ActionBase):
@@ -56,6 +59,8 @@ class JobAction(ActionBase):
             outcome = self._describe_outcome(self.run_job(task))
         except DsmError as error:
             outcome = {**error.as_result(), "failed": True}
+        except QueryFailed as error:
+            outcome = dict(error.result)
         if outcome.get("failed"):
             call_registry.withdraw_permission_of_task(self._task, task.variables)
             return {**result, **task.passed_on, **outcome}
@@ -67,10 +72,16 @@ class JobAction(ActionBase):
         with contextlib.suppress(AnsibleConnectionFailure):
             super().cleanup(force)
 
+    def _low_level_execute_command(self, *arguments: t.Any, **options: t.Any) -> Data:
+        """Accept the output of a program that is not UTF-8, as ``lenient_command`` does."""
+        response = super()._low_level_execute_command(*arguments, **options)
+        return {**response, "stdout": text_encoding.decode_stray_bytes_in_json(response["stdout"])}
+
     def _describe_outcome(self, outcome: JobResult) -> Data:
-        if outcome.refusals:
+        if outcome.refusals or outcome.after:
             reasons = [reason.as_dict() for reason in outcome.refusals]
-            return {"failed": True, **build_refusal_result(reasons, outcome.accepted, is_refusal=outcome.is_refusal)}
+            failure = build_refusal_result(reasons, outcome.accepted, (), outcome.after, outcome.is_refusal)
+            return {"failed": True, **failure}
         # That callback prints the result itself.
         if not self._task.no_log and not stdout_owner.is_steps_callback_active():
             for text in filter(None, (message.text for message in outcome.messages)):

@@ -20,7 +20,8 @@ from ...module_utils._base.settings import variables as settings_table
 from .._common import host_access
 from .._inventory.site_hosts import SiteHosts
 from .._plan.observe.host_reports import Result
-from .._settings import controller_files, host_variables
+from .._settings import controller_files, duration_settings, host_variables, role_options
+from . import ssh_arguments
 from .module_call import CallOptions, ModuleCall, build_silence_result, diagnose_error
 from .running_task import Data, RunningTask
 
@@ -57,6 +58,21 @@ def omit_unset(**arguments: object) -> Data:
 def as_value(result: Result) -> Data:
     """Return a module's result in a form that a job can return without failing itself."""
     return {**{key: value for key, value in result.items() if key not in ("exception", "diff")}, "failed": False}
+
+
+def as_list(value: t.Any) -> list[t.Any]:
+    """Return the value of a list option, for which Ansible also accepts a single string."""
+    if not value:
+        return []
+    return list(value) if isinstance(value, (list, tuple)) else [value]
+
+
+class QueryFailed(Exception):
+    """A module that a job depends on has failed. The job fails with the module's result."""
+
+    def __init__(self, result: Result) -> None:
+        super().__init__(result.get("msg"))
+        self.result = result
 
 
 class EvaluatedVariables(t.Mapping[str, t.Any]):
@@ -117,7 +133,16 @@ class JobTask(RunningTask):
     @property
     def api_ca(self) -> str:
         """The path of ``dsm_api_ca`` on the controller, or ""."""
-        return controller_files.find_controller_file(self.setting("dsm_api_ca"), self.inventory_sources)
+        return self.find_controller_file(self.setting("dsm_api_ca"))
+
+    @property
+    def variable_names(self) -> list[str]:
+        """The names of the task's variables, except for the private ones."""
+        return [str(name) for name in self.variables if not name.startswith("__")]
+
+    def find_controller_file(self, path: str) -> str:
+        """Return the location of a file on the controller. A relative path starts next to the inventory."""
+        return controller_files.find_controller_file(path, self.inventory_sources)
 
     def read_options(self, kind: type[Options]) -> Options:
         """Return the task's arguments as a dataclass. A null value, or an empty string in a list, is omitted."""
@@ -139,6 +164,24 @@ class JobTask(RunningTask):
         except AnsibleUndefinedVariable:
             return settings_table.find_variable_default(name)
 
+    def option(self, name: str) -> t.Any:
+        """Return a role's option as the ``_option`` filter does."""
+        return role_options.read_option(self.variables, name, self.evaluate)
+
+    def seconds(self, name: str) -> float:
+        """Return a setting or a role's option in seconds, or 0 if it is empty. An invalid duration is refused."""
+        value = self.setting(name) if name in settings_table.BY_NAME else self.option(name)
+        return duration_settings.parse_durations({name: value}, self.variables)[name]
+
+    def read_plain_variables(self, names: t.Collection[str]) -> dict[str, t.Any]:
+        """Return the variables that are set and readable, without converting them to their types."""
+        known = EvaluatedVariables(self, [name for name in names if name in self.variables])
+        return host_variables.evaluate_variables(known, names)
+
+    def derived_setting(self, name: str) -> t.Any:
+        """Return a setting whose value may be derived from ``dsm_backup``. See :meth:`evaluate_lazily`."""
+        return self.evaluate_lazily(f"'{name}' | kmsops.fortanix_dsm._setting")
+
     def evaluate_lazily(self, expression: str) -> t.Any:
         """Evaluate a filter that reads only a part of ``dsm_backup``, whose password may be in a locked vault.
 
@@ -149,6 +192,19 @@ class JobTask(RunningTask):
     def query(self, module: str, arguments: t.Mapping[str, object], options: CallOptions | None = None) -> Data:
         """Return the result of one of the collection's modules. A host that cannot be queried has ``no_response``."""
         return self.run_call(ModuleCall(self, module, arguments, options or CallOptions()))
+
+    def ask(self, module: str, arguments: t.Mapping[str, object], options: CallOptions | None = None) -> Data:
+        """Return :meth:`query` for a host that the job needs. If it is unreachable, so is the task."""
+        result = ModuleCall(self, module, arguments, options or CallOptions()).run()
+        self.note_access(result)
+        return result
+
+    def require(self, module: str, arguments: t.Mapping[str, object], options: CallOptions | None = None) -> Data:
+        """Return :meth:`ask` for a module without whose result the job fails."""
+        result = self.ask(module, arguments, options)
+        if result.get("failed"):
+            raise QueryFailed(result)
+        return result
 
     def run_call(self, call: ModuleCall) -> Data:
         try:
@@ -172,9 +228,20 @@ class JobTask(RunningTask):
         except (DsmError, *host_variables.FAILURES) as error:
             return {"failed": True, "msg": str(error)}
 
-    def run_program(self, *argv: str) -> Data:
+    def run_program(self, *argv: str, stdin: str = "") -> Data:
         """Return the result of a program that only reads. It also runs in check mode."""
-        return self.execute_module("ansible.legacy.command", {"argv": list(argv), "stdin": ""}, is_preview=False)
+        ssh_arguments.add_ssh_arguments(self.connection, ssh_arguments.KEEP_ALIVE)
+        ssh_arguments.allow_time_for_jump_host(self.connection)
+        return self.execute_module("ansible.legacy.command", {"argv": list(argv), "stdin": stdin}, is_preview=False)
+
+    def read_file(self, path: str) -> Data:
+        """Return the result of ``slurp``, which has no ``content`` if the file cannot be read."""
+        return self.execute_module("ansible.legacy.slurp", {"src": path}, self.is_preview)
+
+    def examine_file(self, path: str, **options: object) -> Data:
+        """Return the result of ``stat``, without the details that take time."""
+        arguments = {"path": path, "get_checksum": False, "get_attributes": False, "get_mime": False, **options}
+        return self.execute_module("ansible.legacy.stat", arguments, self.is_preview)
 
     def execute_module(
         self, module: str, arguments: Data, is_preview: bool, python: str = "", async_seconds: int = 0

@@ -16,7 +16,6 @@ from .read_back import build_read_back_options
 from .running_task import RunningTask
 
 REUSE = "__dsm_reuse_seconds"
-ONE_OF = "__dsm_one_of"
 SKIP_SILENT = "__dsm_skip_if_silent"
 WAITS_FOR_SITE = "__dsm_waits_for_site"
 PROBES_ISOLATION = "__dsm_probes_isolation"
@@ -60,7 +59,6 @@ def _read_call_options(task: RunningTask) -> CallOptions:
     return CallOptions(
         node_options={} if node_options is True else node_options or None,
         reuse_seconds=float(task.read_variable(REUSE) or 0),
-        one_of=task.read_variable(ONE_OF) or (),
         skips_if_silent=bool(task.read_variable(SKIP_SILENT)),
         waits_for_site=bool(task.read_variable(WAITS_FOR_SITE)),
         probes_isolation=bool(task.read_variable(PROBES_ISOLATION)),

@@ -55,3 +55,21 @@ def check_role_arguments(
     why = f"the arguments of the {role} role are invalid. The error above, which the playbook ignored, has the details"
     remedy = f"correct the arguments; see ansible-doc -t role kmsops.fortanix_dsm.{role}"
     return Problems.of("BAD_ARGUMENT", why, remedy)
+
+
+def check_option_values(role: str, task_vars: Variables, evaluate: Evaluate) -> list[Problem]:
+    """Return a reason for each invalid option, for an entry point that Ansible does not validate.
+
+    An unreadable value is reported by the task that needs it.
+    """
+    reasons = Problems()
+    for name, option in role_options.read_option_specs(role).items():
+        try:
+            given = {name: evaluate(task_vars[name])} if name in task_vars else {}
+            checked = ArgumentSpecValidator({name: option}).validate(given, validate_role_argument_spec=True)
+        except host_variables.FAILURES:
+            continue
+        if checked.error_messages:
+            remedy = f"correct it; see ansible-doc -t role kmsops.fortanix_dsm.{role}"
+            reasons.add("BAD_ARGUMENT", f"{name} is not a valid {option['type']} for the {role} role", remedy)
+    return reasons

@@ -4,7 +4,7 @@
 
 """Summarises the responses from possible cluster members and selects a healthy member. No side effects.
 
-The input is the list of ``cluster_info`` results that Ansible registers when looping over hosts.
+The input is a list of ``cluster_info`` results, each with the host that has returned it.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from ...module_utils._base.names import normalise_names
 
 Result = t.Mapping[str, t.Any]
 
-#: The key under which a result has its host, which is also the loop variable of the ``witnesses`` role
-HOST = "__witnesses_member"
+#: The key under which a result has its host
+HOST = "inventory_host"
 
 
 def summarise_member_responses(results: t.Sequence[Result]) -> dict[str, t.Any]:

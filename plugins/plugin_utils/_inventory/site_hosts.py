@@ -12,7 +12,7 @@ import jinja2
 
 from .._settings import run_state, setting_lookup
 from .._settings.selected_hosts import SelectedHosts
-from .._shipping.known_sources import merge_sources
+from .._shipping.known_sources import merge_sources, select_sources_in_use
 from .._status.site_summary import RecordedProduction
 from . import discovery
 from .host_selection import list_own_hosts
@@ -30,6 +30,7 @@ class SiteHosts:
         self._hostvars = variables.get("hostvars") or {}
         self._groups = variables.get("groups") or {}
         self._settings = settings
+        self._variables = variables
 
     @property
     def group_names(self) -> dict[str, str]:
@@ -101,6 +102,29 @@ class SiteHosts:
         recovery = self._settings.value_of_play("dsm_recovery_sources")
         former = self._settings.value_of_play("dsm_former_sources")
         return merge_sources(self.deliveries, recovery, former, self.store, is_outdated=self.is_outdated)
+
+    @property
+    def production_sources(self) -> list[dict[str, t.Any]]:
+        """Production's directories, as shipping reads them."""
+        return select_sources_in_use(self.known_sources)
+
+    @property
+    def sources_in_use(self) -> list[dict[str, t.Any]]:
+        """Production's directories, and those of a restored cluster once the event log has one."""
+        log = self._variables.get("__dsm_event_log") or {}
+        return select_sources_in_use(self.known_sources, log.get("folded"))
+
+    @property
+    def is_second_store(self) -> bool:
+        """Whether the task's host is a second store. While ``dsm_store_group`` specifies it, it is the first."""
+        host = self._variables["inventory_hostname"]
+        return host in self.second_stores and host not in self.stores
+
+    @property
+    def other_stores(self) -> list[t.Mapping[str, t.Any]]:
+        """The sources of a second store."""
+        other = self.other_store
+        return [other] if other else []
 
     @property
     def other_store(self) -> t.Mapping[str, t.Any]:

@@ -103,9 +103,9 @@ def build_duration_error(reasons: t.Sequence[Problem]) -> Refused:
     return Refused("A duration is invalid.", reasons[0].code, reasons=list(dict.fromkeys(reasons)))
 
 
-def check_durations(given: Data) -> list[dict[str, t.Any]]:
+def check_durations(given: Data) -> list[Problem]:
     """Return a reason for each invalid duration. ``given`` maps variable names to values."""
-    return [reason.as_dict() for reason in _list_refusals(given, {})]
+    return _list_refusals(given, {})
 
 
 def _list_refusals(given: Data, literals: Data) -> list[Problem]:

@@ -60,10 +60,10 @@ def read_option_spec(name: str) -> dict[str, t.Any]:
     return dict(read_option_specs(role)[name])
 
 
-@setting_lookup.reads_undefined
-@jinja2.pass_context
-def read_typed_option(context: t.Any, name: str, default: object = None) -> t.Any:
-    """Return a role option, as in ``'dr_node_rejoin' | ..._option``. A decision in the inventory counts as unset.
+def read_option(
+    variables: t.Mapping[str, t.Any], name: str, evaluate: setting_lookup.Evaluate, default: object = None
+) -> t.Any:
+    """Return a role option. A decision in the inventory counts as unset.
 
     Numbers and booleans are converted to their declared type, because Ansible only validates them.
 
@@ -71,12 +71,19 @@ def read_typed_option(context: t.Any, name: str, default: object = None) -> t.An
     """
     declared = read_option_spec(name)
     is_ignored = name in DECISIONS and value_origins.task_has_inventory_value(
-        context["hostvars"], context["inventory_hostname"], name
+        variables["hostvars"], variables["inventory_hostname"], name
     )
-    value = None if is_ignored else context.get(name)
+    value = None if is_ignored else evaluate(variables.get(name))
     if value is None:
         value = declared.get("default", 0) if default is None else default
     if declared["type"] not in typed_values.TYPES:
         return value
+    return typed_values.parse_typed_value(name, declared["type"], value)
+
+
+@setting_lookup.reads_undefined
+@jinja2.pass_context
+def read_typed_option(context: t.Any, name: str, default: object = None) -> t.Any:
+    """Return :func:`read_option` for a template: ``'dr_node_rejoin' | kmsops.fortanix_dsm._option``."""
     with setting_lookup.refuse_in_template():
-        return typed_values.parse_typed_value(name, declared["type"], value)
+        return read_option(context, name, lambda value: value, default)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Filters for the ``backup_ship`` role: cluster, sources, files to hash and final report. No side effects.
+"""The decisions of a shipment: its cluster, sources, files to hash and final report. No side effects.
 
 Several hosts may share an address. As in ``known_hosts``, a host is named ``[address]:port`` unless its port is 22.
 """
@@ -163,8 +163,6 @@ def select_cluster_sources(
     given: t.Iterable[Result],
     hosts: t.Container[str],
     login: Result | None = None,
-    hashes: Result | None = None,
-    skews: Result | None = None,
     folded: FoldedLog | None = None,
     fingerprint: str = "",
     accept: t.Container[str] = (),
@@ -177,8 +175,6 @@ def select_cluster_sources(
     :param given: sources in inventory format; a source without an address is a directory on the store
     :param hosts: the hosts that Ansible manages
     :param login: options shared by all remote sources
-    :param hashes: SHA-256 hashes, keyed by host and path
-    :param skews: seconds by which each host's clock is ahead
     :param folded: the cluster's state according to the event log
     :param former: sources of a former production cluster, which are skipped unless they are also in ``given``
     :returns: ``options`` and ``skipped`` sources for ``backup_ship``; ``places`` for display; ``managed``, one source
@@ -207,7 +203,6 @@ def select_cluster_sources(
             foreign_places.append(shown)
             skipped.append(option)
             continue
-        option.update(_build_measured_options(host, hashes, skews))
         if option not in options:
             options.append(option)
             places.append(shown)
@@ -224,13 +219,22 @@ def select_cluster_sources(
     }
 
 
-def _build_measured_options(host: str, hashes: Result | None, skews: Result | None) -> dict[str, t.Any]:
-    """Return a source's ``hashes`` and ``clock_skew`` options, if its host has reported them."""
-    measured = {}
-    if hashes and host in hashes:
-        measured["hashes"] = hashes[host]
-    if skews and host in skews:
-        measured["clock_skew"] = skews[host]
+def add_measurements(
+    options: t.Iterable[Result], hashes: t.Mapping[str, Result], skews: t.Mapping[str, int]
+) -> list[dict[str, object]]:
+    """Return the ``sources`` option with the ``hashes`` and the ``clock_skew`` that each host has reported.
+
+    :param hashes: SHA-256 hashes, keyed by host and path
+    :param skews: seconds by which each host's clock is ahead
+    """
+    measured = []
+    for option in map(dict, options):
+        host = format_known_hosts_name(option["host"], option["port"]) if option.get("host") else ""
+        if host in hashes:
+            option["hashes"] = hashes[host]
+        if host in skews:
+            option["clock_skew"] = skews[host]
+        measured.append(option)
     return measured
 
 
@@ -278,7 +282,7 @@ def plan_source_hashes(
     :param look: the result of ``backup_ship`` in check mode, even if it failed
     :param given: sources in inventory format
     :param managed: the ``managed`` sources from :func:`select_cluster_sources`
-    :param answers: results of ``source_hash``, each with the source that was queried
+    :param answers: results of ``source_hash``, each with the ``source`` that was queried
     :returns: ``files`` to hash by host, their ``newest`` time, the ``hosts`` with files, the hashes ``found`` by host
         and path, the keys of ``complete`` backups, and non-fatal ``reasons`` for hosts that did not return all hashes
     """
@@ -300,7 +304,7 @@ def plan_source_hashes(
                 _build_no_hash_reason(source, "was not queried, because the sources could not be listed", why)
             )
     for answer in answers or ():
-        source = answer["__backup_ship_host"]
+        source = answer["source"]
         left = answer.get("unhashed")
         if "hashes" not in answer:
             problem = diagnose_result(answer)

@@ -24,6 +24,7 @@ argument_specs:
       - 'C(dsm_backup_scheduled): A regular expression that matches the names of DSM''s scheduled backup jobs.'
       - 'C(dsm_source_hashes): Whether to compute checksums of new backups on the delivery hosts, to detect damage in transit.'
       - 'C(dsm_backup_schedule): The cron schedule for backups, in UTC.'
+      - 'C(dsm_backup_grace): How long after its scheduled time a backup may take to reach the store.'
       - 'C(dsm_store_path): The backup store''s directory.'
       - 'C(dsm_cluster_id): The cluster''s ID in the backup store.'
       - 'C(dsm_store_metrics): The OpenMetrics file (C(*.prom)) to which the backup store''s metrics are written.'

@@ -5,11 +5,11 @@
 # the planner (plugins/plugin_utils/_plan/goals/) for refusals. The steps in brackets do not appear in the plan.
 #
 #   step            does                                     module            file
-#   record_members  label the nodes of production            generation_label  ship.yml
+#   record_members  label the nodes of production            generation_label  prepare.yml
 #   (back_up)       start a backup, with dsm_backup_now      backup_run        now.yml
-#   (hash)          compute checksums on the delivery hosts  source_hash       hash.yml
-#   ship            pull new backups into the store          backup_ship       ship.yml
-#   verify          verify every byte of them                backup_verify     ship.yml, then role backup_verify
+#   (hash)          compute checksums on the delivery hosts  source_checksums  transfer.yml
+#   ship            pull new backups into the store          backup_ship       transfer.yml
+#   verify          verify every byte of them                backup_verify     transfer.yml
 
 - name: Ship backups to the backup store
   # The caller's keywords must not cancel a refusal.
@@ -22,5 +22,6 @@
       no_log: false
       register: __dsm_call
 
+    # In an imported file, Ansible would evaluate delegate_to even for a host that the caller's condition excludes.
     - name: Ship new backups
-      ansible.builtin.import_tasks: ship.yml
+      ansible.builtin.include_tasks: ship.yml

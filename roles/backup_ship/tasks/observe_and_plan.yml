@@ -7,12 +7,9 @@
     tasks_from: ask_whole_site.yml
     rolespec_validate: false
   vars:
-    carry_out_hosts: "{{ __backup_ship_members }}"
+    carry_out_hosts: "{{ [backup_ship_members] | select | flatten(levels=1) }}"
     carry_out_store: "{{ backup_ship_store }}"
     carry_out_sources: "{{ backup_ship_sources }}"
 
 - name: Plan the shipment
   ansible.builtin.import_tasks: plan.yml
-
-- name: Stop if the plan is refused, and show it in check mode
-  ansible.builtin.import_tasks: check_plan.yml

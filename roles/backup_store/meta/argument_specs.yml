@@ -30,6 +30,7 @@ argument_specs:
       - 'C(dsm_drop_keys): The public SSH keys for C(dsm_drop_user).'
       - 'C(dsm_drop_path): The chroot directory for C(dsm_drop_user).'
       - 'C(dsm_drop_state): Set to C(absent) to remove the C(dsm_drop_user) account.'
+      - 'C(dsm_second_store_timers): The jobs that the second store runs, in the same format as C(dsm_store_timers).'
       - 'C(dsm_accept): The refusals to override, exactly as the error message prints them. It has no effect in the inventory.'
       - 'C(dsm_replicate_state): With C(replicated), C(replicate_backups) copies missing backups and repairs damaged ones.'
     version_added: 0.1.0

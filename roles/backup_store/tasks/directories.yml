@@ -8,6 +8,6 @@
     owner: root
     group: root
     mode: '0700'
-  loop: "{{ __backup_store_directories }}"
+  loop: "{{ __backup_store_found.directories }}"
   loop_control:
     loop_var: __backup_store_directory

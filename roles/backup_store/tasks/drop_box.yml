@@ -4,7 +4,7 @@
 # The account is created after its restrictions, so that it never exists without them.
 - name: Create the chroot directory of the delivery account
   ansible.builtin.file:
-    path: "{{ __backup_store_drop_path }}"
+    path: "{{ __backup_store_planned.drop_box.path }}"
     state: directory
     owner: root
     group: root
@@ -12,8 +12,8 @@
 
 - name: Install the public keys of the delivery account
   ansible.builtin.copy:
-    content: "{{ __backup_store_drop_keys_text }}"
-    dest: "{{ __backup_store_drop_keys_file }}"
+    content: "{{ __backup_store_planned.drop_box.public_keys }}"
+    dest: "{{ __backup_store_planned.drop_box.keys_file }}"
     owner: root
     group: root
     mode: '0644'
@@ -22,8 +22,8 @@
   block:
     - name: Write the sshd configuration of the delivery account
       ansible.builtin.copy:
-        content: "{{ __backup_store_drop_conf }}"
-        dest: "{{ __backup_store_drop_conf_file }}"
+        content: "{{ __backup_store_planned.drop_box.rule }}"
+        dest: "{{ __backup_store_planned.drop_box.rule_file }}"
         owner: root
         group: root
         mode: '0644'
@@ -31,18 +31,18 @@
 
     - name: Check that sshd restricts the delivery account
       kmsops.fortanix_dsm.lenient_command:
-        argv: [/usr/sbin/sshd, -T, -C, "user={{ __backup_store_drop_user }},host=localhost,addr=127.0.0.1"]
+        argv: [/usr/sbin/sshd, -T, -C, "user={{ __backup_store_planned.drop_box.user }},host=localhost,addr=127.0.0.1"]
         stdin: ''
       changed_when: false
       failed_when: >-
         __backup_store_drop_effective.rc != 0
-        or ('chrootdirectory ' ~ __backup_store_drop_path) not in __backup_store_drop_effective.stdout_lines
+        or ('chrootdirectory ' ~ __backup_store_planned.drop_box.path) not in __backup_store_drop_effective.stdout_lines
         or 'forcecommand internal-sftp -d /incoming -u 0077' not in __backup_store_drop_effective.stdout_lines
       register: __backup_store_drop_effective
   rescue:
     - name: Remove the rejected sshd configuration
       ansible.builtin.file:
-        path: "{{ __backup_store_drop_conf_file }}"
+        path: "{{ __backup_store_planned.drop_box.rule_file }}"
         state: absent
 
     - name: Fail because sshd would not restrict the delivery account
@@ -50,7 +50,7 @@
         reasons:
           - code: SSHD_REFUSES
             message: >-
-              sshd would not restrict {{ __backup_store_drop_user }} to its directory
+              sshd would not restrict {{ __backup_store_planned.drop_box.user }} to its directory
               ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | kmsops.fortanix_dsm._quote_output }}).
               The new sshd configuration was removed, and sshd was not reloaded.
             ways:
@@ -65,17 +65,17 @@
 
 - name: Create the delivery account with no shell or password
   ansible.builtin.user:
-    name: "{{ __backup_store_drop_user }}"
+    name: "{{ __backup_store_planned.drop_box.user }}"
     comment: kmsops drop box
     system: true
-    home: "{{ __backup_store_drop_path }}"
+    home: "{{ __backup_store_planned.drop_box.path }}"
     create_home: false
     shell: /usr/sbin/nologin
     password: '*'
 
 - name: Create the directory for deliveries
   ansible.builtin.file:
-    path: "{{ __backup_store_drop_path }}/incoming"
+    path: "{{ __backup_store_planned.drop_box.incoming }}"
     state: directory
-    owner: "{{ __backup_store_drop_user }}"
+    owner: "{{ __backup_store_planned.drop_box.user }}"
     mode: '0700'

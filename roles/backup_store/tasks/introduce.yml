@@ -3,8 +3,8 @@
 ---
 - name: Pin the SSH host keys of the delivery hosts
   ansible.builtin.copy:
-    content: "{{ __backup_store_decided.known_hosts | join('\n') }}\n"
-    dest: "{{ __backup_store_known_hosts }}"
+    content: "{{ __backup_store_planned.known_hosts }}"
+    dest: "{{ __backup_store_found.known_hosts }}"
     owner: root
     group: root
     mode: '0600'
@@ -16,7 +16,7 @@
     owner: "{{ __backup_store_source.user }}"
     mode: '0700'
   delegate_to: "{{ __backup_store_source.name }}"
-  loop: "{{ __backup_store_delivering }}"
+  loop: "{{ __backup_store_planned.delivery_hosts }}"
   loop_control:
     loop_var: __backup_store_source
     label: "{{ __backup_store_source.name }}"
@@ -27,12 +27,12 @@
     create: true
     owner: "{{ __backup_store_source.user }}"
     mode: '0600'
-    regexp: "{{ __backup_store_public_key.split(' ')[1] | regex_escape }}"
-    line: "{{ __backup_store_line }}"
+    regexp: "{{ __backup_store_found.public_key.split(' ')[1] | regex_escape }}"
+    line: "{{ __backup_store_found.key_line }}"
   # DSM's account writes this file, and Ansible would print its other lines with their escape sequences.
   diff: false
   delegate_to: "{{ __backup_store_source.name }}"
-  loop: "{{ __backup_store_delivering }}"
+  loop: "{{ __backup_store_planned.delivery_hosts }}"
   loop_control:
     loop_var: __backup_store_source
     label: "{{ __backup_store_source.name }}"

@@ -4,8 +4,9 @@
 # FIPS mode refuses Ed25519.
 - name: Generate the store's SSH key
   ansible.builtin.command:
-    argv: [ssh-keygen, -q, -t, "{{ __backup_store_type }}", -N, '', -C, "kmsops pull from {{ inventory_hostname }}", -f, "{{ __backup_store_key_file }}"]
-    creates: "{{ __backup_store_key_file }}"
+    argv: [ssh-keygen, -q, -t, "{{ __backup_store_type }}", -N, '', -C, "kmsops pull from {{ inventory_hostname }}",
+           -f, "{{ __backup_store_found.key_file }}"]
+    creates: "{{ __backup_store_found.key_file }}"
     stdin: ''
   loop: [ed25519, ecdsa]
   loop_control:

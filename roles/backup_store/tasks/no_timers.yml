@@ -6,7 +6,7 @@
     name: "{{ __backup_store_leftover | basename }}"
     enabled: false
     state: stopped
-  loop: "{{ __backup_store_decided.leftovers | select('match', '.*[.]timer$') | list }}"
+  loop: "{{ __backup_store_planned.leftovers | select('match', '.*[.]timer$') | list }}"
   loop_control:
     loop_var: __backup_store_leftover
 
@@ -14,7 +14,7 @@
   ansible.builtin.file:
     path: "{{ __backup_store_leftover }}"
     state: absent
-  loop: "{{ __backup_store_decided.leftovers }}"
+  loop: "{{ __backup_store_planned.leftovers }}"
   loop_control:
     loop_var: __backup_store_leftover
 

@@ -1,55 +1,61 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A virtual environment cannot be moved, so each is built in its own directory. dsm_store_venv links to the latest working
-# environment.
-- name: Name the new Python environment
-  ansible.builtin.set_fact:
-    __backup_store_new_venv: "{{ __backup_store_venv | normpath }}.built-{{ now(utc=true, fmt='%Y%m%dT%H%M%S.%f') }}"
+# A failover passes __backup_store_host, and delegates these tasks to that host.
+- name: Plan the new Python environment
+  kmsops.fortanix_dsm.environment_plan:
+    is_partial: "{{ __backup_store_is_partial | default(false) }}"
+    store: "{{ __backup_store_host | default(omit) }}"
+  register: __backup_store_environment
 
 - name: Build a new Python environment alongside the current one
   block:
     - name: Copy the Python wheels to the store
       ansible.builtin.copy:
-        src: "{{ __backup_store_wheelhouse }}/"
-        dest: "{{ __backup_store_venv }}.wheels/"
+        src: "{{ __backup_store_environment.wheelhouse }}/"
+        dest: "{{ __backup_store_environment.wheels }}/"
         owner: root
         group: root
         mode: '0644'
         directory_mode: '0755'
-      when: __backup_store_wheelhouse | length > 0
+      when: __backup_store_environment.wheelhouse | length > 0
 
     - name: Copy the requirements files to the store
       ansible.builtin.copy:
         src: "{{ __backup_store_requirements }}"
-        dest: "{{ __backup_store_new_venv }}/"
+        dest: "{{ __backup_store_environment.directory }}/"
         owner: root
         group: root
         mode: '0644'
         directory_mode: '0755'
-      loop: "{{ __backup_store_lists }}"
+      loop: "{{ __backup_store_environment.lists }}"
       loop_control:
         loop_var: __backup_store_requirements
 
     - name: Install the requirements into the virtual environment
       ansible.builtin.pip:
-        requirements: "{{ __backup_store_new_venv }}/{{ __backup_store_requirements | basename }}"
-        virtualenv: "{{ __backup_store_new_venv }}"
+        requirements: "{{ __backup_store_environment.directory }}/{{ __backup_store_requirements | basename }}"
+        virtualenv: "{{ __backup_store_environment.directory }}"
         virtualenv_command: "{{ backup_store_system_python }} -m venv"
-        extra_args: "{{ __backup_store_pip_args }}"
-      loop: "{{ __backup_store_lists }}"
+        extra_args: "{{ __backup_store_environment.pip_arguments }}"
+      loop: "{{ __backup_store_environment.lists }}"
       loop_control:
         loop_var: __backup_store_requirements
 
     - name: Test the new environment and switch to it
       ansible.builtin.command:
-        argv: ["{{ backup_store_system_python }}", '-', "{{ __backup_store_venv | normpath }}", "{{ __backup_store_new_venv }}", "{{ __backup_store_probe }}"]
+        argv:
+          - "{{ backup_store_system_python }}"
+          - '-'
+          - "{{ __backup_store_environment.link }}"
+          - "{{ __backup_store_environment.directory }}"
+          - "{{ __backup_store_environment.probe }}"
         stdin: "{{ lookup('ansible.builtin.file', role_path ~ '/files/switch_venv.py') }}"
       changed_when: true
   rescue:
     - name: Remove the unfinished environment
       ansible.builtin.file:
-        path: "{{ __backup_store_new_venv }}"
+        path: "{{ __backup_store_environment.directory }}"
         state: absent
 
     - name: Fail because the Python environment could not be built
@@ -60,5 +66,5 @@
             remedy: >-
               install the venv module for {{ backup_store_system_python }} on the store, and give the store access to a package index.
               Alternatively, set dsm_store_wheelhouse to a directory on the controller that contains wheels for the store's Python version:
-              pip download --require-hashes --only-binary :all: -d wheels -r {{ __backup_store_list_paths | map('quote') | join(' -r ') }}
+              {{ __backup_store_environment.download_command }}
       no_log: false

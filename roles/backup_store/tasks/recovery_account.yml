@@ -16,7 +16,7 @@
   kmsops.fortanix_dsm.recovery_account:
     state: restricted
     scp: "{{ __backup_store_account.scp }}"
-    store_path: "{{ __backup_store_path }}"
+    store_path: "{{ __backup_store_found.path }}"
     host_names: "{{ __backup_store_account.host_names }}"
     clients: "{{ __backup_store_account.clients }}"
     production: "{{ __backup_store_account.production }}"
@@ -27,7 +27,8 @@
 - name: Show what will be done
   kmsops.fortanix_dsm.show:
     plan: >-
-      {{ inventory_hostname }}: {{ (__backup_store_restricted.steps + backup_store_plan | intersect(['python']) | map('extract', __backup_store_words) | list)
+      {{ inventory_hostname }}: {{ (__backup_store_restricted.steps
+                                    + backup_store_plan | intersect(['python']) | map('extract', __backup_store_planned.descriptions) | list)
                                    | join(', ') | default('the account is already set up, nothing to do', true) }}
     # Outside check mode, later tasks report what was replaced and whether the nodes' scp is accepted.
     warning: >-
@@ -47,7 +48,7 @@
       kmsops.fortanix_dsm.recovery_account:
         state: present
         scp: "{{ __backup_store_account.scp }}"
-        store_path: "{{ __backup_store_path }}"
+        store_path: "{{ __backup_store_found.path }}"
         host_names: "{{ __backup_store_account.host_names }}"
         clients: "{{ __backup_store_account.clients }}"
         production: "{{ __backup_store_account.production }}"
@@ -120,15 +121,15 @@
 
     - name: Deliver a test file as a restored cluster would, then remove it
       kmsops.fortanix_dsm.delivery_trial:
-        store: "{{ __backup_store_path }}"
+        store: "{{ __backup_store_found.path }}"
         cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         scp: "{{ __backup_store_account.scp }}"
         clients: "{{ __backup_store_senders.clients }}"
         ssh_versions: "{{ __backup_store_senders.ssh_versions }}"
-        key_file: "{{ __backup_store_key_file }}"
-        known_hosts: "{{ __backup_store_known_hosts }}"
+        key_file: "{{ __backup_store_found.key_file }}"
+        known_hosts: "{{ __backup_store_found.known_hosts }}"
       vars:
-        ansible_python_interpreter: "{{ __backup_store_python }}"
+        ansible_python_interpreter: "{{ __backup_store_found.python }}"
         __backup_store_senders: "{{ hostvars | kmsops.fortanix_dsm._read_sender_options(__backup_store_standby) }}"
       register: __backup_store_delivery
 

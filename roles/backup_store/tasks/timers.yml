@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Copy this collection to the store
-  when: not (__backup_store_collection.stat.exists | default(false))
+  when: not __backup_store_planned.has_collection
   block:
     - name: Create a temporary file on the controller
       ansible.builtin.tempfile:
@@ -27,7 +27,7 @@
 
     - name: Create the directory for this collection on the store
       ansible.builtin.file:
-        path: "{{ __backup_store_collections }}/ansible_collections/kmsops/fortanix_dsm"
+        path: "{{ __backup_store_planned.timers.collection }}/ansible_collections/kmsops/fortanix_dsm"
         state: directory
         owner: root
         group: root
@@ -36,14 +36,14 @@
     - name: Unpack this collection on the store
       ansible.builtin.unarchive:
         src: "{{ __backup_store_archive.path }}"
-        dest: "{{ __backup_store_collections }}/ansible_collections/kmsops/fortanix_dsm"
+        dest: "{{ __backup_store_planned.timers.collection }}/ansible_collections/kmsops/fortanix_dsm"
         owner: root
         group: root
 
     - name: Mark the copied collection as complete
       ansible.builtin.copy:
-        content: "{{ __backup_store_packed.stdout }}\n"
-        dest: "{{ __backup_store_collections }}/complete"
+        content: "{{ __backup_store_planned.timers.checksum }}\n"
+        dest: "{{ __backup_store_planned.timers.collection }}/complete"
         owner: root
         group: root
         mode: '0644'
@@ -59,31 +59,30 @@
 
 - name: Install the systemd units and the configuration of the timer jobs
   ansible.builtin.copy:
-    content: "{{ __backup_store_timer_file.1 }}"
-    dest: "{{ __backup_store_timer_file.0.path }}"
+    content: "{{ __backup_store_timer_file.text }}"
+    dest: "{{ __backup_store_timer_file.path }}"
     owner: root
     group: root
     mode: '0644'
-  loop: "{{ __backup_store_timer_files | zip(__backup_store_timer_texts) | list }}"
+  loop: "{{ __backup_store_planned.timers.files }}"
   loop_control:
     loop_var: __backup_store_timer_file
-    label: "{{ __backup_store_timer_file.0.path }}"
+    label: "{{ __backup_store_timer_file.path }}"
 
 - name: Enable and start the timers
   ansible.builtin.systemd_service:
-    name: "kmsops-store-{{ __backup_store_timer.job }}{{ __backup_store_suffix }}.timer"
+    name: "{{ __backup_store_timer }}"
     daemon_reload: true
     enabled: true
     state: restarted
-  loop: "{{ __backup_store_allowed_timers }}"
+  loop: "{{ __backup_store_planned.timers.units }}"
   loop_control:
     loop_var: __backup_store_timer
-    label: "kmsops-store-{{ __backup_store_timer.job }}{{ __backup_store_suffix }}"
 
 - name: Find earlier copies of this collection on the store
   ansible.builtin.find:
-    paths: "{{ __backup_store_venv | dirname }}"
-    patterns: "collections-{{ '?' * 16 }}{{ __backup_store_suffix }}"
+    paths: "{{ __backup_store_planned.timers.collection | dirname }}"
+    patterns: "{{ __backup_store_planned.timers.collection_pattern }}"
     file_type: directory
   register: __backup_store_old
 
@@ -92,6 +91,8 @@
   ansible.builtin.file:
     path: "{{ __backup_store_old_collection }}"
     state: absent
-  loop: "{{ (__backup_store_old.files | sort(attribute='mtime') | map(attribute='path') | reject('equalto', __backup_store_collections) | list)[:-1] }}"
+  loop: >-
+    {{ (__backup_store_old.files | sort(attribute='mtime') | map(attribute='path')
+        | reject('equalto', __backup_store_planned.timers.collection) | list)[:-1] }}
   loop_control:
     loop_var: __backup_store_old_collection

@@ -20,24 +20,30 @@
         site_check_role: backup_verify
       when: "'backup_verify' | kmsops.fortanix_dsm._is_called_directly"
 
+    - name: Select the checks
+      kmsops.fortanix_dsm.verification_plan:
+        store: "{{ backup_verify_store }}"
+        cluster_id: "{{ __backup_verify_cluster_id | default(omit) }}"
+        purpose: "{{ __backup_verify_purpose | default('routine') }}"
+      register: __backup_verify_checks
+
     - name: Verify the stored backups
       kmsops.fortanix_dsm.backup_verify:
         store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_verify_store) }}"
-        cluster_id: "{{ __backup_verify_cluster_id | default(omit, true) }}"
-        # Unset options are omitted, so that the module can reject combinations that exclude each other.
-        ids: "{{ __backup_verify_ids | default(omit, true) }}"
-        newest: "{{ 'backup_verify_newest' | kmsops.fortanix_dsm._option | ternary(true, omit) }}"
-        slice: "{{ __backup_verify_slice | default(omit, true) }}"
-        max_age: "{{ ('__backup_verify_max_age' | kmsops.fortanix_dsm._seconds > 0) | ternary(__backup_verify_max_age, omit) }}"
-        cron_schedule: "{{ __backup_verify_cron_schedule | default(omit, true) }}"
+        cluster_id: "{{ __backup_verify_checks.cluster_id | default(omit) }}"
+        ids: "{{ __backup_verify_checks.ids | default(omit) }}"
+        newest: "{{ __backup_verify_checks.newest | default(omit) }}"
+        slice: "{{ __backup_verify_checks.slice | default(omit) }}"
+        max_age: "{{ __backup_verify_checks.max_age | default(omit) }}"
+        cron_schedule: "{{ __backup_verify_checks.cron_schedule | default(omit) }}"
         grace: "{{ 'dsm_backup_grace' | kmsops.fortanix_dsm._setting }}"
-        max_lag: "{{ ('__backup_verify_max_lag' | kmsops.fortanix_dsm._seconds > 0) | ternary(__backup_verify_max_lag, omit) }}"
-        min_ratio: "{{ __backup_verify_min_ratio }}"
-        provenance: "{{ __backup_verify_provenance | default(omit, true) }}"
-        require: "{{ __backup_verify_require }}"
+        max_lag: "{{ __backup_verify_checks.max_lag | default(omit) }}"
+        min_ratio: "{{ __backup_verify_checks.min_ratio }}"
+        provenance: "{{ __backup_verify_checks.provenance | default(omit) }}"
+        require: "{{ __backup_verify_checks.require }}"
         metrics: "{{ 'dsm_store_metrics' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         report_only: "{{ 'backup_verify_report_only' | kmsops.fortanix_dsm._option }}"
-        accept: "{{ __backup_verify_accept }}"
+        accept: "{{ __backup_verify_checks.accept }}"
         run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
       delegate_to: "{{ backup_verify_store }}"
       register: __backup_verify_result

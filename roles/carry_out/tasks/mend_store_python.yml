@@ -9,13 +9,10 @@
     apply:
       delegate_to: "{{ __carry_out_store_host }}"
   vars:
-    __backup_store_venv: "{{ 'dsm_store_venv' | kmsops.fortanix_dsm._setting(__carry_out_store) }}"
-    __backup_store_wheelhouse: >-
-      {{ 'dsm_store_wheelhouse' | kmsops.fortanix_dsm._setting(__carry_out_store)
-         | kmsops.fortanix_dsm._find_controller_files(ansible_inventory_sources | default([], true)) }}
+    __backup_store_host: "{{ __carry_out_store }}"
     backup_store_sources: "{{ __carry_out_sources }}"
     # The next shipping run installs what the timers need.
-    __backup_store_timers: []
+    __backup_store_is_partial: true
 
 - name: Copy the backup with the new environment
   ansible.builtin.import_tasks: push_backup.yml

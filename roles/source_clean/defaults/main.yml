@@ -4,4 +4,4 @@
 source_clean_store: "{{ inventory_hostname }}"
 # Shipping may have read a directory on the store as a local source, without an address.
 source_clean_sources: >-
-  {{ ('deliveries' | kmsops.fortanix_dsm._site + 'known_sources' | kmsops.fortanix_dsm._site | kmsops.fortanix_dsm._select_sources_in_use) | unique }}
+  {{ ('deliveries' | kmsops.fortanix_dsm._site + 'production_sources' | kmsops.fortanix_dsm._site) | unique }}

@@ -93,20 +93,10 @@
             name: kmsops.fortanix_dsm.backup_verify
           vars:
             backup_verify_store: "{{ source_clean_store }}"
-            __backup_verify_cluster_id: "{{ __source_clean_cluster_id }}"
             backup_verify_ids: "{{ __source_clean_going }}"
-            # The inventory's settings for routine verification do not apply here. They could override a failure, or fail for reasons
-            # unrelated to these backups.
+            __backup_verify_purpose: deletion
             backup_verify_newest: false
-            __backup_verify_slice: ''
-            __backup_verify_cron_schedule: ''
-            __backup_verify_max_age: 0
-            __backup_verify_max_lag: 0
-            __backup_verify_min_ratio: 0
-            __backup_verify_provenance: ''
-            __backup_verify_require: []
             backup_verify_report_only: false
-            __backup_verify_accept: []
 
         - name: Fail if a stored copy was not fully verified
           kmsops.fortanix_dsm.refuse:

@@ -5,4 +5,3 @@ witnesses_members: []
 witnesses_one_is_enough: false
 witnesses_timeout: 60
 witnesses_connect_timeout: 5
-witnesses_store: ''

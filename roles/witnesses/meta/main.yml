@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: The kmsops.fortanix_dsm contributors
-  description: (Private) Query the cluster state and read the event log
+  description: (Private) Query the cluster state and select a healthy member
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

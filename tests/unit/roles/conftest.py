@@ -14,6 +14,7 @@ import sys
 
 import pytest
 import yaml
+from ansible import constants
 from local_playbook import ANSIBLE_PLAYBOOK
 
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
@@ -29,7 +30,7 @@ def decide_all(tmp_path):
             {
                 "hosts": "localhost",
                 "gather_facts": False,
-                "vars_files": [str(ROLES / role / "vars" / "main.yml")],
+                "vars_files": [str(path) for path in (ROLES / role).glob("vars/main.yml")],
                 "vars": inputs,
                 # debug is fast, because it does not run a module on the host.
                 "tasks": [{"ansible.builtin.debug": {"msg": f"ANSWER {answer}"}}],
@@ -93,3 +94,9 @@ def play_store(tmp_path):
         return done.stdout + done.stderr
 
     return play
+
+
+@pytest.fixture
+def own_records(tmp_path_factory, monkeypatch):
+    """Keep the records of jobs in a directory of this test."""
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path_factory.mktemp("records")))

@@ -11,10 +11,6 @@ from pathlib import Path
 import pytest
 from many_backups import Filler
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import check_timer_settings
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings.declaration import UsedBy
-
 
 @pytest.mark.slow(reason="Ansible packs and starts real modules")
 def test_the_playbook_shows_its_plan_removes_and_is_quiet_then(tmp_path: Path, play_store: Callable[..., str]) -> None:
@@ -45,13 +41,6 @@ def test_the_playbook_shows_its_plan_removes_and_is_quiet_then(tmp_path: Path, p
     assert sorted(os.listdir(filler.backups)) == filler.ids[2:]
 
 
-def test_timers_get_every_variable_that_their_jobs_use(decide: Callable[..., dict[str, object]]) -> None:
-    inventory = {"dsm_keep": 5, "dsm_max_lag": "2h", "dsm_accept": "LATE"}
-    found = decide("backup_store", inventory, "__backup_store_timer_names", "__backup_store_timer_given")
-    assert found["__backup_store_timer_names"] == variables.list_used_by(UsedBy.TIMERS, UsedBy.PRUNING)
-    assert found["__backup_store_timer_given"] == {"dsm_keep": 5, "dsm_max_lag": "2h"}
-
-
 @pytest.mark.parametrize(
     ("playbook", "name"), [("prune_backups", "dsm_keep_within"), ("clean_sources", "dsm_source_clean_keep")]
 )
@@ -64,11 +53,3 @@ def test_an_undefined_reference_stops_the_deletion(
     assert "VARIABLE_UNREADABLE" in output, output
     assert name in output
     assert "failed=1" in output
-
-
-def test_timers_do_not_get_a_duration_that_they_would_refuse() -> None:
-    given = {"dsm_max_age": "1M", "dsm_backup_grace": "2M", "dsm_keep_history": {"yearly": 1}}
-    wish = {"timers": [{"job": "prune"}], "timer_spread": "5M", "timer_variables": given}
-    named = [reason["message"].split()[0] for reason in check_timer_settings(wish)]
-    assert named == ["dsm_backup_grace", "backup_store_timer_spread"]
-    assert check_timer_settings({**wish, "timers": []}) == []

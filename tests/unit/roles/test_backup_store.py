@@ -14,21 +14,31 @@ import subprocess
 import sys
 import tarfile
 
+import jinja2
 import pytest
 import yaml
+from job_tasks import PlainTask
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.store import (
+    store_inspection,
+    store_plan,
+    store_timers,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.store.drop_box import DropBox
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.store.environment_plan import (
+    EnvironmentOptions,
+    plan_environment,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.store.store_settings import StoreSettings
+
+pytestmark = pytest.mark.usefixtures("own_records")
 ROLE = pathlib.Path(__file__).resolve().parents[3] / "roles" / "backup_store"
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAtest dsm delivers"
 INCLUDES = "# Debian\n\nInclude /etc/ssh/sshd_config.d/*.conf\nUsePAM yes\n"
-DROP = {
-    "__backup_store_drop_user": "dsmdrop",
-    "__backup_store_drop_path": "/srv/dsm-drop",
-    "__backup_store_drop_keys_file": "/etc/ssh/kmsops-drop-box.keys",
-}
-CONFINED = (ROLE / "templates" / "drop_box.conf.j2").read_text(encoding="utf-8")
-CONFINED = CONFINED.replace("{{ ansible_managed | comment }}", "#\n# Ansible managed\n#")
-for name, value in DROP.items():
-    CONFINED = CONFINED.replace("{{ " + name + " }}", value)
+CONFINED = jinja2.Template(
+    (ROLE / "templates" / "drop_box.conf.j2").read_text("utf-8"), keep_trailing_newline=True
+).render(header="#\n# Ansible managed\n#", box=DropBox("dsmdrop", "/srv/dsm-drop"))
+DROP_FILES = {DropBox.rule_file: CONFINED, DropBox.keys_file: KEY + "\n", "/etc/ssh/sshd_config": INCLUDES}
 
 STORE = {
     "dsm_store_path": "/srv/dsm-store",
@@ -59,51 +69,83 @@ STORE = {
 def looked(python=0, **more):
     """Output of look.py for a store that has its directories and its key."""
     key = {"rc": 0, "stdout": "ssh-ed25519 AAAA pull"}
-    return {"stdout": json.dumps({"directories": [], "python": {"rc": python}, "key": key, **more})}
+    return {"directories": [], "python": {"rc": python}, "key": key, "python_version": "3.11", **more}
 
 
-def encoded(*texts):
-    return [{"content": base64.b64encode(text.encode()).decode()} for text in texts]
+def encode(text):
+    return base64.b64encode(text.encode()).decode()
 
 
-def test_the_role_hands_its_plan_what_it_looked_at(decide_all):
+def plan(given, look=None, files=None, stats=None, programs=None):
+    """Return the plan for a host with these files and these outputs of programs, and its Python environment."""
+    printed = {sys.executable: json.dumps(look or looked()), **(programs or {})}
+
+    def answer(module, options):
+        if module == "slurp":
+            return {"content": encode(files[options["src"]])} if options["src"] in (files or {}) else {"failed": True}
+        if module == "stat":
+            return {"stat": (stats or {}).get(pathlib.Path(options["path"]).name, {})}
+        output = printed.get(options["argv"][0], "")
+        return {"rc": 0, "stdout": output, "stdout_lines": output.splitlines()}
+
+    task = PlainTask("backup_store", {**STORE, "backup_store_system_python": sys.executable, **given}, answer)
+    found = store_inspection.inspect_store(task, store_inspection.InspectionOptions())
+    for source in found.values["remote_sources"]:
+        store_inspection.inspect_source(task, store_inspection.SourceOptions(source))
+    planned = store_plan.plan_store(task, store_plan.StorePlanOptions())
+    return {**planned.values, **plan_environment(task, EnvironmentOptions()).values}
+
+
+def test_the_role_hands_its_plan_what_it_looked_at():
     """The first store has all features, and a timer with a new time. The second one does not have its Python yet."""
     landing = {"name": "landing", "address": "192.0.2.50", "user": "dsmbackup", "path": "/b/*"}
-    timer = {"job": "ship", "calendar": "*-*-* *:20:00"}
-    box = [{"exists": True, "mode": "0755", "uid": 0}, {"exists": True, "mode": "0700", "pw_name": "dsmdrop"}]
     pinned = "# Hosts that backups are pulled from. Written by role backup_store.\n192.0.2.50 ssh-ed25519 HOST\n"
-    (lets_in,) = encoded('restrict,command="internal-sftp -R" ssh-ed25519 AAAA pull\n')
-    host_key = {"stdout": f"ssh-ed25519 HOST root@landing\nauthorized:{lets_in['content']}"}
-    whole = {
-        **STORE,
+    lets_in = encode('restrict,command="internal-sftp -R" ssh-ed25519 AAAA pull\n')
+    given = {
         "backup_store_sources": [landing],
         "dsm_drop_user": "dsmdrop",
         "dsm_drop_keys": KEY,
-        "dsm_store_timers": [timer],
-        "__backup_store_host_keys": {"results": [{**host_key, "__backup_store_source": landing}]},
-        "__backup_store_look": looked(known_hosts=encoded(pinned)[0]),
-        "__backup_store_drop_account": {"rc": 0, "stdout": "dsmdrop:x:998:998::/srv/dsm-drop:/usr/sbin/nologin"},
-        "__backup_store_drop_told": {"results": encoded(CONFINED, KEY + "\n", INCLUDES)},
-        "__backup_store_drop_seen": {"results": [{"stat": stat} for stat in box]},
-        "__backup_store_sshd": {"rc": 0},
-        "__backup_store_calendars": {"results": [{"rc": 0}]},
-        "__backup_store_running": {"results": [{"stdout_lines": ["UnitFileState=enabled", "ActiveState=active"]}]},
-        "__backup_store_collection": {"stat": {"exists": True}},
-        "__backup_store_rendered": {"results": [{"ansible_facts": {"__backup_store_timer_text": "[Timer]\n"}}]},
-        "__backup_store_timer_told": {"results": encoded("[Timer]\nOnCalendar=daily\n")},
+        "dsm_store_timers": [{"job": "ship", "calendar": "*-*-* *:20:00"}],
     }
-    little = {**STORE, "__backup_store_look": looked(python=1), "dsm_store_wheelhouse": str(ROLE)}
-    found = [
-        one["__backup_store_decided"] for one in decide_all("backup_store", [whole, little], "__backup_store_decided")
-    ]
+    host = {
+        "look": looked(known_hosts={"content": encode(pinned)}),
+        "stats": {
+            "dsm-drop": {"exists": True, "mode": "0755", "uid": 0},
+            "incoming": {"exists": True, "mode": "0700", "pw_name": "dsmdrop"},
+            "complete": {"exists": True},
+        },
+        "programs": {
+            "sh": f"clock:1\nssh-ed25519 HOST root@landing\nauthorized:{lets_in}",
+            "getent": "dsmdrop:x:998:998::/srv/dsm-drop:/usr/sbin/nologin",
+            "systemctl": "UnitFileState=enabled\nActiveState=active",
+        },
+    }
+    found = [plan(given, files=DROP_FILES, **host), plan({"dsm_store_wheelhouse": str(ROLE)}, looked(python=1))]
     assert [one["steps"] for one in found] == [["timers"], ["python"]]
     assert [[reason["code"] for reason in one["reasons"]] for one in found] == [[], ["WHEELHOUSE_EMPTY"]]
+    installed = {file["path"]: file["text"] for file in found[0]["timers"]["files"]}
+    assert plan(given, files={**DROP_FILES, **installed}, **host)["is_settled"]
+
+
+@pytest.mark.parametrize(
+    ("given", "look", "is_settled"),
+    [
+        ({}, looked(), True),
+        ({}, looked(python=1), False),
+        ({}, looked(python_version="3.8"), False),
+        ({"dsm_bandwidth_limit": 5}, looked(), False),
+        ({"dsm_bucket_credentials": {"s3": {}}}, looked(), False),
+        ({"backup_store_production_nodes": [{"datacenter": "a"}]}, looked(), False),
+    ],
+)
+def test_the_remaining_tasks_are_skipped_only_if_they_have_nothing_to_do(given, look, is_settled):
+    assert plan(given, look)["is_settled"] == is_settled
 
 
 BUCKET = {"bucket": {"type": "s3", "name": "backups"}, "path": "/production/*"}
 
 
-def test_the_sdks_are_installed_only_where_a_bucket_is_or_will_be_read(decide_all):
+def test_the_sdks_are_installed_only_where_a_bucket_is_or_will_be_read():
     stores = [
         {},
         {"backup_store_sources": [BUCKET]},
@@ -111,13 +153,12 @@ def test_the_sdks_are_installed_only_where_a_bucket_is_or_will_be_read(decide_al
         {"dsm_former_sources": [BUCKET]},
         {"dsm_recovery_sources": [BUCKET], "backup_store_second": True},
     ]
-    found = decide_all("backup_store", [{**STORE, **more} for more in stores], "__backup_store_lists")
-    assert ["buckets.txt" in one["__backup_store_lists"] for one in found] == [False, True, True, True, False]
+    assert ["buckets.txt" in plan(more)["lists"] for more in stores] == [False, True, True, True, False]
 
 
-def test_a_store_without_the_sdks_gets_them_once_it_reads_a_bucket(decide_all, tmp_path):
+def test_a_store_without_the_sdks_gets_them_once_it_reads_a_bucket(tmp_path):
     stores = [STORE, {**STORE, "backup_store_sources": [BUCKET]}]
-    probes = [one["__backup_store_probe"] for one in decide_all("backup_store", stores, "__backup_store_probe")]
+    probes = [plan(store)["probe"] for store in stores]
 
     def passes(probe):
         done = subprocess.run([sys.executable, "-c", probe], env={"PYTHONPATH": str(tmp_path)}, check=False)
@@ -165,25 +206,17 @@ def test_sshd_confines_the_account_of_the_drop_box_and_nobody_else(tmp_path):
 JOBS = ("ship", "replicate", "verify", "prune")
 
 
-def rendered(decide_all, **changes):
+def rendered(look=None, **changes):
     """The files for timers that the role renders, by name."""
     timers = [{"job": job, "calendar": f"*-*-* 0{hour}:30:00"} for hour, job in enumerate(JOBS)]
-    inputs = {**STORE, "dsm_store_timers": timers, "__backup_store_packed": {"stdout": "f" * 64}, **changes}
-    units = decide_all("backup_store", [inputs], "__backup_store_timer_files")[0]["__backup_store_timer_files"]
-    tasks = yaml.safe_load((ROLE / "tasks" / "look_at_timers.yml").read_text(encoding="utf-8"))
-    (text,) = (task["ansible.builtin.set_fact"] for task in tasks if task.get("register") == "__backup_store_rendered")
-    answers = decide_all("backup_store", [{**inputs, **text, "__backup_store_unit": unit} for unit in units], *text)
-    return {
-        pathlib.Path(unit["path"]).name: answer[name]
-        for unit, answer in zip(units, answers, strict=False)
-        for name in answer
-    }
+    planned = plan({"dsm_store_timers": timers, **changes}, look)["timers"]
+    same_checksum = (planned["checksum"][:16], "f" * 16)
+    return {pathlib.Path(file["path"]).name: file["text"].replace(*same_checksum) for file in planned["files"]}
 
 
-def test_systemd_understands_the_units_and_they_may_do_little(decide_all, tmp_path):
+def test_systemd_understands_the_units_and_they_may_do_little(tmp_path):
     source = {"name": "landing", "address": "192.0.2.50", "user": "dsmbackup", "path": "/b/*"}
     files = rendered(
-        decide_all,
         backup_store_sources=[source, {"path": "/srv/dsm-drop/incoming/*"}],
         dsm_timer_on_failure="call-somebody.service",
         dsm_keep=7,
@@ -236,8 +269,8 @@ def test_systemd_understands_the_units_and_they_may_do_little(decide_all, tmp_pa
 
 
 @pytest.mark.parametrize(("limit", "gives_up"), [("100Mbit/s", False), (0, True)])
-def test_the_timers_get_the_limit_on_bandwidth_and_wait_for_a_limited_job(decide_all, limit, gives_up):
-    files = rendered(decide_all, dsm_bandwidth_limit=limit)
+def test_the_timers_get_the_limit_on_bandwidth_and_wait_for_a_limited_job(limit, gives_up):
+    files = rendered(dsm_bandwidth_limit=limit)
     assert yaml.safe_load(files["timers.yml"])["dsm_store"]["hosts"]["this-store"]["dsm_bandwidth_limit"] == limit
     options = "--timeout 7200 --conflict-exit-code 75 " if gives_up else ""
     assert f"ExecStart=/usr/bin/flock {options}/var/lib/kmsops-store/lock /" in files["kmsops-store-prune.service"]
@@ -278,41 +311,69 @@ def test_the_copy_of_the_collection_that_a_running_job_may_use_is_kept(decide):
     *older, _previous, _current = paths
     *_others, deletion = yaml.safe_load((ROLE / "tasks" / "timers.yml").read_text(encoding="utf-8"))
     inputs = {
-        **STORE,
-        "__backup_store_packed": {"stdout": "f" * 64},
+        "__backup_store_planned": {"timers": {"collection": f"/opt/kmsops/collections-{'f' * 16}"}},
         "__backup_store_old": {"files": [{"path": path, "mtime": paths.index(path)} for path in sorted(paths)]},
         "deleted": deletion["loop"],
     }
     assert decide("backup_store", inputs, "deleted") == {"deleted": older}
 
 
-def test_a_setting_that_cannot_be_read_stops_the_pruning_timer(decide_all):
-    fact = yaml.safe_load((ROLE / "tasks" / "look_at_timers.yml").read_text())[0]["ansible.builtin.set_fact"]
-    site = {**STORE, **fact, "dsm_store_timers": [{"job": "ship"}, {"job": "prune"}], "dsm_max_copies": False}
-    slips = [{"dsm_keep_history": {"daily": "{{ gone }}"}}, {"dsm_keep": "{{ gone }}"}, {"dsm_max_lag": "{{ gone }}"}]
-    found = [
-        one["__backup_store_pruning"] for one in decide_all("backup_store", [site | slip for slip in slips], *fact)
+def test_the_plan_has_the_checksum_that_packing_prints():
+    argv = [sys.executable, str(ROLE / "files" / "pack.py"), str(ROLE.parents[1])]
+    printed = subprocess.run(argv, capture_output=True, text=True, check=True).stdout.strip()
+    assert plan({"dsm_store_timers": [{"job": "ship", "calendar": "daily"}]})["timers"]["checksum"] == printed
+
+
+@pytest.mark.parametrize(
+    ("slip", "is_stopped"),
+    [
+        ({"dsm_keep_history": {"daily": "{{ gone }}"}}, True),
+        ({"dsm_keep": "{{ gone }}"}, True),
+        ({"dsm_max_lag": "{{ gone }}"}, False),
+    ],
+)
+def test_a_setting_that_cannot_be_read_stops_the_pruning_timer(tmp_path, play_store, slip, is_stopped):
+    """Ansible evaluates the variables here. The job only reads, and this machine stands for the store."""
+    tasks = [
+        {"kmsops.fortanix_dsm.store_plan": {}, "register": "planned"},
+        {"ansible.builtin.debug": {"msg": "UNITS {{ planned.timers.units | length }} {{ planned.pruning_warnings }}"}},
     ]
-    assert [one["is_stopped"] for one in found] == [True, True, False]
-    assert all("refers to gone" in one["warnings"][-1]["message"] for one in found)
+    playbook = tmp_path / "plan.yml"
+    playbook.write_text(yaml.safe_dump([{"hosts": "store1", "gather_facts": False, "tasks": tasks}]), encoding="utf-8")
+    timers = [{"job": job, "calendar": "daily"} for job in ("ship", "prune")]
+    told = play_store(playbook, "--check", **{**STORE, "dsm_store_timers": timers, "dsm_max_copies": False, **slip})
+    assert f"UNITS {1 if is_stopped else 2} " in told and "refers to gone" in told, told
 
 
-def test_a_removed_pruning_option_stops_the_pruning_timer(decide_all):
-    fact = yaml.safe_load((ROLE / "tasks" / "look_at_timers.yml").read_text())[0]["ansible.builtin.set_fact"]
-    site = {**STORE, **fact, "dsm_store_timers": [{"job": "ship"}, {"job": "prune"}]}
+def choose_timers(**given):
+    task = PlainTask("backup_store", {**STORE, "dsm_store_timers": [{"job": "ship"}, {"job": "prune"}], **given})
+    return store_timers.choose_timers(task, StoreSettings(task, is_partial=False))
+
+
+def test_a_removed_pruning_option_stops_the_pruning_timer():
     lines = [{}, {"backup_prune_keep": 9}, {"backup_store_timer_variables": {"backup_prune_keep": 9}}]
-    found = decide_all("backup_store", [site | line for line in lines], *fact)
-    assert [one["__backup_store_pruning"]["is_stopped"] for one in found] == [False, True, True]
+    assert [choose_timers(**line).stops_pruning for line in lines] == [False, True, True]
 
 
-def test_timers_that_are_listed_under_the_removed_option_stay_as_they_are(decide_all):
+def test_timers_get_every_variable_that_their_jobs_use():
+    chosen = choose_timers(dsm_keep=5, dsm_max_lag="2h", dsm_accept="LATE")
+    assert chosen.given == {"dsm_keep": 5, "dsm_max_lag": "2h"}
+
+
+def test_timers_do_not_get_a_duration_that_they_would_refuse():
+    given = {"dsm_max_age": "1M", "dsm_backup_grace": "2M", "dsm_keep_history": {"yearly": 1}}
+    reasons = store_timers.check_timer_durations(store_timers.TimerChoice([{"job": "prune"}], given=given), "5M")
+    assert [reason.message.split()[0] for reason in reasons] == ["dsm_backup_grace", "backup_store_timer_spread"]
+    assert store_timers.check_timer_durations(store_timers.TimerChoice(given=given), "5M") == []
+
+
+def test_timers_that_are_listed_under_the_removed_option_stay_as_they_are():
     """All timers share one inventory. Installing another list would change the pruning timer without checking it."""
-    units = [{"path": f"/etc/systemd/system/kmsops-store-{job}.timer"} for job in ("ship", "prune")]
+    look = looked(units=[{"path": f"/etc/systemd/system/kmsops-store-{job}.timer"} for job in ("ship", "prune")])
     shipping = {"job": "ship", "calendar": "hourly"}
-    site = {**STORE, "__backup_store_look": looked(units=units)}
-    old = {**site, "backup_store_timers": [shipping, {"job": "prune", "calendar": "daily"}]}
-    found = decide_all("backup_store", [site, old, {**old, "dsm_store_timers": [shipping]}], "__backup_store_decided")
-    assert [one["__backup_store_decided"]["steps"] for one in found] == [["no_timers"], [], []]
+    old = {"backup_store_timers": [shipping, {"job": "prune", "calendar": "daily"}]}
+    sites = [{}, old, {**old, "dsm_store_timers": [shipping]}]
+    assert [plan(site, look)["steps"] for site in sites] == [["no_timers"], [], []]
 
 
 def look_at_units(units: pathlib.Path, store: str):
@@ -323,14 +384,14 @@ def look_at_units(units: pathlib.Path, store: str):
     return looked(**{name: found[name] for name in ("units", "unit_suffix", "has_other_units")})
 
 
-def test_two_clusters_on_one_host_keep_their_own_timers(decide_all, tmp_path):
+def test_two_clusters_on_one_host_keep_their_own_timers(tmp_path):
     def describe(name):
         own = {"dsm_store_path": f"/srv/{name}", "dsm_store_metrics": f"/var/lib/node_exporter/{name}.prom"}
-        return {**own, "__backup_store_look": look_at_units(tmp_path, own["dsm_store_path"])}
+        return {**own, "look": look_at_units(tmp_path, own["dsm_store_path"])}
 
     installed = {}
     for name in ("dsm-a", "dsm-b"):
-        installed[name] = rendered(decide_all, **describe(name))
+        installed[name] = rendered(**describe(name))
         for file, text in installed[name].items():
             assert not (tmp_path / file).exists()
             (tmp_path / file).write_text(text, encoding="utf-8")
@@ -340,32 +401,21 @@ def test_two_clusters_on_one_host_keep_their_own_timers(decide_all, tmp_path):
     assert f"collections-{'f' * 16}\n" not in "".join(second.values())
 
     # A cluster that no longer wants timers removes only its own, and leaves Ansible installed.
-    wanted = ("__backup_store_decided", "__backup_store_lists")
-    for name, one in zip(
-        installed, decide_all("backup_store", [STORE | describe(name) for name in installed], *wanted), strict=False
-    ):
+    for name in installed:
+        given = describe(name)
+        planned = plan(given, given["look"])
         units = {file for file in installed[name] if file.startswith("kmsops-store-")}
-        assert {pathlib.Path(path).name for path in one["__backup_store_decided"]["leftovers"]} == units
-        assert "timers.txt" in one["__backup_store_lists"]
+        assert {pathlib.Path(path).name for path in planned["leftovers"]} == units
+        assert "timers.txt" in planned["lists"]
 
-    suffix = json.loads(describe("dsm-b")["__backup_store_look"]["stdout"])["unit_suffix"]
+    suffix = describe("dsm-b")["look"]["unit_suffix"]
     for file in first:
         (tmp_path / file).unlink()
-    assert json.loads(describe("dsm-b")["__backup_store_look"]["stdout"])["unit_suffix"] == suffix
+    assert describe("dsm-b")["look"]["unit_suffix"] == suffix
 
 
-def test_a_second_cluster_neither_replaces_nor_removes_the_drop_box_of_the_first(decide_all):
-    second = {
-        **STORE,
-        "dsm_drop_user": "dsmdrop-b",
-        "dsm_drop_path": "/srv/dsm-drop-b",
-        "__backup_store_look": looked(),
-        "__backup_store_drop_account": {"rc": 2},
-        "__backup_store_drop_told": {"results": encoded(CONFINED, KEY + "\n", INCLUDES)},
-        "__backup_store_drop_seen": {"results": [{}, {}]},
-        "__backup_store_sshd": {"rc": 0},
-    }
-    found = decide_all("backup_store", [second, {**second, "dsm_drop_state": "absent"}], "__backup_store_decided")
-    created, removed = (one["__backup_store_decided"] for one in found)
+def test_a_second_cluster_neither_replaces_nor_removes_the_drop_box_of_the_first():
+    second = {"dsm_drop_user": "dsmdrop-b", "dsm_drop_path": "/srv/dsm-drop-b"}
+    created, removed = (plan({**second, "dsm_drop_state": state}, files=DROP_FILES) for state in ("present", "absent"))
     assert [reason["code"] for reason in created["reasons"]] == ["DROP_USER_TAKEN"]
     assert removed["steps"] == []

@@ -21,6 +21,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
 #: The jobs that show messages or refuse. Their modules still follow the setting.
 SHOWING_JOBS = (
     "backup_outlook",
+    "delivery_check",
+    "delivery_listing",
     "first_answer",
     "heartbeat_check",
     "host_selection",
@@ -34,10 +36,15 @@ SHOWING_JOBS = (
     "rejoin_result",
     "role_selection",
     "setup_report",
+    "shipment_plan",
+    "shipment_result",
     "site_outlook",
     "site_status",
     "status_report",
+    "store_plan",
     "tag_check",
+    "transfer_failure",
+    "transfer_report",
 )
 #: They run on the controller, and write nothing to the system log of a host.
 FOR_PEOPLE = {

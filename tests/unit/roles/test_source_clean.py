@@ -13,7 +13,14 @@ from typing import Any
 
 import pytest
 import yaml
+from job_tasks import PlainTask
 from many_backups import Filler
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.shipping.verification_plan import (
+    VerificationOptions,
+    plan_verification,
+)
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 OLD = 1_700_000_000
@@ -106,9 +113,10 @@ def test_the_nightly_run_decides_nothing_about_what_goes() -> None:
         if "backup_verify_ids" in task.get("vars", {})
     ]
     assert options - set(verification["vars"]) == set()
-    derived = yaml.safe_load((ROLES / "backup_verify" / "vars" / "main.yml").read_text(encoding="utf-8"))
-    # Only the maximum age, which is replaced, reads its default. The IDs come from the option, which is replaced too.
-    assert set(derived) - set(verification["vars"]) == {"__backup_verify_default_age", "__backup_verify_ids"}
+    purpose = verification["vars"]["__backup_verify_purpose"]
+    task = PlainTask("backup_verify", dict.fromkeys(set(variables.BY_NAME) - {"dsm_cluster_id"}, "1"))
+    checks = plan_verification(task, VerificationOptions(cluster_id="", purpose=purpose)).values
+    assert checks == {"min_ratio": 0, "require": [], "accept": []}
     read_directly = re.findall(r"'(dsm_\w+)'", (ROLES / "backup_verify" / "tasks" / "main.yml").read_text("utf-8"))
     assert set(read_directly) == {"dsm_store_path", "dsm_run_id", "dsm_backup_grace", "dsm_store_metrics"}
 

@@ -10,85 +10,76 @@ import re
 import time
 
 import pytest
+from job_tasks import PlainTask
 from many_backups import Filler
 from named_certificates import issue
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.shipping import (
+    delivery_listing,
+    shipment_report,
+    transfer_plan,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.shipping.shipment import (
+    Shipment,
+    write_shipment,
+)
 
 LANDING = {"name": "landing", "address": "192.0.2.50", "user": "dsmbackup", "path": "/b/*"}
 
 
-def test_the_role_that_ships_hands_its_decisions_what_they_need(decide_all):
-    """The source could not compute hashes this time, and the module has refused a backup."""
+@pytest.mark.usefixtures("own_records")
+def test_the_jobs_of_a_shipment_pass_on_what_the_hosts_have_answered():
+    """One source could not compute hashes this time, and the module has refused a backup."""
     new = {"id": "1", "already": False, "published": True, "bytes": 7, "pairs": [{"node": "dr1", "kind": "golden"}]}
     file = {"path": "x", "source_path": "/b/x", "size": 7, "mtime": 1700000000}
-    source = dict(LANDING, port=2201)
     at = "[192.0.2.50]:2201"
-    inputs = {
-        "backup_ship_store": "localhost",
-        "backup_ship_members": ["landing"],
-        "backup_ship_sources": [source, {"path": "/local/*"}],
-        "dsm_store_key_file": "/key",
-        "dsm_store_known_hosts": "/known",
-        "dsm_accept": [],
-        "backup_ship_golden_for": "dr1",
-        "witnesses_member": "dc1-n1",
-        "witnesses_cluster": {"fingerprint": "f", "nodes": [{"name": "dr1"}]},
-        "witnesses_ledger": {"folded": {"joins": {"dr1": {"joined_at": "2026-01-01T00:00:00Z"}}}},
-        "__backup_ship_book": {},
-        "__backup_ship_started": {"snapshot_started": "2026-01-02T00:00:00Z"},
-        "__backup_ship_hashes": {at: {"/b/x": "0" * 64}},
-        "__backup_ship_expected": {
-            "backups": [
-                {**new, "place": at, "source": {"host": "192.0.2.50", "path": "/b/x", "key": "k"}, "files": [file]}
-            ]
-        },
-        "__backup_ship_hashed": {"results": [{"__backup_ship_host": dict(LANDING, address=at), "msg": "no Python"}]},
-        "__backup_ship_result": {"msg": "no room", "details": {"backups": [new], "cluster_id": "c"}},
-    }
-    names = ("whose", "from", "hashing", "report", "alone_reasons")
-    (found,) = decide_all("backup_ship", [inputs], *(f"__backup_ship_{name}" for name in names))
-    whose, options, hashing, report, alone = (found[f"__backup_ship_{name}"] for name in names)
-    assert whose["cluster"] == {
-        "fingerprint": "f",
-        "version": "",
-        "uid": "",
-        "generation": 1,
-        "members": [{"name": "dr1"}],
-        "machines": {},
-    }
-    assert [(one["node"], one["member"]) for one in whose["sealed_for"]] == [("dr1", True)]
-    assert options["options"][0]["hashes"] == {"/b/x": "0" * 64} and options["options"][0]["known_hosts"] == "/known"
-    assert hashing["files"] == {at: [{"path": "/b/x", "size": 7, "mtime": 1700000000}]}
-    assert [one["code"] for one in hashing["reasons"]] == ["NO_SOURCE_HASH"] and hashing["complete"] == ["k"]
-    assert (report["cluster_id"], report["published"], report["golden"]) == ("c", ["1"], ["1"])
-    assert [one["code"] for one in alone] == ["CLUSTER_UNKNOWN"]
+    managed = [{"name": "landing", "address": address} for address in (at, "192.0.2.51")]
+    listed = {**new, "place": at, "source": {"host": "192.0.2.50", "path": "/b/x", "key": "k"}, "files": [file]}
+    shipment = Shipment(
+        store="store",
+        wants_checksums=True,
+        sources=[{"host": "192.0.2.50", "port": 2201}, {"path": "/local/*"}],
+        addresses=[{"address": "192.0.2.50", "port": 2201}, {}],
+        managed=managed,
+        listing={"backups": [listed]},
+        has_waited=True,
+        checksums=[{"source": managed[0], "hashes": {"/b/x": "0" * 64}}, {"source": managed[1], "msg": "no Python"}],
+    )
+    assert shipment.plan_checksums()["files"] == {at: [{"path": "/b/x", "size": 7, "mtime": 1700000000}]}
+    task = PlainTask("backup_ship", {"backup_ship_golden_for": "dr1"})
+    write_shipment(task, shipment)
+    options = transfer_plan.plan_transfer(task, transfer_plan.TransferOptions()).values
+    assert [source.get("hashes") for source in options["sources"]] == [{"/b/x": "0" * 64}, None]
+    assert options["complete"] == ["k"] and [text.split(":")[0] for text in options["unhashed"]] == ["NO_SOURCE_HASH"]
+    failed = {"failed": True, "msg": "no room", "details": {"backups": [new], "cluster_id": "c"}}
+    report = shipment_report.report_transfer(task, shipment_report.TransferOutcome(failed)).values
+    assert (report["verification"]["cluster_id"], report["verification"]["ids"], report["failures"]) == ("c", ["1"], [])
+    without_golden = shipment_report.report_transfer(task, shipment_report.TransferOutcome({"backups": []})).values
+    assert [reason["code"] for reason in without_golden["failures"]] == ["NOT_GOLDEN"]
 
 
-def test_a_look_that_saw_nothing_is_another_one_than_none_at_all(decide_all):
+def test_a_look_that_saw_nothing_is_another_one_than_none_at_all():
     seen = [{"place": "192.0.2.50", "path": "/b/*", "backups": {"/b/x": "0" * 64}}]
     cases = [
-        ({}, {}, []),
-        ({"at_sources": seen}, {"attached": True}, []),
-        ({"at_sources": seen}, {"attached": False}, [seen]),
-        ({"failed": True, "details": {"at_sources": seen}}, {}, [seen]),
-        ({"failed": True, "details": {"at_sources": []}}, {}, [[]]),
-        ({"failed": True, "msg": "broken"}, {}, [[]]),
+        ({}, {}, None),
+        ({"at_sources": seen}, {"attached": True}, None),
+        ({"at_sources": seen}, {"attached": False}, seen),
+        ({"failed": True, "details": {"at_sources": seen}}, {}, seen),
+        ({"failed": True, "details": {"at_sources": []}}, {}, []),
+        ({"failed": True, "msg": "broken"}, {}, []),
         # The discarded backup may have been delivered after the list was made.
-        ({"at_sources": seen}, {"attached": False, "discarded": ["2026-11-22T00:10:00Z"]}, [[]]),
+        ({"at_sources": seen}, {"attached": False, "discarded": ["2026-11-22T00:10:00Z"]}, []),
     ]
-    inputs = [{"__backup_ship_look": look, "__backup_ship_started": started} for look, started, _wanted in cases]
-    found = decide_all("backup_ship", inputs, "__backup_ship_looks_before")
-    assert [one["__backup_ship_looks_before"] for one in found] == [wanted for _look, _started, wanted in cases]
+    for look, started, wanted in cases:
+        shipment = Shipment(found_before=delivery_listing.read_deliveries(look) if look else None)
+        assert delivery_listing.describe_new_backup(shipment, started).get("there_before") == wanted
 
 
-def test_the_transfer_does_not_wait_again_for_what_the_checksums_waited_for(decide_all):
-    inputs = [
-        {"backup_ship_wait": 3600, "dsm_backup_quiet": 60, "__backup_ship_expected": found}
-        for found in ({}, {"backups": []})
-    ]
-    found = decide_all("backup_ship", inputs, "__backup_ship_patience")
-    assert [int(one["__backup_ship_patience"]) for one in found] == [3600, 120]
+@pytest.mark.usefixtures("own_records")
+def test_the_transfer_does_not_wait_again_for_what_the_checksums_waited_for():
+    task = PlainTask("backup_ship", {"backup_ship_wait": 3600, "dsm_backup_quiet": 60})
+    assert [transfer_plan.choose_patience(task, Shipment(has_waited=one)) for one in (False, True)] == [3600, 120]
 
 
 CLEANED = {

@@ -20,13 +20,19 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings
 
 DELETING = {UsedBy.PRUNING, UsedBy.SOURCE_CLEANING}
 FAILOVER_ROLES = ("backup_ship", "backup_verify", "carry_out", "dr_restore", "join_node", "open_service")
+JOBS = "plugins/plugin_utils/_jobs"
+SHIPPING_JOBS = tuple(
+    f"{JOBS}/shipping/{name}.py"
+    for name in ("delivery_listing", "shipment_plan", "shipment_report", "transfer_plan", "verification_plan")
+)
 #: The files or folders in which each operation reads its variables.
 SOURCES = {
     UsedBy.PRUNING: ("roles/backup_prune",),
-    UsedBy.TIMERS: ("roles/backup_ship", "roles/backup_verify", "roles/backup_replicate"),
+    UsedBy.TIMERS: ("roles/backup_ship", "roles/backup_verify", "roles/backup_replicate", *SHIPPING_JOBS),
     UsedBy.SOURCE_CLEANING: ("roles/source_clean",),
     UsedBy.FAILOVER: (
         *(f"roles/{role}" for role in FAILOVER_ROLES),
+        *SHIPPING_JOBS,
         "playbooks/fail_over.yml",
         "plugins/plugin_utils/_action/planner_observations.py",
         "plugins/plugin_utils/_plan/rules/setup_rules.py",
@@ -77,9 +83,12 @@ READ_WITHOUT_DECLARATION = {
         *("dsm_address", "dsm_config_path", "dsm_version_argv"),
     },
 }
-#: Variables that an operation reads outside its sources: in role readiness, in the modules' action plugin, or as
-#: another variable's default.
-READ_INDIRECTLY = {UsedBy.FAILOVER: {"dsm_recovery_kit_days", "dsm_node_api_ca"}, UsedBy.SCHEDULING: {"dsm_backup"}}
+#: Variables that an operation reads outside its sources: in the roles readiness and backup_store, in the modules'
+#: action plugin, or as another variable's default.
+READ_INDIRECTLY = {
+    UsedBy.FAILOVER: {"dsm_store_venv", "dsm_store_wheelhouse", "dsm_recovery_kit_days", "dsm_node_api_ca"},
+    UsedBy.SCHEDULING: {"dsm_backup"},
+}
 #: The playbooks whose entries in tests/support/tables/playbooks.yml must list an operation's variables.
 PLAYBOOKS = {
     UsedBy.PRUNING: ("prune_backups", "list_backups"),

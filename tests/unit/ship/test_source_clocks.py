@@ -4,31 +4,35 @@
 
 from __future__ import annotations
 
-from typing import Any
+from pathlib import Path
 
 import pytest
+from ansible import constants
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import source_clocks
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.shipping import clock_readings
 
 HOUR, NOW = 3600, 1798545600
 LANDING = {"name": "landing", "address": "192.0.2.50"}
 
 
-def measured(*printed: Any) -> dict[str, int]:
-    hosts = source_clocks.list_clock_hosts([LANDING], "store1")
-    return source_clocks.compute_clock_skews(
-        [{"__backup_ship_host": host, "stdout": f"{text}\n"} for host, text in zip(hosts, printed, strict=False)]
-    )
-
-
 @pytest.mark.parametrize(("landing", "skew"), [(100, 0), (104, 0), (108, 0), (208, 100), (40, -60)])
-def test_the_time_that_the_readings_take_is_no_difference(landing: int, skew: int) -> None:
-    assert measured(100, landing, 108) == {"192.0.2.50": skew}
+@pytest.mark.parametrize("seconds_between", [0, 50])
+def test_the_time_that_the_readings_take_is_no_difference(landing: int, skew: int, seconds_between: int) -> None:
+    store = source_clocks.ClockReading(100, began=0, ended=4)
+    source = source_clocks.ClockReading(landing + seconds_between, 4 + seconds_between, 8 + seconds_between)
+    assert source_clocks.compare_clocks(source, store) == skew
 
 
-@pytest.mark.parametrize("printed", [(100, "", 108), (100, "%s", 108), ("", 104, 108), (100, 104, ""), ()])
-def test_a_clock_that_was_not_read_has_no_difference(printed: tuple[Any, ...]) -> None:
-    assert measured(*printed) == {}
+@pytest.mark.parametrize("printed", [("100", ""), ("100", "%s"), ("", "104"), ()])
+def test_a_clock_that_was_not_read_has_no_difference(
+    printed: tuple[str, ...], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
+    for host, text in zip(("store1", "landing"), printed, strict=False):
+        clock_readings.note_clock(host, text, 0)
+    assert clock_readings.compute_clock_skews("store1", [LANDING]) == {}
+    assert clock_readings.list_clocks_to_read("store1", [LANDING]) == ["store1", "landing"]
 
 
 #: In hours: the time of a file, how far the clock is ahead and was at the last shipment, and at least and at most then

@@ -27,7 +27,8 @@ def keyed(host, port, place, files):
 
 
 def sources(*given, hosts=("landing",), hashes=None, skews=None):
-    return ship_plan.select_cluster_sources(given, hosts, LOGIN, hashes or {}, skews or {})
+    found = ship_plan.select_cluster_sources(given, hosts, LOGIN)
+    return {**found, "options": ship_plan.add_measurements(found["options"], hashes or {}, skews or {})}
 
 
 def hashes(look, *given, answers=()):
@@ -148,7 +149,7 @@ def test_two_hosts_behind_one_address_have_clocks_hashes_and_deliveries_of_their
         keyed("192.0.2.50", 2202, "/b/2", summed),
     ]
     at = ["[192.0.2.50]:2201", "[192.0.2.50]:2202"]
-    answers = [{"__backup_ship_host": {"address": one, "name": "landing"}, "hashes": {"/b/x": one}} for one in at]
+    answers = [{"source": {"address": one, "name": "landing"}, "hashes": {"/b/x": one}} for one in at]
     found = sources(*given, skews={at[0]: -30, at[1]: 5}, hashes={at[0]: {"/b/x": "0" * 64}})
     assert [one.get("clock_skew") for one in found["options"]] == [-30, 5, None, None]
     assert [one["host"] for one in found["options"]] == ["192.0.2.50"] * 4
@@ -201,7 +202,7 @@ def test_what_is_new_is_hashed_at_the_path_that_it_has_there():
     assert [hashes(look, *given)["complete"] for look in looks] == [keys, keys, []]
 
 
-HASHED = {"__backup_ship_host": LANDING, "hashes": {"/b/x": "0" * 64}}
+HASHED = {"source": LANDING, "hashes": {"/b/x": "0" * 64}}
 GONE = {"path": "/b/y", "code": "GONE", "message": "/b/y no longer exists"}
 LOOK = {"backups": [expected("/b/backup_7.tar.gz", [ONE])]}
 #: list of backups at the sources, response of a managed source, expected message
@@ -210,11 +211,11 @@ UNHASHED = {
     "one file was not": (LOOK, {**HASHED, "unhashed": [GONE]}, "skipped 1 of 2 files (the first is GONE, /b/y no"),
     "it does not respond": (
         LOOK,
-        {"__backup_ship_host": LANDING, "unreachable": True, "msg": "No route to host.\nmore"},
+        {"source": LANDING, "unreachable": True, "msg": "No route to host.\nmore"},
         "is unreachable (No route to host.).",
     ),
-    "the module failed": (LOOK, {"__backup_ship_host": LANDING, "msg": "no Python"}, "any files (no Python)"),
-    "it failed without a word": (LOOK, {"__backup_ship_host": LANDING}, "any files (no reason was given)"),
+    "the module failed": (LOOK, {"source": LANDING, "msg": "no Python"}, "any files (no Python)"),
+    "it failed without a word": (LOOK, {"source": LANDING}, "any files (no reason was given)"),
     "there was nothing to hash": ({"backups": []}, None, ""),
     "the look was refused": ({"msg": "GROWING"}, None, "was not queried, because the sources could not be listed"),
     "it was refused for another": ({"msg": "EMPTY", "details": LOOK}, {**HASHED, "unhashed": []}, ""),
@@ -295,7 +296,7 @@ def test_what_a_former_production_delivers_is_left_where_it_is():
     old, new = {"address": "192.0.2.50", "path": "/drop/*"}, {"path": "/srv/drop/*"}
 
     def found(*given):
-        told = ship_plan.select_cluster_sources(given, (), {}, {}, {}, folded)
+        told = ship_plan.select_cluster_sources(given, (), {}, folded)
         return [one["path"] for one in told["options"]], [one["code"] for one in told["reasons"]]
 
     # The new production may deliver its first backup to the same place.

@@ -53,7 +53,8 @@ def test_the_setup_tries_what_the_store_needs(
     runpy.run_path(str(LOOK))
     seen = json.loads(capsys.readouterr().out)
     assert seen["file_system"].get("operation") == operation
-    assert [one.code for one in store_setup._check_file_system(seen)] == ["STORE_FILE_SYSTEM"] * bool(operation)
+    state = store_setup.StoreState(file_system=seen["file_system"])
+    assert [one.code for one in store_setup._check_file_system(state)] == ["STORE_FILE_SYSTEM"] * bool(operation)
     assert list(tmp_path.iterdir()) == []
 
 
@@ -100,6 +101,8 @@ def test_a_second_store_gets_a_checksum_file_that_it_has_missed(filled: Filler, 
 
 def test_a_timer_that_never_comes_is_refused() -> None:
     timers = [{"job": "verify", "calendar": "*-02-30"}]
-    wish = {"timers": timers, "second": False, "leave_timers": True, "sources": []}
-    (reason,) = store_setup._check_timers(wish, {"calendars": [{"rc": 0, "stdout": "  Next elapse: never"}]}, [])
+    wish = store_setup.StoreWish(timers=timers, leave_timers=True)
+    (reason,) = store_setup._check_timers(
+        wish, store_setup.StoreState(calendars=[{"rc": 0, "stdout": "  Next elapse: never"}]), []
+    )
     assert "never occur" in reason.message

@@ -20,6 +20,9 @@ from ....module_utils._cluster.quorum import ENOUGH
 from ..._common import host_access
 from ..._plan.observe.host_reports import Result
 
+#: The default of ``preflight_ansible_minimum``
+_OLDEST_ANSIBLE = "2.16"
+
 
 def check_preconditions(options: Result, host: str, python: Result, config: Result) -> dict[str, t.Any]:
     """Return all ``reasons`` to refuse the run, and any ``warnings``. The calling role's reasons come last.
@@ -37,6 +40,12 @@ def check_preconditions(options: Result, host: str, python: Result, config: Resu
     others = [*(check for check in given["checks"] if check["refuse"]), *given["reasons"]]
     warnings = [f"{warning}." for warning in _list_site_warnings(given, host)]
     return {"reasons": [*(reason.as_dict() for reason in found), *others], "warnings": warnings}
+
+
+def is_python_suitable(version: str, minimum: str, ansible: str) -> bool:
+    """Return whether :func:`check_preconditions` would accept these versions of Python and ansible-core."""
+    given = {"ansible_version": ansible, "ansible_minimum": _OLDEST_ANSIBLE, "python_minimum": minimum, "python": ""}
+    return not any(_check_software(given, "", {"rc": 0, "stdout": version}))
 
 
 def _check_software(given: Result, host: str, python: Result) -> t.Iterator[Problem]:

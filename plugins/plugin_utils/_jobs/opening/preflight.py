@@ -51,8 +51,7 @@ def _examine_file(task: JobTask, path: str, was_surveyed: bool) -> Result:
     surveyed = run_state.read_record(HostFindings, task.host).files if was_surveyed else {}
     if path in surveyed:
         return {"stat": {"exists": surveyed[path]["exists"], "roth": surveyed[path]["is_open"]}}
-    arguments = {"path": path, "get_checksum": False, "get_attributes": False, "get_mime": False}
-    result = task.execute_module("ansible.legacy.stat", arguments, task.is_preview)
+    result = task.examine_file(path)
     if result.get("failed"):
         raise DsmError(f"{path} cannot be examined: {result.get('msg')}", "NOT_READ", "Check its path and permissions.")
     return result

@@ -4,7 +4,7 @@
 # Supplies the site's state and next step to the summary. Nothing here can fail a run.
 - name: Query the site again
   ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
-  loop: "{{ __carry_out_looks | default(['observe/ask_hosts', 'observe/ask_api', 'observe/ask_store']) }}"
+  loop: [observe/ask_hosts, observe/ask_api, observe/ask_store]
   loop_control:
     loop_var: __carry_out_part
   vars:

@@ -13,10 +13,6 @@
     backup_verify_store: "{{ __carry_out_store }}"
     __backup_verify_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     backup_verify_ids: ["{{ __carry_out_step.backup_id }}"]
-    __backup_verify_slice: ''
-    __backup_verify_cron_schedule: ''
-    __backup_verify_max_age: 0
-    __backup_verify_max_lag: 0
-    __backup_verify_require: []
+    __backup_verify_purpose: restore
     # The next plan skips a damaged backup.
     backup_verify_report_only: true

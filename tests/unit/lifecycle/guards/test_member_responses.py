@@ -23,7 +23,7 @@ def answer(host="dc1-n1", *nodes, fingerprint="f", state="full", health=None, ri
         "ring_known": ring_known,
         "nodes": [{**full, **node} for node in nodes],
     }
-    return {"membership": "member", "__witnesses_member": host, "cluster": cluster, **more}
+    return {"membership": "member", "inventory_host": host, "cluster": cluster, **more}
 
 
 MOVING = {
@@ -51,13 +51,13 @@ BRIDGED = ["172.17.0.1", "192.0.2.5"]
 def test_the_first_member_with_a_quorum_speaks_and_the_others_say_why_they_do_not():
     fifth = {"name": "e", "addresses": [BRIDGED[1]]}
     results = [
-        {"__witnesses_member": "a", "unreachable": True, "msg": "no route\nto host"},
-        {"__witnesses_member": "b", "membership": "none"},
+        {"inventory_host": "a", "unreachable": True, "msg": "no route\nto host"},
+        {"inventory_host": "b", "membership": "none"},
         answer("c", state="read_only"),
         answer("d", health={"quorum": {"status": None, "failure": "tls"}}),
         {**answer("e", fifth, health={"quorum": {"status": 204}}, state="down"), "host": {"addresses": BRIDGED}},
         answer("f"),
-        {"__witnesses_member": "g", "failed": True, "msg": TOO_OLD},
+        {"inventory_host": "g", "failed": True, "msg": TOO_OLD},
     ]
     found = member_responses.summarise_member_responses(results)
     assert (found["member"], found["address"]) == ("e", "192.0.2.5")

@@ -1,0 +1,30 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: delivery_check
+short_description: (Private) Explain why no delivery host was queried
+version_added: 0.9.0
+description:
+  - Warns if the inventory does not specify where production delivers its backups.
+  - Always runs on the controller.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Explain why no delivery host was queried
+  kmsops.fortanix_dsm.delivery_check:
+"""
+
+RETURN = r"""
+messages:
+  description: The messages for the summary.
+  returned: success
+  type: list
+"""

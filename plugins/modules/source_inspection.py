@@ -1,0 +1,34 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: source_inspection
+short_description: (Private) Inspect a source of a backup store
+version_added: 0.9.0
+description:
+  - Records the host's SSH host keys and whether it lets the store in, and reads its clock.
+  - Runs on the controller, and may run modules that only read on the task's host.
+options:
+  source:
+    description: The source on this host.
+    type: dict
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Inspect a source of a backup store
+  kmsops.fortanix_dsm.source_inspection:
+"""
+
+RETURN = r"""
+messages:
+  description: The messages for the summary.
+  returned: success
+  type: list
+"""

@@ -1,0 +1,42 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: transfer_report
+short_description: (Private) Judge the outcome of a transfer
+version_added: 0.9.0
+description:
+  - Returns the backups to verify, and warns about those that were stored without their checksums.
+  - Always runs on the controller.
+options:
+  transfer:
+    description: The result of M(kmsops.fortanix_dsm.backup_ship).
+    type: dict
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Judge the outcome of a transfer
+  kmsops.fortanix_dsm.transfer_report:
+"""
+
+RETURN = r"""
+verification:
+  description: Options of M(kmsops.fortanix_dsm.backup_verify).
+  returned: success
+  type: dict
+requested:
+  description: The backup that the shipment has started.
+  returned: success
+  type: str
+is_unfinished:
+  description: Whether the shipment must fail or take another backup.
+  returned: success
+  type: bool
+"""

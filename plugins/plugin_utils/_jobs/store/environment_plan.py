@@ -1,0 +1,46 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection. It can change at any time.
+"""Collects the arguments with which the tasks build a store's Python environment."""
+
+from __future__ import annotations
+
+import posixpath
+import shlex
+from dataclasses import dataclass
+from datetime import datetime, timezone
+
+from ..._action.job_action import JobResult
+from ..._action.job_task import JobTask
+from ..._settings import run_state
+from .store_inspection import StoreInspection
+from .store_settings import StoreSettings
+
+
+@dataclass(frozen=True)
+class EnvironmentOptions:
+    is_partial: bool = False
+    store: str = ""
+
+
+def plan_environment(task: JobTask, options: EnvironmentOptions) -> JobResult:
+    """An environment cannot be moved, so each has its own directory. The configured path links to the latest one."""
+    store = StoreSettings(task, options.is_partial, options.store)
+    lists = store.list_requirements(run_state.read_record(StoreInspection, task.host).look)
+    link = posixpath.normpath(store.venv)
+    wheels = f"{store.venv}.wheels"
+    offline = f"--no-index --find-links={wheels}" if store.wheelhouse else ""
+    paths = " -r ".join(shlex.quote(store.locate_role_file(name)) for name in lists)
+    return JobResult(
+        {
+            "link": link,
+            "directory": f"{link}.built-{datetime.now(timezone.utc):%Y%m%dT%H%M%S.%f}",
+            "wheelhouse": store.wheelhouse,
+            "wheels": wheels,
+            "lists": lists,
+            "pip_arguments": f"--require-hashes --only-binary=:all: {offline}",
+            "probe": store.build_probe(),
+            "download_command": f"pip download --require-hashes --only-binary :all: -d wheels -r {paths}",
+        }
+    )
