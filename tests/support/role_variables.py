@@ -23,6 +23,7 @@ _READ_IN_JOBS = {
     "backup_store": ("store/*.py",),
     "backup_verify": ("shipping/verification_plan.py",),
     "cluster_status": ("status/node_status.py", "observation/node_probes.py"),
+    "discover": ("discovery/host_discovery.py", "discovery/host_keys.py", "discovery/site_commands.py"),
     "readiness": ("readiness/readiness_*.py", "observation/store_state.py"),
     "witnesses": ("observation/member_search.py",),
 }

@@ -11,18 +11,19 @@
   vars: {__dsm_node_options: true}
 
 - name: Find out where DSM delivers its backups
-  ansible.builtin.set_fact:
-    __dsm_delivery_paths: "{{ (hostvars | kmsops.fortanix_dsm._build_appliance_report(ansible_play_hosts_all)).delivery_paths }}"
+  kmsops.fortanix_dsm.appliance_report:
+    hosts: "{{ ansible_play_hosts_all }}"
   run_once: true
+  register: __dsm_appliance_report
 
 - name: List the deliveries
   kmsops.fortanix_dsm.appliance_info:
-    deliveries: "{{ __dsm_delivery_paths }}"
+    deliveries: "{{ __dsm_appliance_report.delivery_paths }}"
     store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
   failed_when: false
   when:
-    - __dsm_delivery_paths | length > 0
+    - __dsm_appliance_report.delivery_paths | length > 0
     - not __dsm_appliance_read.answers.installed | default(true)
   register: __dsm_deliveries_read
   vars: {__dsm_node_options: true}

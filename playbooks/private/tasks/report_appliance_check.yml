@@ -6,8 +6,9 @@
   run_once: true
   block:
     - name: Compare the findings with the assumptions
-      ansible.builtin.set_fact:
-        __dsm_appliance_report: "{{ hostvars | kmsops.fortanix_dsm._build_appliance_report(ansible_play_hosts_all) }}"
+      kmsops.fortanix_dsm.appliance_report:
+        hosts: "{{ ansible_play_hosts_all }}"
+      register: __dsm_appliance_report
 
     - name: Fail if no appliance has responded
       kmsops.fortanix_dsm.refuse:

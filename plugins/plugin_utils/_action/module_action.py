@@ -19,7 +19,6 @@ REUSE = "__dsm_reuse_seconds"
 SKIP_SILENT = "__dsm_skip_if_silent"
 WAITS_FOR_SITE = "__dsm_waits_for_site"
 PROBES_ISOLATION = "__dsm_probes_isolation"
-PROBES_FOR_STATUS = "__dsm_probes_for_status"
 LISTS_FOR_PLANS = "__dsm_lists_for_plans"
 NEW_LOGIN = "__dsm_new_login"
 TAKES_READ_BACK = "__dsm_takes_read_back"
@@ -62,7 +61,6 @@ def _read_call_options(task: RunningTask) -> CallOptions:
         skips_if_silent=bool(task.read_variable(SKIP_SILENT)),
         waits_for_site=bool(task.read_variable(WAITS_FOR_SITE)),
         probes_isolation=bool(task.read_variable(PROBES_ISOLATION)),
-        probes_for_status=bool(task.read_variable(PROBES_FOR_STATUS)),
         lists_for_plans=bool(task.read_variable(LISTS_FOR_PLANS)),
         new_login=bool(task.read_variable(NEW_LOGIN)),
         takes_read_back=bool(task.read_variable(TAKES_READ_BACK)),

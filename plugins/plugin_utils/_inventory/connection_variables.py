@@ -36,18 +36,8 @@ def describe_missing_forks(hosts: t.Mapping[str, Result]) -> list[str]:
     return [f"To query all hosts in parallel, set forks = {proposed} in the [defaults] section of ansible.cfg."]
 
 
-def propose_connection_variables(host: str, known: Result) -> dict[str, t.Any]:
-    """Return the connection variables to add for a host. Inconclusive tests add nothing.
-
-    :param known: the host's variables, including the results of ``try_connections.yml``
-    """
-    python = _find_host_result(known.get("__discover_pythons"), host)
-    interpreter = python["stdout"].strip() if python.get("rc") == 0 else ""
-    return propose_from_tests(known, interpreter, _find_host_result(known.get("__discover_pipelining"), host))
-
-
 def propose_from_tests(known: t.Container[str], interpreter: str, pipelined: Result) -> dict[str, t.Any]:
-    """Return the connection variables that a host lacks.
+    """Return the connection variables that a host lacks. Inconclusive tests add nothing.
 
     :param known: the names of the host's variables
     :param pipelined: the result of ``id -u`` with pipelining
@@ -97,8 +87,3 @@ def describe_slow_hosts(settings: t.Mapping[str, t.Sequence[str]]) -> list[str]:
     """
     lacking = group_by_key((line, host) for host, lines in settings.items() for line in lines)
     return [f"For a faster failover, set this for {', '.join(names)}: {line}" for line, names in lacking.items()]
-
-
-def _find_host_result(loop: Result | None, host: str) -> Result:
-    results = (loop or {}).get("results") or ()
-    return next((result for result in results if result["__discover_tried"] == host), {})

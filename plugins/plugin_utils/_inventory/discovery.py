@@ -26,6 +26,7 @@ from .._common import host_access
 from .._common.summary_fields import SummaryFields
 from . import safe_settings
 from .checks.setup_check import explain_unreachable_host, merge_host_reasons
+from .host_answers import HostAnswers
 
 Result = t.Mapping[str, t.Any]
 #: For each group its hosts with their variables
@@ -74,13 +75,6 @@ _SCHEDULE = ("cron_schedule", "backup_mode", "exclude_auditlog")
 #: The account and the directory on the store that the guide proposes for the backups of a restored cluster
 _RECOVERY_USER, _RECOVERY_PATH = "dsmbackup", "/home/dsmbackup/recovery"
 _RECOVERY_VARIABLES = ("dsm_recovery_backup", "dsm_recovery_sources")
-#: The results that role ``discover`` registers for each host, and what they tell
-_QUESTIONS = {
-    "__discover_cluster": "its cluster",
-    "__discover_dsm": "whether DSM is installed",
-    "__discover_tls": "the API certificate",
-    "__discover_config": "config.yaml",
-}
 _NO_ROUTE = "the controller cannot reach the nodes' API"
 _EXIT_CODE_OF_TIMEOUT = 124
 _BUCKET_LINES = (
@@ -485,11 +479,15 @@ def list_appliance_todos(appliance: t.Sequence[str]) -> list[str]:
     return steps
 
 
-def describe_unanswered(host: str, known: Result) -> list[str]:
-    """Return a message listing the queries that timed out on a reachable host. ``known`` holds its variables."""
-    if (known.get("__dsm_appliance_read") or {}).get("unreachable"):
-        return []
-    subjects = [subject for name, subject in _QUESTIONS.items() if _is_unanswered(known.get(name) or {})]
+def describe_unanswered(host: str, answers: HostAnswers) -> list[str]:
+    """Return a message listing the queries that timed out on a reachable host."""
+    results = {
+        "its cluster": answers.cluster,
+        "whether DSM is installed": answers.dsm,
+        "the API certificate": answers.tls,
+        "config.yaml": answers.config,
+    }
+    subjects = [subject for subject, result in results.items() if _is_unanswered(result)]
     if not subjects:
         return []
     return [

@@ -19,11 +19,12 @@ from ...module_utils._base.settings.variables import BY_NAME
 from ...module_utils._cluster.event_log import EventLog
 from ...module_utils._ship import recovery_places
 from .._common import unreadable_variables
-from .._settings import derived_variables, host_variables, value_checks, value_origins
+from .._settings import derived_variables, host_variables, run_state, value_checks, value_origins
 from .._status.production_hosts import find_production_hosts
 from .._status.second_cluster import find_second_cluster
 from . import backup_destinations, connection_variables, discovery, home_destination, inventory_file, safe_settings
 from .checks import setup_check, target_checks
+from .host_answers import HostAnswers
 from .host_selection import list_own_hosts
 
 #: Connection variables. If all hosts have the same value, ``discover`` writes it only once.
@@ -80,10 +81,9 @@ def plan_inventory_files(
         return {"reasons": [reason.as_dict() for reason in reasons], "others": [], "files": [], "fields": {}}
 
     unnamed = discovery.list_unlisted_member_addresses(seen, groups["dsm_nodes"], successor)
-    attempts = host_variables.read_variables(hostvars[hosts[0]], ("__discover_pythons", "__discover_pipelining"))
     for result in others:
         address = str(result["__discover_other"])
-        proposed = connection_variables.propose_connection_variables(address, {**common, **attempts})
+        proposed = _propose_connection_variables(address, common)
         seen.append(discovery.DiscoveredHost(address, address, cluster=result, given=proposed))
     found = discovery.build_inventory(seen, groups, successor)
     connection = {**common, "ansible_become": True}
@@ -124,7 +124,9 @@ def plan_inventory_files(
     to_do += discovery.list_api_host_todos(found)
     to_do += gaps
     for name in hosts:
-        to_do += discovery.describe_unanswered(name, hostvars[name])
+        is_unreachable = (hostvars[name].get("__dsm_appliance_read") or {}).get("unreachable")
+        if not is_unreachable:
+            to_do += discovery.describe_unanswered(name, run_state.read_record(HostAnswers, name))
     summary = discovery.format_next_steps(texts, directory, successor, host, to_do)
     if failback and successor:
         texts, summary = home_destination.follow_failback(texts, summary, failback)
@@ -251,24 +253,29 @@ def _read_connection_variable(known: t.Mapping[str, t.Any], name: str) -> t.Any:
     return (known.get("__discover_connection") or {}).get(name) if value in (None, "") else value
 
 
+def _propose_connection_variables(host: str, known: t.Container[str]) -> dict[str, t.Any]:
+    answers = run_state.read_record(HostAnswers, host)
+    return connection_variables.propose_from_tests(known, answers.interpreter, answers.pipelined)
+
+
 def _read_discovered_host(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> discovery.DiscoveredHost:
-    """Return the results that the ``discover`` role registered for a host."""
+    """Return a host's variables and its answers to the ``discover`` role."""
     given = {
         "dsm_datacenter": known.get("dsm_datacenter"),
         **{name: _read_connection_variable(known, name) for name in names},
     }
-    given.update(connection_variables.propose_connection_variables(host, known))
-    search_for_dsm = known.get("__discover_dsm") or {}
+    given.update(_propose_connection_variables(host, known))
+    answers = run_state.read_record(HostAnswers, host)
     return discovery.DiscoveredHost(
         host,
         str(known.get("ansible_host") or host),
         [group for group in known.get("group_names") or () if group != "ungrouped"],
-        known.get("__discover_cluster") or {},
-        known.get("__discover_config") or {},
-        str((known.get("__discover_tls") or {}).get("stdout") or ""),
-        search_for_dsm["rc"] == 0 if "rc" in search_for_dsm else None,
+        answers.cluster,
+        answers.config,
+        str(answers.tls.get("stdout") or ""),
+        answers.dsm["rc"] == 0 if "rc" in answers.dsm else None,
         {name: value for name, value in given.items() if value not in (None, "")},
-        known.get("__discover_route") or {},
+        answers.route,
     )
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import base64
 import os
 import typing as t
+from dataclasses import dataclass
 
 from ...module_utils._base import names, reasons
 from ...module_utils._base.filesystem.text_encoding import decode_text
@@ -49,29 +50,34 @@ def _read_ssh_route(host: str, hostvars: Hostvars, usual_port: t.Any = "") -> _S
     return _SshRoute(str(address), str(port).strip(), given)
 
 
+@dataclass(frozen=True)
+class HostKeys:
+    """The contents of a host's public SSH host key files, as this run has last read them."""
+
+    text: str = ""
+
+
 def build_known_hosts_file(
     hostvars: Hostvars,
     hosts: t.Iterable[str],
-    others: t.Iterable[Variables],
+    answers: t.Mapping[str, HostKeys],
     existing: Variables,
     path: str,
     accept: t.Any,
 ) -> dict[str, t.Any]:
     """Return the host key file's ``text``, whether it ``differs``, and the warnings (``told``).
 
-    :param hosts: the play's hosts, which have registered their keys
-    :param others: the results of the same command on other hosts
+    :param hosts: the play's hosts
+    :param answers: the keys of these and of other hosts
     :param existing: the ``slurp`` result for the existing file
     """
     ports = {host: (hostvars[host].get("__discover_connection") or {}).get("ansible_port") for host in hosts}
     usual_ports = {str(port or "") for port in ports.values()}
     usual_port = usual_ports.pop() if len(usual_ports) == 1 else ""
-    answers = {host: hostvars[host].get("__discover_host_keys") or {} for host in ports}
-    answers.update({str(result["__discover_other"]): result for result in others})
     shown = []
     for host, answer in answers.items():
         port = ports.get(host) if host in hostvars else usual_port
-        keys = host_keys.parse_public_keys(str(answer.get("stdout") or ""))
+        keys = host_keys.parse_public_keys(answer.text)
         shown.append(host_keys.ReportedHostKeys(host, _read_ssh_route(host, hostvars, port).pattern, keys))
     data = base64.b64decode(existing.get("content") or "")
     found = team_host_keys.update_known_hosts(decode_text(data), shown, reasons.parse_accepted_codes(accept), path)

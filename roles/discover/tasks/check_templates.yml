@@ -11,39 +11,19 @@
         role: discover
       no_log: false
 
-    - name: Check the programs that run on this host
-      ansible.builtin.command:
-        argv: [sh, -c, command -v -- "$1", sh, "{{ __discover_program }}"]
-        stdin: ''
-      changed_when: false
-      failed_when: false
-      check_mode: false
-      loop: "{{ __discover_commands.here }}"
-      loop_control:
-        loop_var: __discover_program
-      register: __discover_local
-
     - name: Check the programs that isolate nodes and redirect clients
-      ansible.builtin.command:
-        argv: [sh, -c, command -v -- "$1", sh, "{{ __discover_program }}"]
-        stdin: ''
+      kmsops.fortanix_dsm.command_search:
       delegate_to: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}"
       become: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
       vars: {ansible_become: null}
       run_once: true
-      changed_when: false
-      failed_when: false
-      check_mode: false
-      loop: "{{ __discover_commands.controller }}"
-      loop_control:
-        loop_var: __discover_program
-      register: __discover_controller
 
-    - name: Show the commands that only later steps need
-      kmsops.fortanix_dsm.show:
-        warning: "{{ __discover_commands.for_later }}"
+    - name: Check the programs that run on this host, and the placeholders
+      kmsops.fortanix_dsm.command_check:
+        production: "{{ discover_production_hosts }}"
+        articles: "{{ discover_articles }}"
       no_log: false
-      when: __discover_commands.for_later | length > 0
+      register: __discover_commands
 
     - name: Fail if a command is invalid
       kmsops.fortanix_dsm.refuse:

@@ -31,79 +31,23 @@
     __dsm_node_options: true
 
 - name: Compare the findings with the assumptions
-  ansible.builtin.set_fact:
-    __discover_appliance: "{{ hostvars | kmsops.fortanix_dsm._build_appliance_report(__discover_hosts) }}"
+  kmsops.fortanix_dsm.appliance_report:
+    hosts: "{{ __discover_hosts }}"
   run_once: true
+  register: __discover_appliance
 
-- name: Read the cluster state
-  kmsops.fortanix_dsm.cluster_info:
-    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
+- name: Read the cluster state, the API certificate and the backup configuration
+  kmsops.fortanix_dsm.host_discovery:
     appliance: "{{ __discover_appliance.settings }}"
-    ca_path: "{{ ('dsm_node_api_ca' | kmsops.fortanix_dsm._setting | length > 0) | ternary('dsm_node_api_ca' | kmsops.fortanix_dsm._setting, omit) }}"
-    api_host: "{{ ('dsm_service_name' | kmsops.fortanix_dsm._setting | length > 0) | ternary('dsm_service_name' | kmsops.fortanix_dsm._setting, omit) }}"
-    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
-  ignore_unreachable: true
-  any_errors_fatal: false
-  vars:
-    __dsm_skip_if_silent: true
-  failed_when: false
-  register: __discover_cluster
-
-- name: Check whether DSM is installed
-  ansible.builtin.command:
-    argv: [sh, -c, command -v sdkms-cluster]
-    stdin: ''
-  changed_when: false
-  failed_when: false
-  check_mode: false
-  ignore_unreachable: true
-  any_errors_fatal: false
-  register: __discover_dsm
-
-- name: Read the DSM API certificate and find its CA
-  kmsops.fortanix_dsm.lenient_command:
-    argv: [sh, -c, "{{ __discover_tls_script }}", sh, "{{ __discover_cluster.host.addresses | first }}", "{{ __discover_port }}"]
-    stdin: ''
-  changed_when: false
-  failed_when: false
-  check_mode: false
-  ignore_unreachable: true
-  any_errors_fatal: false
-  when: __discover_cluster.host.addresses | default([]) | length > 0
-  register: __discover_tls
+    config_path: "{{ __discover_appliance.config_path }}"
+  register: __discover_host
 
 - name: Check that the controller can reach the API, which may be behind a jump host
-  kmsops.fortanix_dsm.health_info:
-    endpoints:
-      - name: "{{ inventory_hostname }}"
-        address: "{{ __discover_cluster.host.addresses | first }}"
-        port: "{{ __discover_port }}"
-    timeout: 5
+  kmsops.fortanix_dsm.route_probe:
+    appliance: "{{ __discover_appliance.settings }}"
   delegate_to: localhost
   become: false
-  vars:
-    ansible_become: false
-    __dsm_probes_for_status: true
-  failed_when: false
-  when:
-    - "'BEGIN CERTIFICATE' in __discover_tls.stdout | default('')"
-    - __discover_cluster.membership == 'member'
-    - "'dsm_api_host' | kmsops.fortanix_dsm._setting == 'localhost'"
-  register: __discover_route
-
-- name: Read the backup configuration
-  kmsops.fortanix_dsm.backup_config:
-    path: "{{ __discover_config_path }}"
-    apply: false
-    accept: [AUDIT_LOG_LOST, PASSWORD_EXPOSED]
-  check_mode: true
-  changed_when: false
-  failed_when: false
-  diff: false
-  ignore_unreachable: true
-  any_errors_fatal: false
-  register: __discover_config
-  vars: {__dsm_node_options: true}
+  vars: {ansible_become: false}
 
 - name: Read the cluster state on members that are not in the inventory
   kmsops.fortanix_dsm.cluster_info:
@@ -131,7 +75,7 @@
   ansible.builtin.include_tasks: try_connections.yml
   vars:
     __discover_responding: >-
-      {{ __discover_hosts | map('extract', hostvars) | selectattr('__discover_dsm.rc', 'defined')
+      {{ __discover_hosts | map('extract', hostvars) | selectattr('__discover_host.runs_programs', 'defined') | selectattr('__discover_host.runs_programs')
          | map(attribute='inventory_hostname') | list | kmsops.fortanix_dsm._from_host
          + __discover_others.results | default([]) | selectattr('membership', 'defined') | map(attribute='__discover_other') | list }}
 
@@ -174,12 +118,14 @@
   when: __discover_found.reasons | length > 0
 
 # Saved so that the values are not recomputed for every host.
-- name: Record the inventory's location, the required forks and the unlisted members
+- name: Record the inventory's location, the required forks and the hosts outside the play
   ansible.builtin.set_fact:
     __discover_written:
       directory: "{{ __discover_found.directory | default('') }}"
       forks: "{{ __discover_found.forks | default(0) }}"
-      others: "{{ __discover_others.results | default([]) | map(attribute='__discover_other') | list }}"
+      others: >-
+        {{ (__discover_others.results | default([]) | map(attribute='__discover_other') | list + __discover_more_hosts | default([]))
+           | difference(__discover_hosts + ['localhost']) | sort }}
   run_once: true
 
 - name: Create the inventory directories

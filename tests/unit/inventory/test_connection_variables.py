@@ -19,13 +19,6 @@ AS_ROOT = {"rc": 0, "stdout": "0"}
 REQUIRETTY = {"rc": 1, "msg": "MODULE FAILURE", "module_stderr": "sudo: sorry, you must have a tty to run sudo\n"}
 
 
-def variables_after(pipelined: dict[str, Any]) -> dict[str, Any]:
-    return {
-        "__discover_pythons": {"results": [{"__discover_tried": "dr1", "rc": 0, "stdout": "/usr/bin/python3"}]},
-        "__discover_pipelining": {"results": [{"__discover_tried": "dr1", **pipelined}]},
-    }
-
-
 @pytest.mark.parametrize(
     ("pipelined", "expected"),
     [
@@ -36,21 +29,16 @@ def variables_after(pipelined: dict[str, Any]) -> dict[str, Any]:
     ],
 )
 def test_only_a_clear_answer_is_written(pipelined: dict[str, Any], expected: dict[str, bool]) -> None:
-    assert connection_variables.propose_connection_variables("dr1", variables_after(pipelined)) == {
+    assert connection_variables.propose_from_tests({}, "/usr/bin/python3", pipelined) == {
         PYTHON: "/usr/bin/python3",
         **expected,
     }
-    assert connection_variables.propose_connection_variables("dr2", variables_after(pipelined)) == {}
+    assert connection_variables.propose_from_tests({}, "", {}) == {}
 
 
 @pytest.mark.parametrize("name", [PIPELINING, "ansible_ssh_pipelining"])
 def test_the_choice_of_the_user_stays(name: str) -> None:
-    assert (
-        connection_variables.propose_connection_variables(
-            "dr1", {**variables_after(AS_ROOT), name: False, PYTHON: "auto"}
-        )
-        == {}
-    )
+    assert connection_variables.propose_from_tests({name: False, PYTHON: "auto"}, "/usr/bin/python3", AS_ROOT) == {}
 
 
 def test_an_existing_inventory_is_told_only_what_would_help() -> None:

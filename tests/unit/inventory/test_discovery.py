@@ -184,9 +184,7 @@ def test_a_host_that_has_not_said_whether_it_has_dsm_gets_no_group() -> None:
     busy = DiscoveredHost("dr1", "dr1", cluster=result("dr1", "203.0.113.11"), dsm=None)
     store = DiscoveredHost("store1", "store1", cluster=result("store1", "203.0.113.50"))
     assert "dr1" in discovery.build_inventory([MEMBER, busy, store], GROUPS).leftover
-    (line,) = discovery.describe_unanswered(
-        "dr1", {"__discover_dsm": {"unreachable": True}, "__discover_tls": {"rc": 124}}
-    )
+    (line,) = discovery.describe_unanswered("dr1", discovery.HostAnswers(dsm={"unreachable": True}, tls={"rc": 124}))
     assert "whether DSM is installed, the API certificate" in line
 
 

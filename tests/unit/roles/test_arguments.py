@@ -11,6 +11,9 @@ from typing import Any
 
 import pytest
 import yaml
+from job_tasks import PlainTask
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.discovery import site_commands
 
 ROLES = sorted((Path(__file__).resolve().parents[3] / "roles").iterdir())
 #: roles that do not accept this for all of their lists yet
@@ -53,16 +56,19 @@ def test_one_string_is_a_list_of_one(decide_all: Callable[..., list[dict[str, An
     assert read == [["/keys/first.pem"], ["/keys/first.pem"], ["/a", "/b"], [], [], []]
 
 
-def test_a_host_whose_name_is_in_another_one_is_not_that_one(decide: Callable[..., dict[str, Any]]) -> None:
-    """The play runs on ``localhost``. A step with its command as one string counts as one command."""
+@pytest.mark.usefixtures("own_records")
+def test_a_host_whose_name_is_in_another_one_is_not_that_one() -> None:
+    """The play runs on ``store``. A step with its command as one string counts as one command."""
     steps = [{"argv": "/opt/site/restore"}, {"argv": ["/opt/site/check", "{archive}"]}]
-    given = {"discover_production_hosts": "localhost2", "dsm_restore_steps": steps}
-    found = decide("discover", given, "__discover_here", "__discover_production_hosts")
-    assert found == {"__discover_here": "dr", "__discover_production_hosts": ["localhost2"]}
-    given.update(
-        discover_articles="https://support.example/",
-        dsm_open_service_steps=[],
-        **{f"dsm_{name}_argv": "/opt/site/run" for name in ("apply_config", "backup_now", "isolate", "unisolate")},
-    )
-    found = decide("discover", given, "__discover_commands")["__discover_commands"]
-    assert (found["here"], found["controller"]) == (["/opt/site/restore", "/opt/site/check"], ["/opt/site/run"])
+    commands = {f"dsm_{name}_argv": "/opt/site/run" for name in ("apply_config", "backup_now", "isolate", "unisolate")}
+    searched = []
+
+    def search(_module: str, options: dict[str, Any]) -> dict[str, Any]:
+        searched.append(options["argv"][-1])
+        return {"rc": 0}
+
+    task = PlainTask("discover", {"dsm_restore_steps": steps, **commands}, search)
+    task.definition.args = {"production": "store2"}
+    site_commands.search_control_programs(task)
+    site_commands.check_commands(task, task.read_options(site_commands.CommandOptions))
+    assert searched == ["/opt/site/run", "/opt/site/restore", "/opt/site/check"]

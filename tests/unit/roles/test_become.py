@@ -38,7 +38,7 @@ WITHOUT_CONNECTION = {
 #: Words in ``delegate_to`` for hosts on which the collection needs root. Any other host may be the controller.
 MANAGED = (
     *("store", "member", "watcher", "source", "outsider", "_node", "step.host", "firewall.host", "inventory_hostname"),
-    *("__backup_ship_host", "__discover_other", "__discover_tried", "__readiness_host", "__recovery_kit_host"),
+    *("__backup_ship_host", "__discover_other", "__readiness_host", "__recovery_kit_host"),
 )
 READY_FILES = ("/haproxy.yml", "/nsupdate.yml", "/route53.yml")
 

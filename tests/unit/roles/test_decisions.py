@@ -6,7 +6,11 @@ from __future__ import annotations
 
 import pathlib
 
+import pytest
+from job_tasks import PlainTask
+
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory.checks.preflight import check_preconditions
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.discovery import site_commands
 
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
@@ -149,20 +153,20 @@ def test_preflight_warns_where_one_disaster_takes_everything():
     assert "store is in oor" in warnings[1]
 
 
-def test_templates_that_cannot_run_are_all_named(decide):
+@pytest.mark.usefixtures("own_records")
+def test_templates_that_cannot_run_are_all_named():
     inputs = {
-        "discover_articles": "https://support.example/",
-        "discover_production_hosts": ["localhost"],
         "dsm_restore_steps": [{"name": "a", "argv": ["/bin/a", "{archive}", "{typo}"]}],
         "dsm_apply_config_argv": [],
         "dsm_backup_now_argv": ["/bin/b"],
         "dsm_isolate_argv": ["/bin/c"],
         "dsm_unisolate_argv": ["/bin/c"],
         "dsm_open_service_steps": [{"name": "d", "argv": ["/bin/d"]}],
-        "__discover_local": {"results": [{"__discover_program": "/bin/b", "rc": 127}]},
-        "__discover_controller": {"results": [{"__discover_program": "/bin/c", "rc": 0}]},
     }
-    reasons = decide("discover", inputs, "__discover_commands")["__discover_commands"]["reasons"]
+    task = PlainTask("discover", inputs, lambda _module, options: {"rc": 127 * (options["argv"][-1] == "/bin/b")})
+    site_commands.search_control_programs(task)
+    checked = site_commands.check_commands(task, site_commands.CommandOptions(["store"], "https://support.example/"))
+    reasons = [*(one.as_dict() for one in checked.messages[0].fields.warning), *checked.values["blocking"]]
     assert [(one["code"], one["message"].split()[0].rstrip(":")) for one in reasons] == [
         ("TEMPLATE_MISSING", "dsm_apply_config_argv"),
         ("BINARY_MISSING", "dsm_backup_now_argv"),

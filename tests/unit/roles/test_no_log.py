@@ -21,6 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
 #: The jobs that show messages or refuse. Their modules still follow the setting.
 SHOWING_JOBS = (
     "backup_outlook",
+    "command_check",
     "delivery_check",
     "delivery_listing",
     "first_answer",
@@ -28,6 +29,7 @@ SHOWING_JOBS = (
     "host_selection",
     "inventory_check",
     "job_host_keys",
+    "known_hosts_plan",
     "option_check",
     "preflight_check",
     "production_check",

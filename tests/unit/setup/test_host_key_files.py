@@ -14,9 +14,9 @@ SAVED = "\r\n".join([*LINES, ""])
 
 
 def update(text: str, host: str, key: str) -> dict[str, Any]:
-    hostvars = {host: {"__discover_host_keys": {"stdout": f"ssh-ed25519 {key}"}}}
+    answers = {host: host_key_files.HostKeys(f"ssh-ed25519 {key}")}
     existing = {"content": base64.b64encode(text.encode())}
-    return host_key_files.build_known_hosts_file(hostvars, [host], [], existing, "known_hosts", [])
+    return host_key_files.build_known_hosts_file({host: {}}, [host], answers, existing, "known_hosts", [])
 
 
 def test_a_new_host_is_added_to_the_other_lines() -> None:

@@ -1,0 +1,30 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: command_search
+short_description: (Private) Look for the programs that isolate nodes and redirect clients
+version_added: 0.9.0
+description:
+  - Records which of these programs the host has.
+  - Runs on the controller, and may run modules that only read on the task's host.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Look for the programs that isolate nodes and redirect clients
+  kmsops.fortanix_dsm.command_search:
+"""
+
+RETURN = r"""
+messages:
+  description: The messages for the summary.
+  returned: success
+  type: list
+"""

@@ -1,0 +1,30 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: host_key_query
+short_description: (Private) Read a host's SSH host keys
+version_added: 0.9.0
+description:
+  - Records the host's public keys for an inventory or a recovery kit.
+  - Runs on the controller, and may run modules that only read on the task's host.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Read a host's SSH host keys
+  kmsops.fortanix_dsm.host_key_query:
+"""
+
+RETURN = r"""
+messages:
+  description: The messages for the summary.
+  returned: success
+  type: list
+"""

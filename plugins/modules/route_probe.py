@@ -1,0 +1,34 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: route_probe
+short_description: (Private) Check that the controller can reach a member's API
+version_added: 0.9.0
+description:
+  - Records whether the API of the play's host can be reached without a jump host.
+  - Runs on the controller, and may run modules that only read on the task's host.
+options:
+  appliance:
+    description: The appliance settings that the hosts have shown.
+    type: dict
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Check that the controller can reach a member's API
+  kmsops.fortanix_dsm.route_probe:
+"""
+
+RETURN = r"""
+messages:
+  description: The messages for the summary.
+  returned: success
+  type: list
+"""
