@@ -121,11 +121,6 @@ def build_cleanup_summary(sources: Iterable[Data], store: str, results: Sequence
     }
 
 
-def select_cleanup_outcomes(results: Iterable[Data]) -> list[Data]:
-    """Return the results of a loop over ``source_clean`` without their arguments and diffs, which list every file."""
-    return [{name: result.get(name) for name in ("removed", "stays", "batches")} for result in results]
-
-
 def _format_kept_deliveries(deliveries: Iterable[Data]) -> Iterator[str]:
     """Yield lines explaining why deliveries are kept. Large groups with the same reasons share a line."""
     explained = (("; ".join(reason["message"] for reason in one["reasons"]), one["name"]) for one in deliveries)

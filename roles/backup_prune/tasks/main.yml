@@ -21,28 +21,19 @@
       when: "'backup_prune' | kmsops.fortanix_dsm._is_called_directly"
 
     - name: Stop if a mistake in the settings would delete too many backups
-      kmsops.fortanix_dsm.refuse:
-        reasons: "{{ query('ansible.builtin.varnames', '^(?!__)') | kmsops.fortanix_dsm._check_retention_variables }}"
+      kmsops.fortanix_dsm.retention_check:
+        operation: pruning
       no_log: false
+      register: __backup_prune_checked
 
-    # A timer's inventory contains no nodes.
     - name: Read production's DSM version, which timer jobs cannot record
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.witnesses
         rolespec_validate: false
-      when:
-        - "'nodes' | kmsops.fortanix_dsm._site | length > 0"
-        - __dsm_event_log.folded | default({}) | kmsops.fortanix_dsm._has_unknown_releases
+      when: __backup_prune_checked.lacks_versions
       vars:
         witnesses_members: "{{ 'nodes' | kmsops.fortanix_dsm._site }}"
         witnesses_one_is_enough: true
-      register: __backup_prune_queried
-
-    - name: Stop if a retention setting cannot be read
-      kmsops.fortanix_dsm.refuse:
-        reasons: >-
-          {{ 'pruning' | kmsops.fortanix_dsm._list_settings_stopping_deletion | kmsops.fortanix_dsm._check_settings }}
-      no_log: false
 
     - name: Delete backups that have expired under the retention policy
       kmsops.fortanix_dsm.backup_prune:
@@ -63,7 +54,7 @@
         rotated_at: "{{ __backup_prune_rotated_at }}"
         if_locked: queue
         hold_large_expiry: true
-        production: "{{ {} if __backup_prune_queried is skipped else witnesses_cluster }}"
+        production: "{{ witnesses_cluster if __backup_prune_checked.lacks_versions else {} }}"
         accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
         run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
       delegate_to: "{{ backup_prune_store }}"

@@ -21,6 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._redirect impo
 #: The jobs that show messages or refuse. Their modules still follow the setting.
 SHOWING_JOBS = (
     "backup_outlook",
+    "cleaning_proof",
     "command_check",
     "delivery_check",
     "delivery_listing",
@@ -36,6 +37,7 @@ SHOWING_JOBS = (
     "readiness_input",
     "readiness_result",
     "rejoin_result",
+    "retention_check",
     "role_selection",
     "setup_report",
     "shipment_plan",

@@ -15,6 +15,7 @@ from many_backups import Filler
 from named_certificates import issue
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.deletion import source_cleaning
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.shipping import (
     delivery_listing,
     shipment_report,
@@ -103,20 +104,41 @@ NOT_CLEANED = {
 }
 
 
-def test_nothing_goes_at_a_source_unless_it_was_allowed_and_only_below_its_directory(decide_all):
-    inputs = [{**CLEANED, **changes} for changes, _codes in NOT_CLEANED.values()]
-    answers = decide_all("source_clean", inputs, "__source_clean_checks", "__source_clean_planning")
-    codes = [[one["code"] for one in answer["__source_clean_checks"] if one["refuse"]] for answer in answers]
-    assert dict(zip(NOT_CLEANED, codes, strict=False)) == {
-        name: codes for name, (_changes, codes) in NOT_CLEANED.items()
-    }
-    assert answers[0]["__source_clean_planning"]["places"] == [
+@pytest.mark.usefixtures("own_records")
+def test_nothing_goes_at_a_source_unless_it_was_allowed_and_only_below_its_directory():
+    def plan(given):
+        options = source_cleaning.CleaningOptions(given["source_clean_sources"], "store")
+        return source_cleaning.plan_cleaning(PlainTask("source_clean", given), options).values
+
+    for name, (changes, codes) in NOT_CLEANED.items():
+        assert [reason["code"] for reason in plan({**CLEANED, **changes})["reasons"]] == codes, name
+    assert plan(CLEANED)["places"] == [
         {"name": "landing", "host": "192.0.2.50", "root": "/b"},
         {"name": "store", "host": "", "root": "/local"},
     ]
     judged = [{"removed": [], "stays": [{"name": "/b/x", "reasons": [{"message": "it is 5 s old"}]}]}]
-    told = decide_all("source_clean", [{**CLEANED, "__source_clean_planned": judged}], "__source_clean_plan")
-    assert told[0]["__source_clean_plan"] == ["nothing to delete", "kept: /b/x (it is 5 s old)"]
+    told = source_cleaning.note_outcome(PlainTask("source_clean", CLEANED), source_cleaning.OutcomeOptions(judged))
+    assert told.values["plan"] == ["nothing to delete", "kept: /b/x (it is 5 s old)"]
+
+
+@pytest.mark.usefixtures("own_records")
+@pytest.mark.parametrize(
+    ("verdicts", "batches"),
+    [
+        ([("1", "ok", False), ("2", "ok", False)], [["1"]]),
+        ([("1", "ok", True)], None),
+        ([("1", "failed", False)], None),
+        ([], None),
+    ],
+)
+def test_only_a_matching_delivery_with_a_fully_verified_copy_goes(verdicts, batches):
+    task = PlainTask("source_clean", CLEANED)
+    source_cleaning.note_outcome(
+        task, source_cleaning.OutcomeOptions([{"batches": [["1", "2"], ["3"]]}, {"removed": ["1"]}])
+    )
+    given = [dict(zip(("id", "verdict", "partial"), one, strict=True)) for one in verdicts]
+    proof = source_cleaning.require_proof(task, source_cleaning.ProofOptions(given))
+    assert (proof.values.get("batches"), bool(proof.refusals)) == (batches, batches is None)
 
 
 def sha256(text):

@@ -29,7 +29,7 @@ SHIPPING_JOBS = tuple(
 SOURCES = {
     UsedBy.PRUNING: ("roles/backup_prune",),
     UsedBy.TIMERS: ("roles/backup_ship", "roles/backup_verify", "roles/backup_replicate", *SHIPPING_JOBS),
-    UsedBy.SOURCE_CLEANING: ("roles/source_clean",),
+    UsedBy.SOURCE_CLEANING: ("roles/source_clean", f"{JOBS}/deletion/source_cleaning.py"),
     UsedBy.FAILOVER: (
         *(f"roles/{role}" for role in FAILOVER_ROLES),
         *SHIPPING_JOBS,
@@ -236,7 +236,7 @@ def test_a_role_documents_the_variables_behind_its_options(role: str) -> None:
 
 @pytest.mark.parametrize("user", sorted(DELETING, key=str))
 def test_each_variable_of_a_deletion_has_a_role_option(user: UsedBy) -> None:
-    (role,) = SOURCES[user]
+    role = SOURCES[user][0]
     documented = set(re.findall(r"dsm_\w+", (ROOT / role / "meta/argument_specs.yml").read_text("utf-8")))
 
     assert sorted(set(variables.list_used_by(user)) - documented) == [], (

@@ -79,7 +79,7 @@ def test_a_value_that_does_not_fit_is_refused_by_name_and_not_quoted(variable):
 @pytest.mark.parametrize("value", [[{"daily": 14}], 14, True])
 def test_a_history_that_is_no_dictionary_is_refused_by_name(value):
     (reason,) = check_retention_variables({"dsm_keep_history": value}, ["dsm_keep_history"])
-    assert reason["code"] == "VARIABLE_TYPE" and reason["message"].startswith("dsm_keep_history")
+    assert reason.code == "VARIABLE_TYPE" and reason.message.startswith("dsm_keep_history")
 
 
 def test_no_name_and_a_false_switch_accept_nothing(monkeypatch):
