@@ -19,11 +19,13 @@ CARRY_OUT = ROLES / "carry_out"
 JOBS = ROLES.parent / "plugins/plugin_utils/_jobs"
 #: The roles whose own jobs read settings, and the files of these jobs
 _READ_IN_JOBS = {
+    "backup_parts": ("upkeep/escrow_inspection.py",),
     "backup_ship": ("shipping/shipment_*.py", "shipping/delivery_listing.py", "shipping/transfer_plan.py"),
     "backup_store": ("store/*.py",),
     "backup_verify": ("shipping/verification_plan.py",),
     "cluster_status": ("status/node_status.py", "observation/node_probes.py"),
     "discover": ("discovery/host_discovery.py", "discovery/host_keys.py", "discovery/site_commands.py"),
+    "quorum_watch": ("upkeep/watcher_plan.py",),
     "readiness": ("readiness/readiness_*.py", "observation/store_state.py"),
     "witnesses": ("observation/member_search.py",),
 }

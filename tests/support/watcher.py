@@ -11,8 +11,9 @@ import sys
 from pathlib import Path
 from typing import Any
 
-import yaml
 from dsm_api import HOST, Site
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.upkeep.watcher_plan import FILES
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -22,13 +23,12 @@ class Watcher:
 
     def __init__(self, api: Site, directory: Path, **config: Any) -> None:
         self.directory = directory
-        variables = yaml.safe_load((ROOT / "roles/quorum_watch/vars/main.yml").read_text(encoding="utf-8"))
-        for name in variables["__quorum_watch_files"]:
+        for name in FILES:
             target = directory / "program" / "kmsops_watch" / name
             target.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / "plugins" / "module_utils" / name, target)
         self.config: dict[str, Any] = {
-            **dict.fromkeys(variables["__quorum_watch_config"], ""),
+            **dict.fromkeys(("replaced", "notify_argv", "notify_on", "metrics"), ""),
             "endpoints": [{"name": "n1", "address": "127.0.0.1", "port": api.port}],
             "host": HOST,
             "ca_path": api.ca_path,

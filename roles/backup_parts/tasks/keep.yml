@@ -23,9 +23,8 @@
 - name: Add the encrypted file to the backups in the store
   kmsops.fortanix_dsm.backup_part:
     store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_parts_store) }}"
-    # A bundle belongs to the cluster generation that it comes from, or to the newest one if no member was queried.
-    cluster_id: "{{ (__backup_parts_asked | bool or __backup_parts_cluster_id | length == 0) | ternary(omit, __backup_parts_cluster_id) }}"
-    fingerprint: "{{ (__backup_parts_asked | bool) | ternary(witnesses_cluster.fingerprint | default(omit), omit) }}"
+    cluster_id: "{{ __backup_parts_planned.cluster_id | default(omit) }}"
+    fingerprint: "{{ __backup_parts_planned.fingerprint | default(omit) }}"
     part: "{{ __backup_parts_part }}"
     src: "{{ backup_parts_directory }}/{{ __backup_parts_part }}.stored"
     if_locked: queue

@@ -20,58 +20,51 @@
         site_check_role: backup_parts
       when: "'backup_parts' | kmsops.fortanix_dsm._is_called_directly"
 
-    - name: Read the recipients' certificates on the controller
-      ansible.builtin.set_fact:
-        __backup_parts_given: "{{ lookup('ansible.builtin.file', __backup_parts_path, errors='ignore', rstrip=false) | default('', true) }}"
-      loop: "{{ __backup_parts_recipients }}"
-      loop_control:
-        loop_var: __backup_parts_path
-      no_log: true
-      register: __backup_parts_read
+    - name: Gather the cluster state from the members
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.witnesses
+        rolespec_validate: false
+      vars:
+        witnesses_members: "{{ backup_parts_members }}"
+        witnesses_one_is_enough: true
+      when: "'dsm_escrow_recipients' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_item_list | length > 0"
 
-    # The file may contain unencrypted secrets by mistake.
-    - name: Read the certificates and the secrets bundle on the controller
-      ansible.builtin.set_fact:
-        __backup_parts_encrypted: {}
-        __backup_parts_texts: >-
-          {{ dict(__backup_parts_recipients
-                  | zip(__backup_parts_read.results | map(attribute='ansible_facts.__backup_parts_given'))) }}
-        __backup_parts_secrets_text: >-
-          {{ lookup('ansible.builtin.file', __backup_parts_secrets_bundle, errors='ignore', rstrip=false) | default('', true)
-             if __backup_parts_secrets_wanted | bool else '' }}
+    - name: Read the certificates and the secrets bundle, and check config.yaml on a member
+      kmsops.fortanix_dsm.escrow_inspection:
+        members: "{{ backup_parts_members }}"
+        member: "{{ witnesses_member | default(omit) }}"
+        fingerprint: "{{ witnesses_cluster.fingerprint | default(omit) }}"
+        store: "{{ backup_parts_store }}"
+        directory: "{{ backup_parts_directory }}"
+      delegate_to: "{{ witnesses_member | default(inventory_hostname, true) }}"
       no_log: true
-
-    - name: Check config.yaml and its encrypted copy on a member
-      ansible.builtin.include_tasks:
-        file: look.yml
-      when: __backup_parts_config_wanted | bool
+      register: __backup_parts_planned
 
     - name: Run the preflight checks
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.preflight
         rolespec_validate: false
       vars:
-        preflight_checks: "{{ __backup_parts_checks }}"
+        preflight_reasons: "{{ __backup_parts_planned.reasons }}"
 
     - name: Show the plan
       kmsops.fortanix_dsm.show:
-        plan: "Store {{ __backup_parts_plan | join(' and ') }} on {{ backup_parts_store }}."
+        plan: "Store {{ __backup_parts_planned.parts }} on {{ backup_parts_store }}."
       no_log: false
 
     - name: Encrypt config.yaml on the member
       ansible.builtin.include_tasks:
         file: encrypt.yml
       when:
-        - __backup_parts_config_wanted | bool
-        - not (__backup_parts_current | bool)
+        - __backup_parts_planned.needs_encryption
         - not __dsm_call.is_preview
 
     - name: Fetch the encrypted config.yaml from the member
       ansible.builtin.slurp:
         src: "{{ backup_parts_directory }}/config.cms"
-      delegate_to: "{{ __backup_parts_member | default(inventory_hostname, true) }}"
+      delegate_to: "{{ __backup_parts_planned.member | default(inventory_hostname, true) }}"
       when:
-        - __backup_parts_config_wanted | bool
+        - __backup_parts_planned.has_config
         - not __dsm_call.is_preview
       register: __backup_parts_encrypted
 
@@ -88,13 +81,13 @@
         file: keep.yml
       vars:
         __backup_parts_part: secrets
-        __backup_parts_text: "{{ __backup_parts_secrets_text }}"
+        __backup_parts_text: "{{ __backup_parts_planned.bundle }}"
       when:
-        - __backup_parts_secrets_wanted | bool
+        - __backup_parts_planned.bundle | length > 0
         - not __dsm_call.is_preview
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        result: "{{ backup_parts_store }} holds {{ __backup_parts_plan | join(' and ') }}."
+        result: "{{ backup_parts_store }} holds {{ __backup_parts_planned.parts }}."
       no_log: false
       when: not __dsm_call.is_preview

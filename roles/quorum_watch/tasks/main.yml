@@ -20,37 +20,26 @@
         site_check_role: quorum_watch
       when: "'quorum_watch' | kmsops.fortanix_dsm._is_called_directly"
 
-    - name: Fail if there are no nodes to watch
-      kmsops.fortanix_dsm.refuse:
-        reasons:
-          - code: GROUP_EMPTY
-            message: there are no nodes to watch
-            remedy: add the cluster members to the group dsm_nodes and set dsm_address for each
-      no_log: false
-      when:
-        - __quorum_watch_state == 'present'
-        - quorum_watch_endpoints | length == 0
-
     - name: Fail if the quorum watcher cannot work as configured
-      kmsops.fortanix_dsm.refuse:
-        reasons: "{{ __quorum_watch_reasons }}"
+      kmsops.fortanix_dsm.watcher_plan:
+        endpoints: "{{ quorum_watch_endpoints }}"
+        replaced: "{{ quorum_watch_replaced }}"
+        directory: "{{ quorum_watch_directory }}"
       no_log: false
-      when:
-        - __quorum_watch_state == 'present'
-        - __quorum_watch_reasons | length > 0
+      register: __quorum_watch_planned
 
     - name: Install the quorum watcher
       ansible.builtin.include_tasks:
         file: present.yml
-      when: __quorum_watch_state == 'present'
+      when: __quorum_watch_planned.is_wanted
 
     - name: Remove the quorum watcher
       ansible.builtin.include_tasks:
         file: absent.yml
-      when: __quorum_watch_state == 'absent'
+      when: "'dsm_watch_state' | kmsops.fortanix_dsm._setting == 'absent'"
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        result: The quorum watcher is {{ (__quorum_watch_state == 'present') | ternary('installed', 'not installed') }} on {{ inventory_hostname }}.
+        result: The quorum watcher is {{ __quorum_watch_planned.is_wanted | ternary('installed', 'not installed') }} on {{ inventory_hostname }}.
       no_log: false
       when: not __dsm_call.is_preview

@@ -8,34 +8,34 @@
     owner: root
     group: root
     mode: "0755"
-  loop: "{{ __quorum_watch_files | map('dirname') | unique }}"
+  loop: "{{ __quorum_watch_planned.files | map('dirname') | unique }}"
   loop_control:
     loop_var: __quorum_watch_part
 
 - name: Copy the quorum watcher program
   ansible.builtin.copy:
-    src: "{{ __quorum_watch_source }}/{{ __quorum_watch_file }}"
+    src: "{{ role_path }}/../../plugins/module_utils/{{ __quorum_watch_file }}"
     dest: "{{ quorum_watch_directory }}/kmsops_watch/{{ __quorum_watch_file }}"
     owner: root
     group: root
     mode: "0644"
-  loop: "{{ __quorum_watch_files }}"
+  loop: "{{ __quorum_watch_planned.files }}"
   loop_control:
     loop_var: __quorum_watch_file
 
 - name: Copy the CA file for the DSM API
   ansible.builtin.copy:
-    src: "{{ __quorum_watch_ca }}"
+    src: "{{ __quorum_watch_planned.authority }}"
     dest: "{{ quorum_watch_directory }}/ca.pem"
     owner: root
     group: root
     mode: "0644"
-  when: __quorum_watch_ca | length > 0
+  when: __quorum_watch_planned.authority | length > 0
 
 # The notification command may contain a token.
 - name: Write the quorum watcher's configuration
   ansible.builtin.copy:
-    content: "{{ __quorum_watch_config | to_nice_json }}\n"
+    content: "{{ __quorum_watch_planned.config | combine({'notify_argv': 'dsm_watch_notify_argv' | kmsops.fortanix_dsm._setting}) | to_nice_json }}\n"
     dest: "{{ quorum_watch_directory }}/config.json"
     owner: root
     group: root

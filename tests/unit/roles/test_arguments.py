@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +13,7 @@ import yaml
 from job_tasks import PlainTask
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.discovery import site_commands
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.upkeep import escrow_inspection
 
 ROLES = sorted((Path(__file__).resolve().parents[3] / "roles").iterdir())
 #: roles that do not accept this for all of their lists yet
@@ -49,10 +49,14 @@ def test_a_list_is_read_in_one_way_or_handed_on_as_it_is(role: Path) -> None:
     assert found == [], "read it as [NAME] | select | flatten(levels=1)"
 
 
-def test_one_string_is_a_list_of_one(decide_all: Callable[..., list[dict[str, Any]]]) -> None:
-    given = ["/keys/first.pem", ["/keys/first.pem"], ["/a", "/b"], [], "", None]
-    found = decide_all("backup_parts", [{"dsm_escrow_recipients": one} for one in given], "__backup_parts_recipients")
-    read = [one["__backup_parts_recipients"] for one in found]
+def test_one_string_is_a_list_of_one(monkeypatch: pytest.MonkeyPatch) -> None:
+    read: list[list[str]] = []
+    monkeypatch.setattr(escrow_inspection, "_read_controller_file", lambda _task, path: read[-1].append(path) or "")
+    monkeypatch.setattr(PlainTask, "setting", lambda task, name, _host=None: task.variables.get(name, ""))
+    for given in ["/keys/first.pem", ["/keys/first.pem"], ["/a", "/b"], [], "", None]:
+        read.append([])
+        task = PlainTask("backup_parts", {"dsm_escrow_recipients": given})
+        escrow_inspection.inspect_escrow(task, escrow_inspection.EscrowOptions())
     assert read == [["/keys/first.pem"], ["/keys/first.pem"], ["/a", "/b"], [], [], []]
 
 

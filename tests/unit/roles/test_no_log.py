@@ -49,6 +49,7 @@ SHOWING_JOBS = (
     "tag_check",
     "transfer_failure",
     "transfer_report",
+    "watcher_plan",
 )
 #: They run on the controller, and write nothing to the system log of a host.
 FOR_PEOPLE = {

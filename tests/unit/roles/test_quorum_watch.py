@@ -14,12 +14,18 @@ from typing import Any
 
 import pytest
 import yaml
+from job_tasks import PlainTask
 from local_playbook import ANSIBLE_PLAYBOOK
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.upkeep.watcher_plan import (
+    WatcherOptions,
+    plan_watcher,
+)
 
 ROOT = Path(__file__).resolve().parents[3]
 
 
-def test_settings_as_people_type_them(decide_all: Callable[..., list[dict[str, Any]]]) -> None:
+def test_settings_as_people_type_them(own_records: None) -> None:
     given = [
         (["192.0.2.1:22", "[2001:db8::1]:443"], "/var/lib/node_exporter/dsm.prom", ["lost", "heartbeat"]),
         ("192.0.2.1:22", "", []),
@@ -40,9 +46,9 @@ def test_settings_as_people_type_them(decide_all: Callable[..., list[dict[str, A
         for references, path, kinds in given
     ]
     cases[-1]["quorum_watch_interval"] = "1M"
-    found = decide_all("quorum_watch", cases, "__quorum_watch_references", "__quorum_watch_reasons")
-    assert [len(one["__quorum_watch_references"]) for one in found] == [2, 1, 0, 0, 2]
-    codes = [[reason["code"] for reason in one["__quorum_watch_reasons"]] for one in found]
+    found = [plan_watcher(PlainTask("quorum_watch", case), WatcherOptions([{"name": "n1"}])) for case in cases]
+    assert [len(one.values["config"]["references"]) for one in found[:-1]] == [2, 1, 0, 0]
+    codes = [[reason.code for reason in one.refusals] for one in found]
     assert codes == [[], [], [], [], ["BAD_REFERENCE", "BAD_METRICS", "BAD_NOTIFY_ON", "VARIABLE_TYPE"]]
 
 
@@ -52,7 +58,7 @@ def test_a_mail_program_can_send_from_the_unit(decide: Callable[..., dict[str, A
     inputs = {
         "text": f"{{{{ lookup('ansible.builtin.template', '{template}') }}}}",
         "quorum_watch_directory": "/opt/kmsops/quorum-watch",
-        "dsm_watch_metrics": "/usr/local/node_exporter/dsm.prom",
+        "__quorum_watch_planned": {"config": {"metrics": "/usr/local/node_exporter/dsm.prom"}},
     }
     lines = decide("quorum_watch", inputs, "text")["text"].splitlines()
     confining = re.compile(r"(Protect|Private|Restrict|ReadWrite|NoNew|Capab|System|Kill)\w+=")

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import base64
 import hashlib
 import re
 import time
@@ -24,6 +23,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.shipping
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.shipping.shipment import (
     Shipment,
     write_shipment,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping.escrow_plan import (
+    Escrow,
+    check_escrow,
+    describe_parts,
 )
 
 LANDING = {"name": "landing", "address": "192.0.2.50", "user": "dsmbackup", "path": "/b/*"}
@@ -149,58 +153,38 @@ CERTIFICATE, SECOND = issue("Ada", "CA"), issue("Bo", "CA")
 KEY = "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"
 MADE_OF = f"config {'c' * 64} to {sha256(CERTIFICATE)}"
 KEPT = {
-    "backup_parts_members": ["dc1-n1"],
-    "dsm_config_path": "/etc/dsm/config.yaml",
-    "backup_parts_directory": "/var/lib/kmsops/escrow",
-    "dsm_escrow_recipients": ["officer.pem"],
-    "dsm_secrets_bundle": "",
-    "witnesses_member": "dc1-n1",
-    "__backup_parts_texts": {"officer.pem": CERTIFICATE},
-    "__backup_parts_secrets_text": "",
-    "__backup_parts_config": {"stat": {"exists": True, "checksum": "c" * 64}},
-    "__backup_parts_bundle": {"stat": {"exists": True}},
-    "__backup_parts_made": {"content": base64.b64encode(MADE_OF.encode()).decode()},
+    "members": ["dc1-n1"],
+    "member": "dc1-n1",
+    "directory": "/var/lib/kmsops/escrow",
+    "recipient_files": {"officer.pem": CERTIFICATE},
+    "has_config": True,
+    "config_checksum": "c" * 64,
+    "made_of": MADE_OF,
 }
-NO_CONFIG = {"dsm_escrow_recipients": [], "__backup_parts_texts": {}, "witnesses_member": ""}
+NO_CONFIG = {"recipient_files": {}, "member": ""}
 BUNDLES = {
     "the bundle is current": ({}, [], True),
-    "never made": ({"__backup_parts_bundle": {"stat": {"exists": False}}, "__backup_parts_made": {}}, [], False),
-    "killed while it was made": ({"__backup_parts_made": {"msg": "not found"}}, [], False),
-    "the configuration changed": (
-        {"__backup_parts_config": {"stat": {"exists": True, "checksum": "d" * 64}}},
-        [],
-        False,
-    ),
-    "another person may open it": (
-        {
-            "dsm_escrow_recipients": ["officer.pem", "second.pem"],
-            "__backup_parts_texts": {"officer.pem": CERTIFICATE, "second.pem": SECOND},
-        },
-        [],
-        False,
-    ),
+    "never made, or killed while it was made": ({"made_of": ""}, [], False),
+    "the configuration changed": ({"config_checksum": "d" * 64}, [], False),
+    "another person may open it": ({"recipient_files": {"officer.pem": CERTIFICATE, "second.pem": SECOND}}, [], False),
     "another person was added to the same file": (
-        {"__backup_parts_texts": {"officer.pem": CERTIFICATE + SECOND}},
+        {"recipient_files": {"officer.pem": CERTIFICATE + SECOND}},
         [],
         False,
     ),
-    "only a bundle of secrets": (
-        {**NO_CONFIG, "dsm_secrets_bundle": "s", "__backup_parts_secrets_text": "-----BEGIN CMS-----"},
-        [],
-        None,
-    ),
+    "only a bundle of secrets": ({**NO_CONFIG, "bundle_path": "s", "bundle": "-----BEGIN CMS-----"}, [], None),
     "nothing is asked for": (NO_CONFIG, ["NOTHING_TO_ESCROW"], None),
     "no member, no bundle": (
-        {"witnesses_member": "", "__backup_parts_config": {"skipped": True}, "dsm_secrets_bundle": "s"},
+        {"member": "", "has_config": False, "bundle_path": "s"},
         ["NO_HEALTHY_MEMBER", "BUNDLE_MISSING"],
         None,
     ),
     "everything at once": (
         {
-            "__backup_parts_config": {"stat": {"exists": False}},
-            "__backup_parts_texts": {"officer.pem": CERTIFICATE + KEY},
-            "dsm_secrets_bundle": "s",
-            "__backup_parts_secrets_text": "in the clear",
+            "has_config": False,
+            "recipient_files": {"officer.pem": CERTIFICATE + KEY},
+            "bundle_path": "s",
+            "bundle": "in the clear",
         },
         ["CONFIG_MISSING", "RECIPIENT_INVALID", "NOT_ENCRYPTED"],
         None,
@@ -208,17 +192,12 @@ BUNDLES = {
 }
 
 
-def test_a_bundle_is_made_when_it_must_be_and_never_in_the_clear(decide_all):
-    inputs = [{**KEPT, **changes} for changes, _codes, _current in BUNDLES.values()]
-    answers = decide_all(
-        "backup_parts", inputs, "__backup_parts_checks", "__backup_parts_current", "__backup_parts_recipient_files"
-    )
-    found = {}
-    for name, answer in zip(BUNDLES, answers, strict=False):
-        codes = [one["code"] for one in answer["__backup_parts_checks"] if one["refuse"]]
-        found[name] = (codes, answer["__backup_parts_current"] if BUNDLES[name][2] is not None else None)
-    assert found == {name: (codes, current) for name, (_changes, codes, current) in BUNDLES.items()}
-    assert answers[0]["__backup_parts_recipient_files"] == [f"/var/lib/kmsops/escrow/{sha256(CERTIFICATE)[:16]}.pem"]
+def test_a_bundle_is_made_when_it_must_be_and_never_in_the_clear():
+    for name, (changes, codes, is_current) in BUNDLES.items():
+        escrow = Escrow(**{**KEPT, **changes})
+        assert [reason.code for reason in check_escrow(escrow)] == codes, name
+        assert is_current in (None, escrow.is_current), name
+    assert list(Escrow(**KEPT).certificates) == [f"/var/lib/kmsops/escrow/{sha256(CERTIFICATE)[:16]}.pem"]
 
 
 FILES = {
@@ -233,20 +212,16 @@ FILES = {
 }
 
 
-@pytest.mark.slow(reason="Ansible packs and starts real modules")
-def test_each_person_in_a_file_is_a_recipient(decide_all):
-    inputs = [{**KEPT, "__backup_parts_texts": {"team.pem": text}} for text, _certificates in FILES.values()]
-    answers = decide_all(
-        "backup_parts", inputs, "__backup_parts_certificates", "__backup_parts_checks", "__backup_parts_plan"
-    )
-    found = [answer["__backup_parts_certificates"] for answer in answers]
+def test_each_person_in_a_file_is_a_recipient():
+    answers = [Escrow(**{**KEPT, "recipient_files": {"team.pem": text}}) for text, _certificates in FILES.values()]
+    found = [list(answer.certificates.values()) for answer in answers]
     assert dict(zip(FILES, found, strict=False)) == {
         name: certificates for name, (_text, certificates) in FILES.items()
     }
-    told = [[one["message"] for one in answer["__backup_parts_checks"] if one["refuse"]] for answer in answers]
+    told = [[reason.message for reason in check_escrow(answer)] for answer in answers]
     assert told[:5] == [[]] * 5
     assert "not enclosed" in told[5][0] and "private key" in told[6][0] and "does not exist" in told[7][0]
-    assert ["team.pem" in answer["__backup_parts_plan"][0] for answer in answers[3:5]] == [False, True]
+    assert ["team.pem" in describe_parts(answer) for answer in answers[3:5]] == [False, True]
 
 
 @pytest.mark.slow(reason="Ansible packs and starts real modules")

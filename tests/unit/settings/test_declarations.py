@@ -206,6 +206,8 @@ def test_every_group_variable_selects_hosts() -> None:
 def test_the_recovery_kit_includes_the_controller_files_that_roles_look_up() -> None:
     pattern = r"'(dsm_\w+)' \| kmsops\.fortanix_dsm\._setting\S* \| kmsops\.fortanix_dsm\._find_controller_files"
     looked_up = set(re.findall(pattern, read_code("roles") + read_code("playbooks")))
+    in_jobs = r'find_controller_file\(.*?setting\("(dsm_\w+)"'
+    looked_up.update(re.findall(in_jobs, read_code(JOBS)))
     needed_to_build_the_kit = {name for name in looked_up if name.startswith("dsm_recovery_kit_")}
 
     assert looked_up

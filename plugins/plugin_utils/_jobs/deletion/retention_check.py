@@ -28,6 +28,6 @@ def check_retention(task: JobTask, options: RetentionOptions) -> JobResult:
     deciding = variables.list_stopping_deletion(UsedBy(options.operation))
     if unreadable := task.settings.check_values(task.host, deciding):
         return JobResult(refusals=list(unreadable.values()))
-    folded = (task.variables.get("__dsm_event_log") or {}).get("folded") or {}
+    log = task.variables.get("__dsm_event_log") or {}
     # A timer's inventory contains no nodes.
-    return JobResult({"lacks_versions": bool(task.site.nodes) and has_unknown_releases(folded)})
+    return JobResult({"lacks_versions": bool(task.site.nodes) and has_unknown_releases(log.get("folded", {}))})
