@@ -4,91 +4,87 @@
 
 from __future__ import annotations
 
-import base64
 import hashlib
 import re
 import time
 
 import pytest
+from job_tasks import PlainTask
 from many_backups import Filler
 from named_certificates import issue
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.deletion import source_cleaning
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.shipping import (
+    delivery_listing,
+    shipment_report,
+    transfer_plan,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._jobs.shipping.shipment import (
+    Shipment,
+    write_shipment,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._shipping.escrow_plan import (
+    Escrow,
+    check_escrow,
+    describe_parts,
+)
 
 LANDING = {"name": "landing", "address": "192.0.2.50", "user": "dsmbackup", "path": "/b/*"}
 
 
-def test_the_role_that_ships_hands_its_decisions_what_they_need(decide_all):
-    """The source could not compute hashes this time, and the module has refused a backup."""
+@pytest.mark.usefixtures("own_records")
+def test_the_jobs_of_a_shipment_pass_on_what_the_hosts_have_answered():
+    """One source could not compute hashes this time, and the module has refused a backup."""
     new = {"id": "1", "already": False, "published": True, "bytes": 7, "pairs": [{"node": "dr1", "kind": "golden"}]}
     file = {"path": "x", "source_path": "/b/x", "size": 7, "mtime": 1700000000}
-    source = dict(LANDING, port=2201)
     at = "[192.0.2.50]:2201"
-    inputs = {
-        "backup_ship_store": "localhost",
-        "backup_ship_members": ["landing"],
-        "backup_ship_sources": [source, {"path": "/local/*"}],
-        "dsm_store_key_file": "/key",
-        "dsm_store_known_hosts": "/known",
-        "dsm_accept": [],
-        "backup_ship_golden_for": "dr1",
-        "witnesses_member": "dc1-n1",
-        "witnesses_cluster": {"fingerprint": "f", "nodes": [{"name": "dr1"}]},
-        "witnesses_ledger": {"folded": {"joins": {"dr1": {"joined_at": "2026-01-01T00:00:00Z"}}}},
-        "__backup_ship_book": {},
-        "__backup_ship_started": {"snapshot_started": "2026-01-02T00:00:00Z"},
-        "__backup_ship_hashes": {at: {"/b/x": "0" * 64}},
-        "__backup_ship_expected": {
-            "backups": [
-                {**new, "place": at, "source": {"host": "192.0.2.50", "path": "/b/x", "key": "k"}, "files": [file]}
-            ]
-        },
-        "__backup_ship_hashed": {"results": [{"__backup_ship_host": dict(LANDING, address=at), "msg": "no Python"}]},
-        "__backup_ship_result": {"msg": "no room", "details": {"backups": [new], "cluster_id": "c"}},
-    }
-    names = ("whose", "from", "hashing", "report", "alone_reasons")
-    (found,) = decide_all("backup_ship", [inputs], *(f"__backup_ship_{name}" for name in names))
-    whose, options, hashing, report, alone = (found[f"__backup_ship_{name}"] for name in names)
-    assert whose["cluster"] == {
-        "fingerprint": "f",
-        "version": "",
-        "uid": "",
-        "generation": 1,
-        "members": [{"name": "dr1"}],
-        "machines": {},
-    }
-    assert [(one["node"], one["member"]) for one in whose["sealed_for"]] == [("dr1", True)]
-    assert options["options"][0]["hashes"] == {"/b/x": "0" * 64} and options["options"][0]["known_hosts"] == "/known"
-    assert hashing["files"] == {at: [{"path": "/b/x", "size": 7, "mtime": 1700000000}]}
-    assert [one["code"] for one in hashing["reasons"]] == ["NO_SOURCE_HASH"] and hashing["complete"] == ["k"]
-    assert (report["cluster_id"], report["published"], report["golden"]) == ("c", ["1"], ["1"])
-    assert [one["code"] for one in alone] == ["CLUSTER_UNKNOWN"]
+    managed = [{"name": "landing", "address": address} for address in (at, "192.0.2.51")]
+    listed = {**new, "place": at, "source": {"host": "192.0.2.50", "path": "/b/x", "key": "k"}, "files": [file]}
+    shipment = Shipment(
+        store="store",
+        wants_checksums=True,
+        sources=[{"host": "192.0.2.50", "port": 2201}, {"path": "/local/*"}],
+        addresses=[{"address": "192.0.2.50", "port": 2201}, {}],
+        managed=managed,
+        listing={"backups": [listed]},
+        has_waited=True,
+        checksums=[{"source": managed[0], "hashes": {"/b/x": "0" * 64}}, {"source": managed[1], "msg": "no Python"}],
+    )
+    assert shipment.plan_checksums()["files"] == {at: [{"path": "/b/x", "size": 7, "mtime": 1700000000}]}
+    task = PlainTask("backup_ship", {"backup_ship_golden_for": "dr1"})
+    write_shipment(task, shipment)
+    options = transfer_plan.plan_transfer(task, transfer_plan.TransferOptions()).values
+    assert [source.get("hashes") for source in options["sources"]] == [{"/b/x": "0" * 64}, None]
+    assert options["complete"] == ["k"] and [text.split(":")[0] for text in options["unhashed"]] == ["NO_SOURCE_HASH"]
+    failed = {"failed": True, "msg": "no room", "details": {"backups": [new], "cluster_id": "c"}}
+    report = shipment_report.report_transfer(task, shipment_report.TransferOutcome(failed)).values
+    assert (report["verification"]["cluster_id"], report["verification"]["ids"], report["failures"]) == ("c", ["1"], [])
+    without_golden = shipment_report.report_transfer(task, shipment_report.TransferOutcome({"backups": []})).values
+    assert [reason["code"] for reason in without_golden["failures"]] == ["NOT_GOLDEN"]
 
 
-def test_a_look_that_saw_nothing_is_another_one_than_none_at_all(decide_all):
+def test_a_look_that_saw_nothing_is_another_one_than_none_at_all():
     seen = [{"place": "192.0.2.50", "path": "/b/*", "backups": {"/b/x": "0" * 64}}]
     cases = [
-        ({}, {}, []),
-        ({"at_sources": seen}, {"attached": True}, []),
-        ({"at_sources": seen}, {"attached": False}, [seen]),
-        ({"failed": True, "details": {"at_sources": seen}}, {}, [seen]),
-        ({"failed": True, "details": {"at_sources": []}}, {}, [[]]),
-        ({"failed": True, "msg": "broken"}, {}, [[]]),
+        ({}, {}, None),
+        ({"at_sources": seen}, {"attached": True}, None),
+        ({"at_sources": seen}, {"attached": False}, seen),
+        ({"failed": True, "details": {"at_sources": seen}}, {}, seen),
+        ({"failed": True, "details": {"at_sources": []}}, {}, []),
+        ({"failed": True, "msg": "broken"}, {}, []),
         # The discarded backup may have been delivered after the list was made.
-        ({"at_sources": seen}, {"attached": False, "discarded": ["2026-11-22T00:10:00Z"]}, [[]]),
+        ({"at_sources": seen}, {"attached": False, "discarded": ["2026-11-22T00:10:00Z"]}, []),
     ]
-    inputs = [{"__backup_ship_look": look, "__backup_ship_started": started} for look, started, _wanted in cases]
-    found = decide_all("backup_ship", inputs, "__backup_ship_looks_before")
-    assert [one["__backup_ship_looks_before"] for one in found] == [wanted for _look, _started, wanted in cases]
+    for look, started, wanted in cases:
+        shipment = Shipment(found_before=delivery_listing.read_deliveries(look) if look else None)
+        assert delivery_listing.describe_new_backup(shipment, started).get("there_before") == wanted
 
 
-def test_the_transfer_does_not_wait_again_for_what_the_checksums_waited_for(decide_all):
-    inputs = [
-        {"backup_ship_wait": 3600, "dsm_backup_quiet": 60, "__backup_ship_expected": found}
-        for found in ({}, {"backups": []})
-    ]
-    found = decide_all("backup_ship", inputs, "__backup_ship_patience")
-    assert [int(one["__backup_ship_patience"]) for one in found] == [3600, 120]
+@pytest.mark.usefixtures("own_records")
+def test_the_transfer_does_not_wait_again_for_what_the_checksums_waited_for():
+    task = PlainTask("backup_ship", {"backup_ship_wait": 3600, "dsm_backup_quiet": 60})
+    assert [transfer_plan.choose_patience(task, Shipment(has_waited=one)) for one in (False, True)] == [3600, 120]
 
 
 CLEANED = {
@@ -112,20 +108,41 @@ NOT_CLEANED = {
 }
 
 
-def test_nothing_goes_at_a_source_unless_it_was_allowed_and_only_below_its_directory(decide_all):
-    inputs = [{**CLEANED, **changes} for changes, _codes in NOT_CLEANED.values()]
-    answers = decide_all("source_clean", inputs, "__source_clean_checks", "__source_clean_planning")
-    codes = [[one["code"] for one in answer["__source_clean_checks"] if one["refuse"]] for answer in answers]
-    assert dict(zip(NOT_CLEANED, codes, strict=False)) == {
-        name: codes for name, (_changes, codes) in NOT_CLEANED.items()
-    }
-    assert answers[0]["__source_clean_planning"]["places"] == [
+@pytest.mark.usefixtures("own_records")
+def test_nothing_goes_at_a_source_unless_it_was_allowed_and_only_below_its_directory():
+    def plan(given):
+        options = source_cleaning.CleaningOptions(given["source_clean_sources"], "store")
+        return source_cleaning.plan_cleaning(PlainTask("source_clean", given), options).values
+
+    for name, (changes, codes) in NOT_CLEANED.items():
+        assert [reason["code"] for reason in plan({**CLEANED, **changes})["reasons"]] == codes, name
+    assert plan(CLEANED)["places"] == [
         {"name": "landing", "host": "192.0.2.50", "root": "/b"},
         {"name": "store", "host": "", "root": "/local"},
     ]
     judged = [{"removed": [], "stays": [{"name": "/b/x", "reasons": [{"message": "it is 5 s old"}]}]}]
-    told = decide_all("source_clean", [{**CLEANED, "__source_clean_planned": judged}], "__source_clean_plan")
-    assert told[0]["__source_clean_plan"] == ["nothing to delete", "kept: /b/x (it is 5 s old)"]
+    told = source_cleaning.note_outcome(PlainTask("source_clean", CLEANED), source_cleaning.OutcomeOptions(judged))
+    assert told.values["plan"] == ["nothing to delete", "kept: /b/x (it is 5 s old)"]
+
+
+@pytest.mark.usefixtures("own_records")
+@pytest.mark.parametrize(
+    ("verdicts", "batches"),
+    [
+        ([("1", "ok", False), ("2", "ok", False)], [["1"]]),
+        ([("1", "ok", True)], None),
+        ([("1", "failed", False)], None),
+        ([], None),
+    ],
+)
+def test_only_a_matching_delivery_with_a_fully_verified_copy_goes(verdicts, batches):
+    task = PlainTask("source_clean", CLEANED)
+    source_cleaning.note_outcome(
+        task, source_cleaning.OutcomeOptions([{"batches": [["1", "2"], ["3"]]}, {"removed": ["1"]}])
+    )
+    given = [dict(zip(("id", "verdict", "partial"), one, strict=True)) for one in verdicts]
+    proof = source_cleaning.require_proof(task, source_cleaning.ProofOptions(given))
+    assert (proof.values.get("batches"), bool(proof.refusals)) == (batches, batches is None)
 
 
 def sha256(text):
@@ -136,58 +153,38 @@ CERTIFICATE, SECOND = issue("Ada", "CA"), issue("Bo", "CA")
 KEY = "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"
 MADE_OF = f"config {'c' * 64} to {sha256(CERTIFICATE)}"
 KEPT = {
-    "backup_parts_members": ["dc1-n1"],
-    "dsm_config_path": "/etc/dsm/config.yaml",
-    "backup_parts_directory": "/var/lib/kmsops/escrow",
-    "dsm_escrow_recipients": ["officer.pem"],
-    "dsm_secrets_bundle": "",
-    "witnesses_member": "dc1-n1",
-    "__backup_parts_texts": {"officer.pem": CERTIFICATE},
-    "__backup_parts_secrets_text": "",
-    "__backup_parts_config": {"stat": {"exists": True, "checksum": "c" * 64}},
-    "__backup_parts_bundle": {"stat": {"exists": True}},
-    "__backup_parts_made": {"content": base64.b64encode(MADE_OF.encode()).decode()},
+    "members": ["dc1-n1"],
+    "member": "dc1-n1",
+    "directory": "/var/lib/kmsops/escrow",
+    "recipient_files": {"officer.pem": CERTIFICATE},
+    "has_config": True,
+    "config_checksum": "c" * 64,
+    "made_of": MADE_OF,
 }
-NO_CONFIG = {"dsm_escrow_recipients": [], "__backup_parts_texts": {}, "witnesses_member": ""}
+NO_CONFIG = {"recipient_files": {}, "member": ""}
 BUNDLES = {
     "the bundle is current": ({}, [], True),
-    "never made": ({"__backup_parts_bundle": {"stat": {"exists": False}}, "__backup_parts_made": {}}, [], False),
-    "killed while it was made": ({"__backup_parts_made": {"msg": "not found"}}, [], False),
-    "the configuration changed": (
-        {"__backup_parts_config": {"stat": {"exists": True, "checksum": "d" * 64}}},
-        [],
-        False,
-    ),
-    "another person may open it": (
-        {
-            "dsm_escrow_recipients": ["officer.pem", "second.pem"],
-            "__backup_parts_texts": {"officer.pem": CERTIFICATE, "second.pem": SECOND},
-        },
-        [],
-        False,
-    ),
+    "never made, or killed while it was made": ({"made_of": ""}, [], False),
+    "the configuration changed": ({"config_checksum": "d" * 64}, [], False),
+    "another person may open it": ({"recipient_files": {"officer.pem": CERTIFICATE, "second.pem": SECOND}}, [], False),
     "another person was added to the same file": (
-        {"__backup_parts_texts": {"officer.pem": CERTIFICATE + SECOND}},
+        {"recipient_files": {"officer.pem": CERTIFICATE + SECOND}},
         [],
         False,
     ),
-    "only a bundle of secrets": (
-        {**NO_CONFIG, "dsm_secrets_bundle": "s", "__backup_parts_secrets_text": "-----BEGIN CMS-----"},
-        [],
-        None,
-    ),
+    "only a bundle of secrets": ({**NO_CONFIG, "bundle_path": "s", "bundle": "-----BEGIN CMS-----"}, [], None),
     "nothing is asked for": (NO_CONFIG, ["NOTHING_TO_ESCROW"], None),
     "no member, no bundle": (
-        {"witnesses_member": "", "__backup_parts_config": {"skipped": True}, "dsm_secrets_bundle": "s"},
+        {"member": "", "has_config": False, "bundle_path": "s"},
         ["NO_HEALTHY_MEMBER", "BUNDLE_MISSING"],
         None,
     ),
     "everything at once": (
         {
-            "__backup_parts_config": {"stat": {"exists": False}},
-            "__backup_parts_texts": {"officer.pem": CERTIFICATE + KEY},
-            "dsm_secrets_bundle": "s",
-            "__backup_parts_secrets_text": "in the clear",
+            "has_config": False,
+            "recipient_files": {"officer.pem": CERTIFICATE + KEY},
+            "bundle_path": "s",
+            "bundle": "in the clear",
         },
         ["CONFIG_MISSING", "RECIPIENT_INVALID", "NOT_ENCRYPTED"],
         None,
@@ -195,17 +192,12 @@ BUNDLES = {
 }
 
 
-def test_a_bundle_is_made_when_it_must_be_and_never_in_the_clear(decide_all):
-    inputs = [{**KEPT, **changes} for changes, _codes, _current in BUNDLES.values()]
-    answers = decide_all(
-        "backup_parts", inputs, "__backup_parts_checks", "__backup_parts_current", "__backup_parts_recipient_files"
-    )
-    found = {}
-    for name, answer in zip(BUNDLES, answers, strict=False):
-        codes = [one["code"] for one in answer["__backup_parts_checks"] if one["refuse"]]
-        found[name] = (codes, answer["__backup_parts_current"] if BUNDLES[name][2] is not None else None)
-    assert found == {name: (codes, current) for name, (_changes, codes, current) in BUNDLES.items()}
-    assert answers[0]["__backup_parts_recipient_files"] == [f"/var/lib/kmsops/escrow/{sha256(CERTIFICATE)[:16]}.pem"]
+def test_a_bundle_is_made_when_it_must_be_and_never_in_the_clear():
+    for name, (changes, codes, is_current) in BUNDLES.items():
+        escrow = Escrow(**{**KEPT, **changes})
+        assert [reason.code for reason in check_escrow(escrow)] == codes, name
+        assert is_current in (None, escrow.is_current), name
+    assert list(Escrow(**KEPT).certificates) == [f"/var/lib/kmsops/escrow/{sha256(CERTIFICATE)[:16]}.pem"]
 
 
 FILES = {
@@ -220,20 +212,16 @@ FILES = {
 }
 
 
-@pytest.mark.slow(reason="Ansible packs and starts real modules")
-def test_each_person_in_a_file_is_a_recipient(decide_all):
-    inputs = [{**KEPT, "__backup_parts_texts": {"team.pem": text}} for text, _certificates in FILES.values()]
-    answers = decide_all(
-        "backup_parts", inputs, "__backup_parts_certificates", "__backup_parts_checks", "__backup_parts_plan"
-    )
-    found = [answer["__backup_parts_certificates"] for answer in answers]
+def test_each_person_in_a_file_is_a_recipient():
+    answers = [Escrow(**{**KEPT, "recipient_files": {"team.pem": text}}) for text, _certificates in FILES.values()]
+    found = [list(answer.certificates.values()) for answer in answers]
     assert dict(zip(FILES, found, strict=False)) == {
         name: certificates for name, (_text, certificates) in FILES.items()
     }
-    told = [[one["message"] for one in answer["__backup_parts_checks"] if one["refuse"]] for answer in answers]
+    told = [[reason.message for reason in check_escrow(answer)] for answer in answers]
     assert told[:5] == [[]] * 5
     assert "not enclosed" in told[5][0] and "private key" in told[6][0] and "does not exist" in told[7][0]
-    assert ["team.pem" in answer["__backup_parts_plan"][0] for answer in answers[3:5]] == [False, True]
+    assert ["team.pem" in describe_parts(answer) for answer in answers[3:5]] == [False, True]
 
 
 @pytest.mark.slow(reason="Ansible packs and starts real modules")

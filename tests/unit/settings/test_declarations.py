@@ -20,13 +20,19 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.settings
 
 DELETING = {UsedBy.PRUNING, UsedBy.SOURCE_CLEANING}
 FAILOVER_ROLES = ("backup_ship", "backup_verify", "carry_out", "dr_restore", "join_node", "open_service")
+JOBS = "plugins/plugin_utils/_jobs"
+SHIPPING_JOBS = tuple(
+    f"{JOBS}/shipping/{name}.py"
+    for name in ("delivery_listing", "shipment_plan", "shipment_report", "transfer_plan", "verification_plan")
+)
 #: The files or folders in which each operation reads its variables.
 SOURCES = {
     UsedBy.PRUNING: ("roles/backup_prune",),
-    UsedBy.TIMERS: ("roles/backup_ship", "roles/backup_verify", "roles/backup_replicate"),
-    UsedBy.SOURCE_CLEANING: ("roles/source_clean",),
+    UsedBy.TIMERS: ("roles/backup_ship", "roles/backup_verify", "roles/backup_replicate", *SHIPPING_JOBS),
+    UsedBy.SOURCE_CLEANING: ("roles/source_clean", f"{JOBS}/deletion/source_cleaning.py"),
     UsedBy.FAILOVER: (
         *(f"roles/{role}" for role in FAILOVER_ROLES),
+        *SHIPPING_JOBS,
         "playbooks/fail_over.yml",
         "plugins/plugin_utils/_action/planner_observations.py",
         "plugins/plugin_utils/_plan/rules/setup_rules.py",
@@ -81,9 +87,12 @@ READ_WITHOUT_DECLARATION = {
         *("dsm_address", "dsm_config_path", "dsm_version_argv"),
     },
 }
-#: Variables that an operation reads outside its sources: in role readiness, in the modules' action plugin, or as
-#: another variable's default.
-READ_INDIRECTLY = {UsedBy.FAILOVER: {"dsm_recovery_kit_days", "dsm_node_api_ca"}, UsedBy.SCHEDULING: {"dsm_backup"}}
+#: Variables that an operation reads outside its sources: in the roles readiness and backup_store, in the modules'
+#: action plugin, or as another variable's default.
+READ_INDIRECTLY = {
+    UsedBy.FAILOVER: {"dsm_store_venv", "dsm_store_wheelhouse", "dsm_recovery_kit_days", "dsm_node_api_ca"},
+    UsedBy.SCHEDULING: {"dsm_backup"},
+}
 #: The playbooks whose entries in tests/support/tables/playbooks.yml must list an operation's variables.
 PLAYBOOKS = {
     UsedBy.PRUNING: ("prune_backups", "list_backups"),
@@ -201,6 +210,8 @@ def test_every_group_variable_selects_hosts() -> None:
 def test_the_recovery_kit_includes_the_controller_files_that_roles_look_up() -> None:
     pattern = r"'(dsm_\w+)' \| kmsops\.fortanix_dsm\._setting\S* \| kmsops\.fortanix_dsm\._find_controller_files"
     looked_up = set(re.findall(pattern, read_code("roles") + read_code("playbooks")))
+    in_jobs = r'find_controller_file\(.*?setting\("(dsm_\w+)"'
+    looked_up.update(re.findall(in_jobs, read_code(JOBS)))
     needed_to_build_the_kit = {name for name in looked_up if name.startswith("dsm_recovery_kit_")}
 
     assert looked_up
@@ -231,7 +242,7 @@ def test_a_role_documents_the_variables_behind_its_options(role: str) -> None:
 
 @pytest.mark.parametrize("user", sorted(DELETING, key=str))
 def test_each_variable_of_a_deletion_has_a_role_option(user: UsedBy) -> None:
-    (role,) = SOURCES[user]
+    role = SOURCES[user][0]
     documented = set(re.findall(r"dsm_\w+", (ROOT / role / "meta/argument_specs.yml").read_text("utf-8")))
 
     assert sorted(set(variables.list_used_by(user)) - documented) == [], (
