@@ -341,7 +341,10 @@ def test_a_setting_that_cannot_be_read_stops_the_pruning_timer(tmp_path, play_st
     playbook = tmp_path / "plan.yml"
     playbook.write_text(yaml.safe_dump([{"hosts": "store1", "gather_facts": False, "tasks": tasks}]), encoding="utf-8")
     timers = [{"job": job, "calendar": "daily"} for job in ("ship", "prune")]
-    told = play_store(playbook, "--check", **{**STORE, "dsm_store_timers": timers, "dsm_max_copies": False, **slip})
+    installed = {"role_path": str(tmp_path / "collections/ansible_collections/kmsops/fortanix_dsm/roles/backup_store")}
+    told = play_store(
+        playbook, "--check", **{**STORE, **installed, "dsm_store_timers": timers, "dsm_max_copies": False, **slip}
+    )
     assert f"UNITS {1 if is_stopped else 2} " in told and "refers to gone" in told, told
 
 

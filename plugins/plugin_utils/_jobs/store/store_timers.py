@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import json
 import posixpath
-import runpy
+import subprocess
+import sys
 import typing as t
 from dataclasses import dataclass, field, replace
 
@@ -136,9 +137,8 @@ def inspect_timers(task: JobTask, choice: TimerChoice, wanted: TimerFiles, state
 
 def _compute_collection_checksum(store: StoreSettings) -> str:
     """Return what ``pack.py`` prints when the role packs this collection."""
-    pack = runpy.run_path(store.locate_role_file("pack.py"))
-    root = posixpath.realpath(f"{store.role_path}/../..")
-    return str(pack["digest"](root, pack["parts"](root)))
+    argv = [sys.executable, store.locate_role_file("pack.py"), f"{store.role_path}/../.."]
+    return subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True).stdout.strip()
 
 
 def _describe_store_to_jobs(task: JobTask, store: StoreSettings) -> Result:
