@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection. It can change at any time.
-"""The record of what a host has told ``discover``."""
+"""The record of what a host has told ``discover``. No side effects."""
 
 from __future__ import annotations
 
