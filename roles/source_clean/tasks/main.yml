@@ -54,7 +54,8 @@
         older_than: "{{ 'dsm_source_clean_older_than' | kmsops.fortanix_dsm._setting }}"
         keep: "{{ 'dsm_source_clean_keep' | kmsops.fortanix_dsm._setting }}"
       delegate_to: "{{ __source_clean_place.name }}"
-      loop: "{{ __source_clean_planned.places }}"
+      # A host that the caller's condition excludes has no places, but Ansible would still evaluate delegate_to.
+      loop: "{{ __source_clean_planned.places | default([]) }}"
       loop_control:
         loop_var: __source_clean_place
         label: "{{ __source_clean_place.name }}:{{ __source_clean_place.root }}"
