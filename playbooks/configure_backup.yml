@@ -21,7 +21,11 @@
         tasks_from: look.yml
 
     - name: Compare the files and select the node whose file will be applied
-      ansible.builtin.import_tasks: private/tasks/compare_config_files.yml
+      kmsops.fortanix_dsm.config_comparison:
+        hosts: "{{ ansible_play_hosts_all }}"
+      no_log: false
+      run_once: true
+      register: __dsm_config_choice
 
 - name: Configure production backups
   hosts: "{{ __dsm_nodes_group }}"
@@ -35,7 +39,7 @@
         name: kmsops.fortanix_dsm.backup_config
       vars:
         __backup_config_tests_login: true
-      when: inventory_hostname == __dsm_config_first
+      when: inventory_hostname == __dsm_config_choice.first
 
     - name: Set the same backup sections on the other nodes
       ansible.builtin.include_role:
@@ -43,7 +47,7 @@
       vars:
         backup_config_apply: false
       when:
-        - inventory_hostname != __dsm_config_first
+        - inventory_hostname != __dsm_config_choice.first
         - backup_config_look.config is defined
 
     - name: Determine the operator's next step
@@ -54,7 +58,7 @@
       when:
         - not ansible_check_mode
         - __dsm_store | length > 0
-        - inventory_hostname == __dsm_config_first
+        - inventory_hostname == __dsm_config_choice.first
       vars:
         __carry_out_has_changed: true
         __carry_out_needs_step: true

@@ -52,10 +52,6 @@
         tasks_from: recovery_account.yml
       vars:
         __backup_store_account: "{{ hostvars | kmsops.fortanix_dsm._read_account_options(inventory_hostname, __dsm_standby, __dsm_nodes) }}"
-        __backup_store_fingerprint: >-
-          {{ __dsm_nodes | map('extract', hostvars) | selectattr('__dsm_account_owner', 'defined') | map(attribute='__dsm_account_owner')
-             | kmsops.fortanix_dsm._find_production_fingerprint }}
-        __backup_store_standby: "{{ __dsm_standby }}"
         # Leave the rest of the store unchanged.
         __backup_store_is_partial: true
         backup_store_leave_timers: true

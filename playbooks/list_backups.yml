@@ -20,10 +20,3 @@
         name: kmsops.fortanix_dsm.backup_prune
         tasks_from: list.yml
         rolespec_validate: false
-      vars:
-        __backup_prune_dr_nodes: >-
-          {{ dict(__dsm_dr_nodes | zip(__dsm_dr_nodes | map('extract', hostvars) | map(attribute='dsm_node_name', default='')))
-             | kmsops.fortanix_dsm._from_host }}
-        __backup_prune_serials: >-
-          {{ dict(__dsm_dr_nodes | zip(__dsm_dr_nodes | map('extract', hostvars) | map(attribute='dsm_serial', default='')))
-             | kmsops.fortanix_dsm._from_host }}

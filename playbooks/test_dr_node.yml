@@ -19,7 +19,7 @@
   strategy: ansible.builtin.linear
   any_errors_fatal: false
   gather_facts: false
-  vars_files: [vars/hosts.yml, vars/setup.yml]
+  vars_files: [vars/hosts.yml]
   vars:
     __dsm_answers_name: appliance-test.json
   tasks:

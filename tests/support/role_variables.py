@@ -20,13 +20,16 @@ JOBS = ROLES.parent / "plugins/plugin_utils/_jobs"
 #: The roles whose own jobs read settings, and the files of these jobs
 _READ_IN_JOBS = {
     "backup_parts": ("upkeep/escrow_inspection.py",),
+    "backup_replicate": ("upkeep/replication.py",),
     "backup_ship": ("shipping/shipment_*.py", "shipping/delivery_listing.py", "shipping/transfer_plan.py"),
     "backup_store": ("store/*.py",),
     "backup_verify": ("shipping/verification_plan.py",),
     "cluster_status": ("status/node_status.py", "observation/node_probes.py"),
     "discover": ("discovery/host_discovery.py", "discovery/host_keys.py", "discovery/site_commands.py"),
+    "label_datacenters": ("upkeep/label_plan.py",),
     "quorum_watch": ("upkeep/watcher_plan.py",),
     "readiness": ("readiness/readiness_*.py", "observation/store_state.py"),
+    "recovery_kit": ("upkeep/kit_plan.py",),
     "witnesses": ("observation/member_search.py",),
 }
 _FIRST_LINE = "      # `make pages` writes the rest of the description from the table of settings.\n"

@@ -27,7 +27,7 @@
       kmsops.fortanix_dsm.show:
         result: "{{ __dsm_appliance_report.summary }}"
         table: "{{ __dsm_appliance_report.to_paste }}"
-        report: "{{ __dsm_answers_files }}"
-        next: "{{ __dsm_answers_steps }}"
+        report: "{{ __dsm_answers.report }}"
+        next: "{{ __dsm_answers.next }}"
         severity: "{{ __dsm_appliance_report.holds | ternary('good', 'caution') }}"
       no_log: false

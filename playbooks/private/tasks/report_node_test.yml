@@ -25,8 +25,8 @@
         result: "{{ ([__dsm_passed] if __dsm_appliance_report.holds else []) + __dsm_appliance_report.summary }}"
         warning: "{{ carry_out_blocked | default([]) }}"
         table: "{{ [] if __dsm_appliance_report.holds else __dsm_appliance_report.to_paste }}"
-        report: "{{ __dsm_answers_files }}"
-        next: "{{ __dsm_answers_steps }}"
+        report: "{{ __dsm_answers.report }}"
+        next: "{{ __dsm_answers.next }}"
         severity: "{{ __dsm_appliance_report.holds | ternary('good', 'bad') }}"
       no_log: false
       vars:

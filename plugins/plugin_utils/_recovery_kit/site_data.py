@@ -18,7 +18,8 @@ from ...module_utils._base.settings import variables
 from ...module_utils._base.settings.declaration import UsedBy
 from ...module_utils._cluster import local_node
 from .._common import site_task_files
-from .._settings import controller_files, host_variables
+from .._settings import controller_files, host_variables, run_state
+from .._setup.host_key_files import HostKeys
 from . import kit_task_files
 from .kit_values import OPTION, find_named_files, is_site_file, list_strings, normalize_path, read_variable_as_written
 
@@ -352,7 +353,7 @@ def _collect_host_data(
         "port": str(known.get("ansible_port") or connection.get("ansible_port") or ""),
         "user": str(known.get("ansible_user") or connection.get("ansible_user") or ""),
         "used_as": purposes,
-        "keys": (known.get("__recovery_kit_host_keys") or {}).get("stdout_lines") or [],
+        "keys": run_state.read_record(HostKeys, host).text.splitlines(),
         "variables": kit_variables,
         "logs_in": has_key or has_password,
     }

@@ -24,8 +24,8 @@
   vars: {__dsm_node_options: true}
 
 - name: Fail if the files cannot be changed
-  kmsops.fortanix_dsm.refuse:
-    reasons: >-
-      {{ __backup_config_files.results | kmsops.fortanix_dsm._check_config_files(__backup_config_nodes, 'dsm_config_path' | kmsops.fortanix_dsm._setting) }}
+  kmsops.fortanix_dsm.config_comparison:
+    hosts: "{{ __backup_config_nodes }}"
+    results: "{{ __backup_config_files.results }}"
   no_log: false
   run_once: true

@@ -33,15 +33,8 @@
         - "'DELIVERY_FAILED' not in __backup_config_accept"
       register: __backup_config_trial
 
-    - name: Fail if the new login cannot deliver
-      kmsops.fortanix_dsm.refuse:
-        reasons: "{{ __backup_config_trial.reasons | default([]) }}"
+    - name: Fail if the new login cannot deliver, or show whether it was tested
+      kmsops.fortanix_dsm.login_verdict:
+        trial: "{{ __backup_config_trial }}"
         accepted: "{{ __backup_config_accept }}"
-      no_log: false
-
-    - name: Show whether the new login was tested
-      kmsops.fortanix_dsm.show:
-        note: "{{ __backup_config_trial.worked | default([]) }}"
-        warning: "{{ __backup_config_trial | kmsops.fortanix_dsm._warn_of_untested_login }}"
-        is_lasting: true
       no_log: false

@@ -7,14 +7,18 @@
     only_warn: true
   no_log: false
 
+- name: Identify the DR nodes
+  kmsops.fortanix_dsm.dr_node_identities:
+  register: __backup_prune_dr_nodes
+
 # Used by list_backups. It belongs to this role so that the reasons for keeping a backup are based on the same settings as
 # pruning.
 - name: Read the backups in the store
   kmsops.fortanix_dsm.backup_table:
     store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_prune_store) }}"
     cluster_id: "{{ __backup_prune_cluster_id | default(omit, true) }}"
-    dr_nodes: "{{ __backup_prune_dr_nodes }}"
-    serials: "{{ __backup_prune_serials }}"
+    dr_nodes: "{{ __backup_prune_dr_nodes.names }}"
+    serials: "{{ __backup_prune_dr_nodes.serials }}"
     keep: "{{ 'dsm_keep' | kmsops.fortanix_dsm._setting }}"
     max_copies: "{{ ('dsm_max_copies' | kmsops.fortanix_dsm._setting > 0) | ternary('dsm_max_copies' | kmsops.fortanix_dsm._setting, omit) }}"
     max_age: "{{ 'dsm_max_age' | kmsops.fortanix_dsm._setting | default(omit, true) }}"

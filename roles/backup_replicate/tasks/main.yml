@@ -21,16 +21,16 @@
       when: "'backup_replicate' | kmsops.fortanix_dsm._is_called_directly"
 
     - name: Fail if the bandwidth limit is invalid
-      kmsops.fortanix_dsm.refuse:
-        reasons: "{{ __backup_replicate_limit_problems }}"
+      kmsops.fortanix_dsm.replication_plan:
+        store: "{{ backup_replicate_store }}"
       no_log: false
-      when: __backup_replicate_limit_problems | length > 0
+      register: __backup_replicate_planned
 
     - name: Replicate backups from the other store and repair damaged copies
       kmsops.fortanix_dsm.backup_replicate:
         store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
         state: "{{ 'dsm_replicate_state' | kmsops.fortanix_dsm._setting }}"
-        cluster_id: "{{ (__backup_replicate_cluster_id | length > 0) | ternary(__backup_replicate_cluster_id, omit) }}"
+        cluster_id: "{{ __backup_replicate_planned.cluster_id | default(omit) }}"
         new_cluster: "{{ 'backup_replicate_new_cluster' | kmsops.fortanix_dsm._option }}"
         other:
           name: "{{ backup_replicate_other.name | default(omit) }}"
@@ -41,7 +41,7 @@
           key_file: "{{ 'dsm_store_key_file' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
           known_hosts: "{{ backup_replicate_known_hosts }}"
         workers: "{{ backup_replicate_workers }}"
-        rate_limit: "{{ __backup_replicate_limit | kmsops.fortanix_dsm._parse_bandwidth_limit | default(omit, true) }}"
+        rate_limit: "{{ __backup_replicate_planned.rate_limit | default(omit) }}"
         store_group: "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
         if_locked: queue
         accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
@@ -49,15 +49,13 @@
       delegate_to: "{{ backup_replicate_store }}"
       vars:
         ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting(backup_replicate_store) }}"
-      # In check mode, the result cannot be predicted if the store is not set up yet.
-      when: >-
-        not (__dsm_call.is_preview and (hostvars[backup_replicate_store].backup_store_plan | default([])) | length > 0)
+      when: __backup_replicate_planned.is_predictable
       register: __backup_replicate_result
 
     - name: Show the replicated backups and each site's newest backup
-      kmsops.fortanix_dsm.show:
-        result: "{{ [] if __dsm_call.is_preview else 'Replication to ' ~ backup_replicate_store ~ ' has finished.' }}"
-        backups: "{{ __backup_replicate_result | kmsops.fortanix_dsm._format_replication_report }}"
+      kmsops.fortanix_dsm.replication_result:
+        store: "{{ backup_replicate_store }}"
+        replication: "{{ __backup_replicate_result }}"
       no_log: false
       when: __backup_replicate_result is not skipped
 

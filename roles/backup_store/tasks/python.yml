@@ -59,12 +59,7 @@
         state: absent
 
     - name: Fail because the Python environment could not be built
-      kmsops.fortanix_dsm.refuse:
-        reasons:
-          - code: NO_PARAMIKO
-            message: "the store could not build its Python environment: {{ ansible_failed_result | kmsops.fortanix_dsm._quote_program_failure }}"
-            remedy: >-
-              install the venv module for {{ backup_store_system_python }} on the store, and give the store access to a package index.
-              Alternatively, set dsm_store_wheelhouse to a directory on the controller that contains wheels for the store's Python version:
-              {{ __backup_store_environment.download_command }}
+      kmsops.fortanix_dsm.environment_failure:
+        failure: "{{ ansible_failed_result }}"
+        download_command: "{{ __backup_store_environment.download_command }}"
       no_log: false

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# For the playbook create_recovery_account, which passes __backup_store_account, __backup_store_fingerprint and __backup_store_standby.
+# For the playbook create_recovery_account, which passes __backup_store_account.
 # As in drop_box.yml, the account is created after its restrictions, so that it never exists without them.
 - name: Fail if the variables cannot be used
   kmsops.fortanix_dsm.refuse:
@@ -12,6 +12,10 @@
 - name: Check that the store can install the Python packages for the delivery test
   ansible.builtin.import_tasks: check.yml
 
+- name: Identify production and the nodes of a restored cluster
+  kmsops.fortanix_dsm.account_users:
+  register: __backup_store_users
+
 - name: Restrict the account to its directory
   kmsops.fortanix_dsm.recovery_account:
     state: restricted
@@ -20,21 +24,14 @@
     host_names: "{{ __backup_store_account.host_names }}"
     clients: "{{ __backup_store_account.clients }}"
     production: "{{ __backup_store_account.production }}"
-    cluster: "{{ __backup_store_account.cluster | combine({'fingerprint': __backup_store_fingerprint}) }}"
+    cluster: "{{ __backup_store_account.cluster | combine({'fingerprint': __backup_store_users.fingerprint}) }}"
     accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
   register: __backup_store_restricted
 
 - name: Show what will be done
-  kmsops.fortanix_dsm.show:
-    plan: >-
-      {{ inventory_hostname }}: {{ (__backup_store_restricted.steps
-                                    + backup_store_plan | intersect(['python']) | map('extract', __backup_store_planned.descriptions) | list)
-                                   | join(', ') | default('the account is already set up, nothing to do', true) }}
-    # Outside check mode, later tasks report what was replaced and whether the nodes' scp is accepted.
-    warning: >-
-      {{ __backup_store_restricted.risks
-         + (__backup_store_restricted.replacements + hostvars | kmsops.fortanix_dsm._list_scp_notes(__backup_store_standby, __backup_store_restricted)
-            if ansible_check_mode else []) }}
+  kmsops.fortanix_dsm.account_announcement:
+    account: "{{ __backup_store_restricted }}"
+    other_steps: "{{ backup_store_plan | intersect(['python']) | map('extract', __backup_store_planned.descriptions) | list }}"
   no_log: false
   changed_when: ansible_check_mode and __backup_store_restricted.steps | length > 0
 
@@ -52,7 +49,7 @@
         host_names: "{{ __backup_store_account.host_names }}"
         clients: "{{ __backup_store_account.clients }}"
         production: "{{ __backup_store_account.production }}"
-        cluster: "{{ __backup_store_account.cluster | combine({'fingerprint': __backup_store_fingerprint}) }}"
+        cluster: "{{ __backup_store_account.cluster | combine({'fingerprint': __backup_store_users.fingerprint}) }}"
         accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._parse_accepted_codes }}"
       vars:
         __dsm_new_login: true
@@ -124,13 +121,12 @@
         store: "{{ __backup_store_found.path }}"
         cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         scp: "{{ __backup_store_account.scp }}"
-        clients: "{{ __backup_store_senders.clients }}"
-        ssh_versions: "{{ __backup_store_senders.ssh_versions }}"
+        clients: "{{ __backup_store_users.clients }}"
+        ssh_versions: "{{ __backup_store_users.ssh_versions }}"
         key_file: "{{ __backup_store_found.key_file }}"
         known_hosts: "{{ __backup_store_found.known_hosts }}"
       vars:
         ansible_python_interpreter: "{{ __backup_store_found.python }}"
-        __backup_store_senders: "{{ hostvars | kmsops.fortanix_dsm._read_sender_options(__backup_store_standby) }}"
       register: __backup_store_delivery
 
     - name: Fail unless the test file arrived

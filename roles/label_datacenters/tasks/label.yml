@@ -37,9 +37,17 @@
     __dsm_node_options: true
 
 - name: Compute the plan
-  ansible.builtin.set_fact:
-    label_datacenters_plan: "{{ __label_datacenters_now }}"
+  kmsops.fortanix_dsm.label_plan:
+    compared: "{{ __label_datacenters_checked }}"
+    nodes: "{{ witnesses_cluster.nodes }}"
+    accept: "{{ __label_datacenters_accept }}"
   # The plan contains the site's commands.
+  no_log: true
+  register: __label_datacenters_planned
+
+- name: Return the plan
+  ansible.builtin.set_fact:
+    label_datacenters_plan: "{{ __label_datacenters_planned.plan }}"
   no_log: true
 
 - name: Show the plan
@@ -59,7 +67,7 @@
 - name: Label the nodes whose database does not need to move
   kmsops.fortanix_dsm.datacenter_label:
     labels: "{{ label_datacenters_plan.label }}"
-    accept: "{{ __label_datacenters_checked_accept }}"
+    accept: "{{ __label_datacenters_planned.accept }}"
   delegate_to: "{{ witnesses_member }}"
   when: label_datacenters_plan.label | length > 0
   vars:

@@ -9,7 +9,7 @@
 - name: Change the label of {{ __label_datacenters_move.node }}
   kmsops.fortanix_dsm.datacenter_label:
     labels: "{{ {__label_datacenters_move.node: __label_datacenters_move.datacenter} }}"
-    accept: "{{ __label_datacenters_checked_accept }}"
+    accept: "{{ __label_datacenters_planned.accept }}"
   delegate_to: "{{ witnesses_member }}"
   vars:
     __dsm_node_options: true

@@ -34,17 +34,17 @@
   delegate_to: "{{ __recovery_kit_host }}"
 
 - name: Find earlier recovery kits
-  ansible.builtin.find:
-    paths: "{{ __recovery_kit_place }}"
-    patterns: recovery-kit-*.tar.gz
+  kmsops.fortanix_dsm.kit_expiry:
+    directory: "{{ __recovery_kit_place }}"
+    new_kit: "{{ __recovery_kit_built.name }}"
   delegate_to: "{{ __recovery_kit_host }}"
-  register: __recovery_kit_there
+  register: __recovery_kit_expired
 
 - name: Delete all but the newest recovery kits
   ansible.builtin.file:
     path: "{{ __recovery_kit_old }}"
     state: absent
-  loop: "{{ __recovery_kit_obsolete }}"
+  loop: "{{ __recovery_kit_expired.paths }}"
   loop_control:
     loop_var: __recovery_kit_old
   delegate_to: "{{ __recovery_kit_host }}"

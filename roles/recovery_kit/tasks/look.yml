@@ -10,14 +10,6 @@
       ansible_ssh_private_key_file: "{{ ansible_ssh_private_key_file | default('', true) }}"
 
 - name: Read the SSH host keys
-  kmsops.fortanix_dsm.lenient_command:
-    argv: "{{ __recovery_kit_key_command }}"
-    stdin: ''
-  check_mode: false
-  changed_when: false
-  failed_when: false
-  ignore_unreachable: true
-  any_errors_fatal: false
-  register: __recovery_kit_host_keys
+  kmsops.fortanix_dsm.host_key_query:
   # For a network device, the command would run on the controller, and read its keys.
   when: ansible_connection | default('ssh') is not search('network_cli|netconf|httpapi|grpc')

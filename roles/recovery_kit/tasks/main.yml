@@ -20,46 +20,19 @@
         site_check_role: recovery_kit
       when: "'recovery_kit' | kmsops.fortanix_dsm._is_called_directly"
 
-    - name: Find the cluster in the store
-      kmsops.fortanix_dsm.ledger:
-        store: "{{ __recovery_kit_store_path }}"
-        cluster_id: "{{ (__recovery_kit_cluster_id | length > 0) | ternary(__recovery_kit_cluster_id, omit) }}"
-        events: false
+    - name: Find the cluster in the store, and plan the kit
+      kmsops.fortanix_dsm.kit_plan:
       delegate_to: "{{ recovery_kit_store }}"
-      register: __recovery_kit_log
-
-    - name: Fail if the store has no cluster yet
-      kmsops.fortanix_dsm.refuse:
-        reasons:
-          - code: STORE_EMPTY
-            message: the store {{ __recovery_kit_store_path }} has no backups for a kit to restore
-            ways:
-              - text: prepare a DR node, which ships the first backup
-                command: {playbook: prepare_dr_node, variables: {dsm_confirm: HOST}}
       no_log: false
-      when: not __recovery_kit_log.known
+      register: __recovery_kit_planned
 
     - name: Read the SSH host keys, unless a playbook of the collection has done so
       ansible.builtin.include_tasks: look_from_here.yml
       when: "'recovery_kit' | kmsops.fortanix_dsm._is_called_directly"
 
-    - name: Look for the site's programs on the hosts that run them
-      ansible.builtin.command:
-        argv: [sh, -c, 'command -v "$1"', sh, "{{ __recovery_kit_program.name }}"]
-        stdin: ''
-      loop: "{{ __recovery_kit_programs | rejectattr('host', 'eq', 'localhost') | list }}"
-      loop_control:
-        loop_var: __recovery_kit_program
-        label: "{{ __recovery_kit_program.name }}"
-      delegate_to: "{{ __recovery_kit_program.host }}"
-      become: "{{ __recovery_kit_program.host | kmsops.fortanix_dsm._become(hostvars) }}"
-      vars: {ansible_become: null}
-      check_mode: false
-      changed_when: false
-      failed_when: false
-      ignore_unreachable: true
-      any_errors_fatal: false
-      register: __recovery_kit_looked
+    # In an imported file, Ansible would evaluate delegate_to even for a host that the caller's condition excludes.
+    - name: Look for the site's programs
+      ansible.builtin.include_tasks: look_for_programs.yml
 
     - name: Build the recovery kit on the controller
       vars:
@@ -78,7 +51,11 @@
         - name: Package the collection, Ansible, the inventory and the runbook
           ansible.builtin.command:
             argv: ["{{ ansible_playbook_python }}", -B, "{{ role_path }}/files/build_kit.py"]
-            stdin: "{{ __recovery_kit_wish | to_json }}"
+            stdin: >-
+              {{ dict(__recovery_kit_planned.request, directory=__recovery_kit_workspace.path | default(''), site=__recovery_kit_site,
+                      vault_passwords=hostvars | kmsops.fortanix_dsm._read_vault_passwords,
+                      missing_programs=__recovery_kit_looked.results | default([]) | selectattr('rc', 'defined')
+                                       | selectattr('rc', 'in', [1, 126, 127]) | map(attribute='__recovery_kit_program') | list) | to_json }}
           delegate_to: localhost
           become: false
           vars: {ansible_become: null}
@@ -109,7 +86,7 @@
           ansible.builtin.include_tasks:
             file: keep.yml
           vars:
-            __recovery_kit_place: "{{ __recovery_kit_directories | first }}"
+            __recovery_kit_place: "{{ __recovery_kit_planned.store_directory }}"
             __recovery_kit_host: "{{ recovery_kit_store }}"
           when: not __dsm_call.is_preview
 
@@ -120,10 +97,10 @@
               become: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
               vars: {ansible_become: null}
           vars:
-            __recovery_kit_place: "{{ __recovery_kit_directory }}"
+            __recovery_kit_place: "{{ __recovery_kit_planned.own_directory }}"
             __recovery_kit_host: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting }}"
           when:
-            - __recovery_kit_directory | length > 0
+            - __recovery_kit_planned.own_directory | length > 0
             - not __dsm_call.is_preview
 
         - name: Show details of the site files

@@ -28,7 +28,13 @@ SHIPPING_JOBS = tuple(
 #: The files or folders in which each operation reads its variables.
 SOURCES = {
     UsedBy.PRUNING: ("roles/backup_prune",),
-    UsedBy.TIMERS: ("roles/backup_ship", "roles/backup_verify", "roles/backup_replicate", *SHIPPING_JOBS),
+    UsedBy.TIMERS: (
+        "roles/backup_ship",
+        "roles/backup_verify",
+        "roles/backup_replicate",
+        f"{JOBS}/upkeep/replication.py",
+        *SHIPPING_JOBS,
+    ),
     UsedBy.SOURCE_CLEANING: ("roles/source_clean", f"{JOBS}/deletion/source_cleaning.py"),
     UsedBy.FAILOVER: (
         *(f"roles/{role}" for role in FAILOVER_ROLES),

@@ -1,0 +1,38 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: account_users
+short_description: (Private) Describe the clusters that use the recovery account
+version_added: 0.9.0
+description:
+  - Returns what the production nodes, the DR nodes and the spare nodes have reported in this run.
+  - Always runs on the controller.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Describe the clusters that use the recovery account
+  kmsops.fortanix_dsm.account_users:
+"""
+
+RETURN = r"""
+fingerprint:
+  description: Production's fingerprint.
+  returned: success
+  type: str
+clients:
+  description: The addresses of a restored cluster's nodes.
+  returned: success
+  type: list
+ssh_versions:
+  description: The OpenSSH version of each of these nodes.
+  returned: success
+  type: dict
+"""

@@ -1,0 +1,34 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: dr_node_identities
+short_description: (Private) Identify the DR nodes from the inventory
+version_added: 0.9.0
+description:
+  - Returns the node name and the serial number that the inventory gives to each DR node.
+  - Always runs on the controller.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Identify the DR nodes from the inventory
+  kmsops.fortanix_dsm.dr_node_identities:
+"""
+
+RETURN = r"""
+names:
+  description: Each node's name, or an empty string.
+  returned: success
+  type: dict
+serials:
+  description: Each node's serial number, or an empty string.
+  returned: success
+  type: dict
+"""

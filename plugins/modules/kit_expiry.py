@@ -1,0 +1,37 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: kit_expiry
+short_description: (Private) Find the recovery kits to delete
+version_added: 0.9.0
+description:
+  - Returns the files of all but the newest kits in a directory.
+  - Runs on the controller, and may run modules that only read on the task's host.
+options:
+  directory:
+    description: The directory.
+    type: str
+  new_kit:
+    description: The name of the kit that was just built.
+    type: str
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Find the recovery kits to delete
+  kmsops.fortanix_dsm.kit_expiry:
+"""
+
+RETURN = r"""
+paths:
+  description: The files to delete, in order.
+  returned: success
+  type: list
+"""

@@ -1,0 +1,30 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: kit_plan
+short_description: (Private) Plan a recovery kit
+version_added: 0.9.0
+description:
+  - Finds the cluster in the store, and returns the kit's hosts, contents and destinations.
+  - Runs on the controller, and may run modules that only read on the task's host.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Plan a recovery kit
+  kmsops.fortanix_dsm.kit_plan:
+"""
+
+RETURN = r"""
+request:
+  description: The input of the program that builds the kit, without the secrets.
+  returned: success
+  type: dict
+"""

@@ -1,0 +1,37 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: replication_result
+short_description: (Private) Show the result of a replication
+version_added: 0.9.0
+description:
+  - Shows the replicated backups and each site's newest backup.
+  - Always runs on the controller.
+options:
+  store:
+    description: The second store.
+    type: str
+  replication:
+    description: The result of M(kmsops.fortanix_dsm.backup_replicate).
+    type: dict
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes.read_only
+  - kmsops.fortanix_dsm.attributes
+"""
+
+EXAMPLES = r"""
+- name: Show the result of a replication
+  kmsops.fortanix_dsm.replication_result:
+"""
+
+RETURN = r"""
+messages:
+  description: The messages for the summary.
+  returned: success
+  type: list
+"""
