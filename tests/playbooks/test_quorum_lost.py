@@ -90,5 +90,5 @@ def test_each_loss_of_quorum_starts_cluster_status_once(tmp_path: Path) -> None:
     assert [(report["kind"], report["previous"], report["state"]) for report in started] == [
         ("changed", "full", "read_only")
     ] * 2, output
-    results = output.split("Show the result]")[1:]
+    results = output.split("show the result]")[1:]
     assert ["Error: 2 of 3 production nodes are down" in result for result in results] == [True, True], output

@@ -55,7 +55,9 @@ def _check_url(task: JobTask) -> list[Problem]:
 
 
 def check_response(response: Result) -> list[Problem]:
-    """Return a problem unless the result of ``uri`` shows that the monitor has accepted the heartbeat."""
+    """Return a problem unless the result of ``uri`` shows that the request was accepted or skipped."""
+    if response.get("skipped"):
+        return []
     status = int(response.get("status", -1))
     # Healthchecks responds to an unknown ID with status 200.
     is_check_unknown = str(response.get("content", "")).strip() == "OK (not found)"
